@@ -31,7 +31,9 @@ public final class ConsumeQueue
     public static final int NOT_READY = -1;
 
     /** Pages of one queue that may wait to be written; a power of two. */
-    static final int PAGE_SLOTS = 512;
+    static final int PAGE_SLOTS = 4096;
+    /** Slots of a queue that was never short of them. */
+    private static final int FIRST_SLOTS = 16;
 
     private static final long NONE = -1;
     private static final VarHandle MAX_OFFSET;
@@ -63,7 +65,7 @@ public final class ConsumeQueue
     private boolean isStarted;
     private boolean isFresh = true;
     private ConsumeQueuePage page;
-    private AtomicReferenceArray<ConsumeQueuePage> slots;
+    private volatile AtomicReferenceArray<ConsumeQueuePage> slots;
     private long nextOffset;
     private volatile long minOffset;
     private long maxOffset;
@@ -231,7 +233,7 @@ public final class ConsumeQueue
         for (long next = Math.max(files.endOffset(), writtenOffset()); next < end; next = files.endOffset())
         {
             final long blockEnd = next - next % ConsumeQueuePage.ENTRIES + ConsumeQueuePage.ENTRIES;
-            appendToFiles(slots.getAcquire(slot(next)), Math.min(end, blockEnd));
+            appendToFiles(pageOf(next), Math.min(end, blockEnd));
         }
     }
 
@@ -298,7 +300,7 @@ public final class ConsumeQueue
 
     private boolean readPage(final long queueOffset, final ConsumeQueueEntry entry)
     {
-        final ConsumeQueuePage slotPage = slots.getAcquire(slot(queueOffset));
+        final ConsumeQueuePage slotPage = pageOf(queueOffset);
         slotPage.read(queueOffset, entry);
         // The page may have been written, taken back and used again meanwhile. If its entry counts as not written even
         // now, after it was read, then it was not.
@@ -358,7 +360,7 @@ public final class ConsumeQueue
         if (null == slots)
         {
             isStarted = true;
-            slots = new AtomicReferenceArray<>(PAGE_SLOTS);
+            slots = new AtomicReferenceArray<>(FIRST_SLOTS);
         }
 
         // The slot still serves readers of the page before: of another round, or of the first part of this one.
@@ -374,14 +376,34 @@ public final class ConsumeQueue
         {
             return false;
         }
-        slots.setRelease(slot(queueOffset), newPage);
+        if (writtenOffset() < pageStart - (slots.length() - 1) * (long)ConsumeQueuePage.ENTRIES)
+        {
+            addSlots();
+        }
+        slots.setRelease(slot(queueOffset, slots.length()), newPage);
         page = newPage;
         isFresh = false;
         return true;
     }
 
-    private static int slot(final long queueOffset)
+    private void addSlots()
     {
-        return (int)(queueOffset / ConsumeQueuePage.ENTRIES) & PAGE_SLOTS - 1;
+        final AtomicReferenceArray<ConsumeQueuePage> all = new AtomicReferenceArray<>(PAGE_SLOTS);
+        for (int i = 0; i < PAGE_SLOTS; i++)
+        {
+            all.setPlain(i, slots.getPlain(i % FIRST_SLOTS));
+        }
+        slots = all;
+    }
+
+    private ConsumeQueuePage pageOf(final long queueOffset)
+    {
+        final AtomicReferenceArray<ConsumeQueuePage> current = slots;
+        return current.getAcquire(slot(queueOffset, current.length()));
+    }
+
+    private static int slot(final long queueOffset, final int slotCount)
+    {
+        return (int)(queueOffset / ConsumeQueuePage.ENTRIES) & slotCount - 1;
     }
 }

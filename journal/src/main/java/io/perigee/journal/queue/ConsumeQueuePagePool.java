@@ -16,7 +16,7 @@ final class ConsumeQueuePagePool
     static final int CHUNK_PAGES = 64;
 
     /** Pages that are kept free: housekeeping may wait for the disk until the dispatcher has filled them. */
-    private static final int FREE_PAGES = 512;
+    private static final int FREE_PAGES = 2048;
     /** Pages that one eviction checks. */
     private static final int EVICTION_BATCH = 64;
 

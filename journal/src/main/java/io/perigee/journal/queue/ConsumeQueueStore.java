@@ -31,8 +31,8 @@ public final class ConsumeQueueStore implements AutoCloseable
     public static final long NOT_READY = -1;
     /** Stands before the id in the name of a directory. No topic name has it. */
     private static final char LATER = '.';
-    /** Pages that one duty cycle of housekeeping writes. */
-    static final int PAGES_PER_CYCLE = 512;
+    /** Pages that one duty cycle of housekeeping writes: all that a queue has filled during the last force. */
+    static final int PAGES_PER_CYCLE = ConsumeQueue.PAGE_SLOTS;
     /** Requests of readers that can wait. Others are repeated. */
     private static final int REQUESTS = 1024;
     /** Requests that one duty cycle of housekeeping serves. */

@@ -149,13 +149,14 @@ class ConsumeQueueTest
     @Test
     void shouldBoundThePagesOfOneQueue()
     {
-        try (ConsumeQueueStore store = open(1000))
+        try (ConsumeQueueStore store = open(2 * ConsumeQueue.PAGE_SLOTS))
         {
             final int entries = ConsumeQueuePage.ENTRIES;
-            for (int i = 0; i < 400 * entries; i++)
+            final int pages = ConsumeQueue.PAGE_SLOTS;
+            for (int i = 0; i < pages * entries; i++)
             {
-                // 400 pages are open before the first is full, and all are free afterwards
-                store.replay(store.queue("T", 1, 1 + i % 400), i / 400, position(i), 1, 1);
+                // All pages are open before the first is full, and free afterwards.
+                store.replay(store.queue("T", 1, 1 + i % pages), i / pages, position(i), 1, 1);
             }
             while (store.doWork() > 0)
             {
@@ -172,7 +173,8 @@ class ConsumeQueueTest
             assertEntries(queue, 0, offset);
             assertTrue(store.doWork() > 0);
             assertTrue(append(queue, offset));
-            assertEntries(queue, 0, offset + 1);
+            // The first files were closed for the later ones.
+            assertEntries(queue, offset - 500 * entries, offset + 1);
         }
     }
 
@@ -182,7 +184,7 @@ class ConsumeQueueTest
         try (ConsumeQueueStore store = open(16 * 1024))
         {
             final ConsumeQueue queue = store.queue("T", 1, 0);
-            for (int offset = 0; offset < 100_000; offset++)
+            for (int offset = 0; offset < 400_000; offset++)
             {
                 assertTrue(append(queue, offset), "no room for entry " + offset);
             }
