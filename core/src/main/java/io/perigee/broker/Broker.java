@@ -392,16 +392,8 @@ public final class Broker implements AutoCloseable
         keyIndex = new KeyIndex(commitLog);
         final Duty searcher = new Searcher(
             ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
-        final Duty prefetcher = delivery.prefetcher();
-        if (ThreadingMode.SHARED == ctx.get(THREADING))
-        {
-            startBackground(housekeeping.roleName(), housekeeping, checkpointer, searcher, delayed, prefetcher);
-        }
-        else
-        {
-            startBackground(housekeeping.roleName(), housekeeping, checkpointer, searcher, delayed);
-            startBackground(prefetcher.roleName(), prefetcher);
-        }
+        startBackground(housekeeping.roleName(), housekeeping, checkpointer, searcher, delayed);
+        startBackground(delivery.prefetcher().roleName(), delivery.prefetcher());
         startBackground(preparer.roleName(), preparer);
         allocations.watch(threads());
     }
