@@ -2,8 +2,8 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="8"
-                   semanticVersion="0.8"
+                   version="9"
+                   semanticVersion="0.9"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
   <types>
@@ -222,7 +222,7 @@
     <field name="topicId" id="4" type="int32"/>
     <field name="queueId" id="5" type="int32"/>
     <field name="groupId" id="6" type="int32"/>
-    <field name="release" id="7" type="int32" description="1: the member releases the lease; 0: it asks for one"/>
+    <field name="release" id="7" type="int32" description="1: the member releases the lease; 0: it asks for one; 2, from version 9: it offers the queue, and keeps the lease"/>
   </sbe:message>
 
   <sbe:message name="LeaseReply" id="39" sinceVersion="6">

@@ -69,6 +69,7 @@ public final class GroupAssignment
     private final Set<Queue> own = new HashSet<>();
     private long subscriptionHash;
     private long version;
+    private long membersVersion;
     private boolean isStale = true;
 
     /**
@@ -119,6 +120,12 @@ public final class GroupAssignment
         return version;
     }
 
+    /** The {@link #version()} after the last change of the members. */
+    public long membersVersion()
+    {
+        return membersVersion;
+    }
+
     /**
      * A broker has accepted this member, or has refused it because members with another subscription are there.
      */
@@ -152,6 +159,7 @@ public final class GroupAssignment
     {
         if (!members.equals(membersByBroker.put(broker, members)))
         {
+            membersVersion = version + 1;
             onChanged();
         }
     }

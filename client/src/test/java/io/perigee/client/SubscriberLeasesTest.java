@@ -76,6 +76,20 @@ class SubscriberLeasesTest extends SubscriberFixture
         assertEquals(6, subscriber.queueCount("orders"));
     }
 
+    @Test
+    void shouldReadAQueueWhoseNextOwnerDoesNotAskForIt()
+    {
+        join();
+        broker.leases().status(ErrorCode.QUEUE_TAKEN);
+        broker.leases().members(Map.of(assignment.memberId(), "a", 1L, "b"));
+        broker.leases().sendMembers(fixture.requestLink());
+
+        fixture.passMs(4_000, this::poll);
+        assertTrue(subscriber.commit(2, 0));
+        fixture.passMs(1_500, this::poll);
+        assertFalse(subscriber.commit(2, 0));
+    }
+
     private void join()
     {
         broker.leases().members(Map.of(assignment.memberId(), "a"));

@@ -57,6 +57,26 @@ class QueueLeaseTest
     }
 
     @Test
+    void shouldNotifyTheOwnerWhenItsOfferedQueueIsWanted()
+    {
+        join(first);
+        join(second);
+        final long generation = acquired(first, 0).generation();
+        first.offer(groupId, generation);
+        assertEquals(ErrorCode.QUEUE_TAKEN.status(), leaseReply(first).status());
+
+        second.acquire(groupId, 0);
+        assertEquals(ErrorCode.QUEUE_TAKEN.status(), leaseReply(second).status());
+        assertEquals(List.of(1L, 2L), members(first));
+        first.offer(groupId, generation);
+        assertEquals(ErrorCode.OK.status(), leaseReply(first).status());
+
+        join(new TestMember(fixture, 3));
+        first.offer(groupId, generation);
+        assertEquals(ErrorCode.QUEUE_TAKEN.status(), leaseReply(first).status());
+    }
+
+    @Test
     void shouldTellAllMembersWhoIsThere()
     {
         join(first);

@@ -56,6 +56,11 @@ final class TestMember extends TestClient
         lease(groupId, generation, 1);
     }
 
+    void offer(final int groupId, final long generation)
+    {
+        lease(groupId, generation, 2);
+    }
+
     void sendBack(final int groupId, final int topicId, final long position, final int level, final int maxCount)
     {
         new SendBackEncoder().wrapAndApplyHeader(buffer, 0, header)

@@ -36,6 +36,7 @@ public final class SessionHandshake
     private long logId;
     private long term;
     private int protocolVersion;
+    private int schemaVersion;
     private long timeoutNs;
     private int maxInFlight;
     private int maxMessageLengthBytes;
@@ -160,6 +161,12 @@ public final class SessionHandshake
         return ProtocolVersion.toString(protocolVersion);
     }
 
+    /** Version of the broker's schema, which decides the frames that it supports. */
+    public int schemaVersion()
+    {
+        return schemaVersion;
+    }
+
     /** Silence after which the session is over. */
     public long timeoutNs()
     {
@@ -188,6 +195,7 @@ public final class SessionHandshake
         logId = replyDecoder.logId();
         term = replyDecoder.term();
         protocolVersion = replyDecoder.protocolVersion();
+        schemaVersion = headerDecoder.version();
         maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), Math.max(1, replyDecoder.maxInFlight()));
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));

@@ -14,6 +14,7 @@ final class QueueLease
     private boolean isRefused;
     private boolean isEnding;
     private long retryNs;
+    private long keepUntilNs;
     private ErrorCode fault = ErrorCode.OK;
 
     /** Generation of the lease that the member has in this session; 0 if it has none. */
@@ -39,12 +40,36 @@ final class QueueLease
         return isAssigned;
     }
 
-    void assign(final boolean isOwn)
+    /**
+     * @param offerEndNs until when to go on reading a queue that is not assigned any more, unless a member asks for it.
+     */
+    void assign(final boolean isOwn, final long offerEndNs)
     {
+        keepUntilNs = isAssigned || !isHeld() ? offerEndNs : keepUntilNs;
         isAssigned = isOwn;
     }
 
-    /** Whether another member has had the queue when this one asked last. */
+    /** Until when the queue is kept, if it is not assigned. */
+    long keepUntilNs()
+    {
+        return keepUntilNs;
+    }
+
+    boolean isAwaitingReply()
+    {
+        return 0 != requestSequence;
+    }
+
+    /** The broker has answered whether another member waits for the queue. */
+    void onOffered(final boolean isAwaited, final long nowNs)
+    {
+        requestSequence = 0;
+        isRefused = !isAwaited;
+        retryNs = nowNs;
+        keepUntilNs = isAwaited ? nowNs : keepUntilNs;
+    }
+
+    /** Whether the last request or offer was refused. */
     boolean isRefused()
     {
         return isRefused;

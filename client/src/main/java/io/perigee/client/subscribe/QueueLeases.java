@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 final class QueueLeases
 {
     private static final int MAX_REQUESTS = 128;
+    private static final int OFFER_VERSION = 9;
     /** Renewals in the time of a lease. */
     private static final int RENEWALS = 16;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -175,7 +176,7 @@ final class QueueLeases
         {
             hasMembers = true;
             assignment.onMembers(brokerName(), members);
-            // The list is also sent when a queue has become free, or a topic was changed.
+            // The list is also sent when a queue has become free or wanted, or a topic was changed.
             setup.checkSoon();
             for (final QueueSubscription queue : topics.queues())
             {
@@ -218,7 +219,14 @@ final class QueueLeases
             {
                 pendingRequests--;
                 isStepDue = true;
-                onReply(queue, reply);
+                if (queue.lease().isHeld())
+                {
+                    queue.lease().onOffered(ErrorCode.QUEUE_TAKEN.status() != reply.status(), nowNs);
+                }
+                else
+                {
+                    onReply(queue, reply);
+                }
                 return;
             }
         }
@@ -253,10 +261,14 @@ final class QueueLeases
 
     private void assign()
     {
+        // The next owner may have died, and is listed until its session times out.
+        final boolean isOffering = assignment.membersVersion() > assignedVersion &&
+            null == assignment.refusingBroker() && connection.session().handshake().schemaVersion() >= OFFER_VERSION;
+        final long offerEndNs = isOffering ? nowNs + timeoutNs() : nowNs;
         assignedVersion = assignment.version();
         for (final QueueSubscription queue : topics.queues())
         {
-            queue.lease().assign(assignment.isOwn(brokerName(), queue.topic().name(), queue.queueId()));
+            queue.lease().assign(assignment.isOwn(brokerName(), queue.topic().name(), queue.queueId()), offerEndNs);
         }
     }
 
@@ -278,7 +290,7 @@ final class QueueLeases
             }
             else if (lease.isRequestDue(nowNs))
             {
-                request(queue);
+                request(queue, SubscriberProxy.ACQUIRE);
             }
             else if (lease.isWanted())
             {
@@ -302,11 +314,11 @@ final class QueueLeases
         nextStepNs = timeNs - nextStepNs < 0 ? timeNs : nextStepNs;
     }
 
-    private void request(final QueueSubscription queue)
+    private void request(final QueueSubscription queue, final int action)
     {
         if (pendingRequests < Math.min(MAX_REQUESTS, connection.session().handshake().maxInFlight()))
         {
-            final long sequence = requests.lease(membership, queue, false);
+            final long sequence = requests.lease(membership, queue, action);
             if (sequence > 0)
             {
                 queue.lease().onRequested(sequence);
@@ -319,7 +331,7 @@ final class QueueLeases
         }
     }
 
-    /** Stop reading, let the application finish, commit, release: each step when the one before it is done. */
+    /** Offer, stop reading, let the application finish, commit, release: each step when the one before is done. */
     private void release(final QueueSubscription queue)
     {
         if (nowNs - releaseNs < 0)
@@ -329,18 +341,35 @@ final class QueueLeases
         }
         if (!queue.lease().isEnding())
         {
+            if (isOffered(queue))
+            {
+                return;
+            }
             queue.lease().end();
             pulls.stop(queue);
             queue.stop();
         }
         final boolean isReleased = listener.onQueueWanted(queue.topic().name(), queue.queueId()) &&
-            commits.sendLast(queue) && requests.lease(membership, queue, true) > 0;
+            commits.sendLast(queue) && requests.lease(membership, queue, SubscriberProxy.RELEASE) > 0;
         if (isReleased)
         {
             queue.lease().onReleased();
             queue.forget();
         }
         isStepDue |= !isReleased;
+    }
+
+    /** Offer a queue; false when it is time to release it. */
+    private boolean isOffered(final QueueSubscription queue)
+    {
+        final QueueLease lease = queue.lease();
+        final boolean isKept = nowNs - lease.keepUntilNs() < 0;
+        if (isKept && !lease.isAwaitingReply() && !lease.isRefused())
+        {
+            request(queue, SubscriberProxy.OFFER);
+        }
+        stepAt(lease.keepUntilNs());
+        return isKept || lease.isAwaitingReply();
     }
 
     private void onReply(final QueueSubscription queue, final LeaseReplyDecoder reply)

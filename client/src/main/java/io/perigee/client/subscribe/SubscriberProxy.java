@@ -17,6 +17,10 @@ import io.perigee.protocol.SendBackEncoder;
  */
 final class SubscriberProxy extends RequestProxy
 {
+    static final int ACQUIRE = 0;
+    static final int RELEASE = 1;
+    static final int OFFER = 2;
+
     private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
     private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
@@ -48,15 +52,15 @@ final class SubscriberProxy extends RequestProxy
         return write(groupPollEncoder.encodedLength());
     }
 
-    /** Ask for a queue, or release it. */
-    long lease(final GroupMembership membership, final QueueSubscription queue, final boolean isRelease)
+    /** Acquire, release or offer a queue. */
+    long lease(final GroupMembership membership, final QueueSubscription queue, final int action)
     {
         leaseRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .generation(isRelease ? queue.lease().generation() : queue.lease().lastGeneration())
+            .generation(ACQUIRE == action ? queue.lease().lastGeneration() : queue.lease().generation())
             .topicId(queue.topic().topicId())
             .queueId(queue.queueId())
             .groupId(membership.groupId())
-            .release(isRelease ? 1 : 0);
+            .release(action);
         return write(leaseRequestEncoder.encodedLength());
     }
 

@@ -189,7 +189,7 @@ public final class AckStage implements Duty
         event.term = null;
     }
 
-    /** Let the members of a group know that it has changed, or one of them that a queue is free. */
+    /** Let the members of a group know that it has changed, or one of them that a queue is free or wanted. */
     private void announce(final BrokerEvent event)
     {
         for (final GroupMembers.Member member : event.members)

@@ -42,6 +42,8 @@ public final class BrokerEvent
     long subscriptionHash;
     /** Whether a member releases a queue. */
     boolean isRelease;
+    /** Whether it only asks if another member waits for the queue. */
+    boolean isOffer;
     /** Of a lease: whether another member had the queue since the last one. */
     boolean wasTaken;
     /** Of a queue that is taken: when its lost owner loses it; 0 if the owner is connected. */
@@ -88,7 +90,7 @@ public final class BrokerEvent
     GroupMembers.Member[] members;
     /** What an administrator has asked for, else null. */
     GroupDescription description;
-    /** The only member that they are sent to, because a queue has become free; null for all. */
+    /** The only member that they are sent to, because a queue is free or wanted; null for all. */
     ClientSession waiting;
 
     /**
@@ -110,6 +112,7 @@ public final class BrokerEvent
         generation = 0;
         memberId = 0;
         isRelease = false;
+        isOffer = false;
         wasTaken = false;
         retryMs = 0;
         isDurable = false;

@@ -282,6 +282,13 @@ final class GroupCoordinator
         if (null != owner && owner.isTakenFor(memberId, nowNs))
         {
             owner.waiting = event.session;
+            owner.waitingAmong = members.of(event.groupId);
+            if (owner.isOffered && null != owner.session())
+            {
+                owner.isOffered = false;
+                event.members = owner.waitingAmong;
+                event.waiting = owner.session();
+            }
             event.status = ErrorCode.QUEUE_TAKEN.status();
             event.retryMs = (int)TimeUnit.NANOSECONDS.toMillis(owner.remainingNs(nowNs) + 999_999);
             return true;
@@ -310,6 +317,12 @@ final class GroupCoordinator
         if (null == owner || !owner.isOwner(event.session, event.generation))
         {
             event.status = ErrorCode.QUEUE_TAKEN.status();
+            return true;
+        }
+        if (event.isOffer)
+        {
+            owner.isOffered = owner.waitingAmong != members.of(event.groupId);
+            event.status = (owner.isOffered ? ErrorCode.QUEUE_TAKEN : ErrorCode.OK).status();
             return true;
         }
         if (!release(offset, owner))

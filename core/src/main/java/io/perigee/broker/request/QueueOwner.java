@@ -14,6 +14,10 @@ final class QueueOwner
     private long endNs;
     /** The member that was refused last, and is notified when the queue is free; null if none. */
     ClientSession waiting;
+    /** The members of the group at that time: with others it may not want the queue any more. */
+    GroupMembers.Member[] waitingAmong;
+    /** Whether the owner is to be notified when another member asks for the queue. */
+    boolean isOffered;
 
     /**
      * @param session of the owner; null if it is lost.

@@ -29,6 +29,8 @@ import org.agrona.DirectBuffer;
  */
 public final class RequestAdapter
 {
+    private static final int OFFER = 2;
+
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final TopicCreateDecoder createTopic = new TopicCreateDecoder();
     private final TopicAlterDecoder alterTopic = new TopicAlterDecoder();
@@ -252,6 +254,7 @@ public final class RequestAdapter
         event.queueId = request.queueId();
         event.generation = request.generation();
         event.isRelease = 0 != request.release();
+        event.isOffer = OFFER == request.release();
     }
 
     private static void read(final BrokerEvent event, final GroupDeleteDecoder delete)

@@ -89,7 +89,8 @@ final class GroupRules
     private void onLeaseRequest(final int memberId, final LeaseRequestDecoder request)
     {
         groupIdByActor.put(memberId, request.groupId());
-        asked.put(new Request(request.sessionId(), request.sequence()), new Asked(
+        final boolean isOffer = 2 == request.release();
+        asked.put(new Request(request.sessionId(), request.sequence()), isOffer ? null : new Asked(
             new GroupQueue(request.groupId(), request.topicId(), request.queueId()),
             request.generation(), 0 != request.release()));
     }
@@ -97,7 +98,7 @@ final class GroupRules
     private void onLeaseReply(final int memberId, final LeaseReplyDecoder reply)
     {
         final Asked request = asked.remove(new Request(reply.sessionId(), reply.requestSequence()));
-        if (ErrorCode.OK.status() != reply.status())
+        if (ErrorCode.OK.status() != reply.status() || null == request)
         {
             return;
         }
