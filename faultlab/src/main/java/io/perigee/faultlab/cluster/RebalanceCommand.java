@@ -29,6 +29,9 @@ public final class RebalanceCommand extends ExperimentCommand
         description = "messages per second (default: ${DEFAULT-VALUE})")
     private long ratePerSecond;
 
+    @Option(names = "--clean", description = "only joins and leaves, to measure hand-overs without starting JVMs")
+    private boolean isClean;
+
     private RebalanceExperiment experiment;
 
     @Override
@@ -40,7 +43,7 @@ public final class RebalanceCommand extends ExperimentCommand
     @Override
     protected Experiment prepare(final long seed)
     {
-        experiment = new RebalanceExperiment(events, ratePerSecond);
+        experiment = new RebalanceExperiment(events, ratePerSecond, isClean);
         return experiment;
     }
 

@@ -49,6 +49,7 @@ final class RebalanceExperiment implements Experiment
 
     private final long eventCount;
     private final long ratePerSecond;
+    private final boolean isClean;
     private final Pauses pauses = new Pauses();
 
     /**
@@ -56,9 +57,11 @@ final class RebalanceExperiment implements Experiment
      *
      * @param eventCount    of all runs.
      * @param ratePerSecond of all producers together.
+     * @param isClean       whether no process is killed or stopped.
      */
-    RebalanceExperiment(final long eventCount, final long ratePerSecond)
+    RebalanceExperiment(final long eventCount, final long ratePerSecond, final boolean isClean)
     {
+        this.isClean = isClean;
         this.eventCount = eventCount;
         this.ratePerSecond = ratePerSecond;
     }
@@ -128,6 +131,11 @@ final class RebalanceExperiment implements Experiment
     private List<Event> events(final ExperimentRun run)
     {
         final int count = (int)Math.min(EVENTS, eventCount - run.number() * EVENTS);
+        if (isClean)
+        {
+            return Collections.nCopies(count, Event.JOIN_OR_LEAVE);
+        }
+
         final List<Event> events = new ArrayList<>();
         events.add(Event.KILL_BROKER);
         events.addAll(Collections.nCopies(1 + count / 80, Event.STOP));

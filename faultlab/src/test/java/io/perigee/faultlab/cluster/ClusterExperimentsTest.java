@@ -49,7 +49,7 @@ class ClusterExperimentsTest
     @Test
     void shouldConsumeAllMessagesWhileMembersComeAndGo() throws Exception
     {
-        new RebalanceExperiment(EVENTS, RATE).run(run);
+        new RebalanceExperiment(EVENTS, RATE, false).run(run);
 
         assertTrue(run.counts().get("processes with members killed") > 0);
         assertTrue(run.counts().get("processes with members stopped") > 0);
