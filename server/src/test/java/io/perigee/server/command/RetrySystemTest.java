@@ -37,8 +37,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class RetrySystemTest
 {
     private static final String TOPIC = "orders";
-    private static final int COUNT = 1_000;
-    private static final int FAILING = 100;
+    private static final int COUNT = 100_010;
+    private static final int FAILING = 10_001;
+    private static final int BATCH = 100;
     private static final int RETRIES = 3;
 
     @TempDir
@@ -74,10 +75,16 @@ class RetrySystemTest
         consumer.start();
 
         final Set<String> failing = new TreeSet<>();
+        final List<Message> batch = new ArrayList<>();
         for (int i = 0; i < COUNT; i++)
         {
             final String body = (0 == i % FAILING ? "fails " : "works ") + i;
-            producer.send(new Message(TOPIC, body.getBytes()));
+            batch.add(new Message(TOPIC, body.getBytes()));
+            if (BATCH == batch.size() || COUNT - 1 == i)
+            {
+                producer.send(batch);
+                batch.clear();
+            }
             if (0 == i % FAILING)
             {
                 failing.add(body);
@@ -89,7 +96,7 @@ class RetrySystemTest
         awaitCalls(failing, 1 + RETRIES);
 
         final Set<String> dead = new TreeSet<>();
-        while (!failing.equals(dead))
+        while (!failing.equals(dead) || calls.size() < COUNT)
         {
             final Commands.Result read =
                 Commands.run("sub", "%DLQ%desk", "--until-end", "--raw", "--nameserver", nameServer.address());
