@@ -52,6 +52,7 @@
     <field name="previousStatus" id="11" type="int32" sinceVersion="2" description="Why the broker has ended the previous session, 0 if it did not or does not know"/>
     <field name="maxAttributesLengthBytes" id="12" type="int32" sinceVersion="2" description="Longest keys and properties of a message together"/>
     <field name="logId" id="13" type="int64" sinceVersion="4" description="Identity of the broker's log: positions, offsets and terms mean something only in it"/>
+    <field name="brokerId" id="20" type="int32" sinceVersion="9" description="0 for a master"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
   </sbe:message>
@@ -401,6 +402,8 @@
     <field name="nextQueueOffset" id="4" type="int64" description="After the last record of this frame"/>
     <field name="maxQueueOffset" id="5" type="int64" description="Next to be written, as far as it may be read"/>
     <field name="recordCount" id="6" type="int32"/>
+    <field name="suggestedBrokerId" id="8" type="int32" sinceVersion="9" description="Replica to read the next messages from; 0 is the master"/>
+    <field name="reserved" id="9" type="int32" sinceVersion="9" description="Keeps the records aligned"/>
     <data name="records" id="7" type="bytes"/>
   </sbe:message>
 
@@ -433,6 +436,7 @@
   <sbe:message name="RouteQuery" id="60" description="Brokers of a topic; all brokers when the topic is empty">
     <field name="correlationId" id="1" type="int64"/>
     <field name="firstBroker" id="3" type="int32" sinceVersion="2" description="Which page: brokers to leave out, because they are known"/>
+    <field name="scope" id="4" type="int32" sinceVersion="9" description="0: masters; 1: slaves, too; 2: the master of the broker that topicName names"/>
     <data name="topicName" id="2" type="text"/>
   </sbe:message>
 
@@ -472,6 +476,8 @@
     <field name="topicCount" id="10" type="int32" description="Topics of all pages"/>
     <field name="logId" id="20" type="int64" sinceVersion="4" description="Identity of the broker's log"/>
     <field name="cluster" id="21" type="clusterName" sinceVersion="6" description="Letters, digits, '-' and '_'; empty for DefaultCluster"/>
+    <field name="lineage" id="22" type="int64" sinceVersion="9" description="Equal for logs that promotions have made from one log"/>
+    <field name="promotions" id="23" type="int32" sinceVersion="9" description="How many promotions have led to this log"/>
     <group name="topics" id="11" dimensionType="groupSizeEncoding">
       <field name="topicId" id="12" type="int32"/>
       <field name="readQueueCount" id="13" type="int32"/>
@@ -514,5 +520,75 @@
     <field name="status" id="4" type="int32"/>
     <field name="protocolVersion" id="5" type="int32"/>
     <data name="explanation" id="6" type="text"/>
+  </sbe:message>
+
+  <!-- Replication: a slave is a client of the delivery lane of its master. -->
+  <sbe:message name="LogFetch" id="80" sinceVersion="9" description="A slave opens a stream of the log; answered by LogBytes or LogRefusal">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="logId" id="3" type="int64" description="Of the slave"/>
+    <field name="position" id="4" type="int64" description="Start of the first record that it needs"/>
+    <field name="lastTerm" id="5" type="int64" description="Of the record before; 0: compare nothing"/>
+    <field name="limitPosition" id="6" type="int64" description="Credit: up to where the master may send"/>
+    <field name="lastCrc" id="7" type="int32" description="Of the record before"/>
+    <field name="brokerId" id="8" type="int32" description="Of a slave that counts for acknowledgements and takes readers; otherwise 0"/>
+  </sbe:message>
+
+  <sbe:message name="LogBytes" id="81" sinceVersion="9" description="The next bytes of the log, which may end inside a record; the first frame accepts the fetch">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="position" id="3" type="int64" description="Of the first byte"/>
+    <field name="durablePosition" id="4" type="int64" description="Of the master"/>
+    <field name="visiblePosition" id="5" type="int64" description="Up to where the slave may deliver messages"/>
+    <data name="bytes" id="6" type="bytes" description="Within one segment; may be empty"/>
+  </sbe:message>
+
+  <sbe:message name="LogAck" id="82" sinceVersion="9" description="A slave reports its progress and gives credit">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="position" id="3" type="int64" description="End of the batches that it has appended"/>
+    <field name="limitPosition" id="4" type="int64" description="Up to where the master may send"/>
+  </sbe:message>
+
+  <sbe:message name="LogRefusal" id="83" sinceVersion="9" description="The master does not serve a fetch, or not any more">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="durablePosition" id="3" type="int64" description="Of the master"/>
+    <field name="status" id="4" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="SnapshotFetch" id="84" sinceVersion="9" description="A slave asks for the identity of the log and its newest snapshot; answered by SnapshotPart or LogRefusal">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+  </sbe:message>
+
+  <sbe:message name="SnapshotPart" id="85" sinceVersion="9" description="The next bytes of the identity and, after it, of the snapshot file">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="minPosition" id="3" type="int64" description="Start of the log"/>
+    <field name="identityLengthBytes" id="4" type="int32"/>
+    <field name="totalLengthBytes" id="5" type="int32" description="That of the identity if there is no snapshot"/>
+    <data name="bytes" id="6" type="bytes"/>
+  </sbe:message>
+
+  <sbe:message name="ReplicaRequest" id="86" sinceVersion="9" description="Queries or changes the role of a broker, on the request lane; answered by ReplicaReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="action" id="3" type="int32" description="0 query, 1 promote, 2 set the required slaves"/>
+    <field name="requiredSlaves" id="4" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="ReplicaReply" id="87" sinceVersion="9" description="The state of a master or slave">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="appendPosition" id="4" type="int64"/>
+    <field name="durablePosition" id="5" type="int64"/>
+    <field name="dispatchPosition" id="6" type="int64"/>
+    <field name="lastStoreTimestampMs" id="7" type="int64" description="Of the last record of a slave"/>
+    <field name="status" id="8" type="int32"/>
+    <field name="role" id="9" type="int32" description="0 master, 1 slave, 2 mirror"/>
+    <field name="requiredSlaves" id="10" type="int32" description="Of a master"/>
+    <field name="peerCount" id="11" type="int32" description="Slaves that a master counts; 1 for a slave that follows its master"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -52,6 +52,7 @@ class ArchitectureTest
     {
         check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage("io.perigee.journal..")
             .layer("inspect").definedBy("io.perigee.journal.inspect")
+            .layer("replica").definedBy("io.perigee.journal.replica")
             .layer("queue").definedBy("io.perigee.journal.queue")
             .layer("index").definedBy("io.perigee.journal.index")
             .layer("log").definedBy("io.perigee.journal.log")
@@ -59,8 +60,8 @@ class ArchitectureTest
             .whereLayer("inspect").mayNotBeAccessedByAnyLayer()
             .whereLayer("queue").mayOnlyBeAccessedByLayers("inspect")
             .whereLayer("index").mayOnlyBeAccessedByLayers("inspect")
-            .whereLayer("log").mayOnlyBeAccessedByLayers("inspect", "queue", "index")
-            .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("inspect", "log"));
+            .whereLayer("log").mayOnlyBeAccessedByLayers("inspect", "replica", "queue", "index")
+            .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("inspect", "replica", "log"));
     }
 
     @Test
@@ -129,6 +130,7 @@ class ArchitectureTest
             .layer("request").definedBy("io.perigee.broker.request")
             .layer("append").definedBy("io.perigee.broker.append")
             .layer("delivery").definedBy("io.perigee.broker.delivery")
+            .layer("replication").definedBy("io.perigee.broker.replication")
             .layer("search").definedBy("io.perigee.broker.search")
             .layer("checkpoint").definedBy("io.perigee.broker.checkpoint")
             .layer("session").definedBy("io.perigee.broker.session")
@@ -136,11 +138,12 @@ class ArchitectureTest
             .layer("delay").definedBy("io.perigee.broker.delay")
             .whereLayer("broker").mayNotBeAccessedByAnyLayer()
             .whereLayer("request").mayOnlyBeAccessedByLayers("broker")
-            .whereLayer("append").mayOnlyBeAccessedByLayers("broker", "request")
+            .whereLayer("append").mayOnlyBeAccessedByLayers("broker", "request", "replication")
+            .whereLayer("replication").mayOnlyBeAccessedByLayers("broker", "request", "delivery")
             .whereLayer("delivery").mayOnlyBeAccessedByLayers("broker")
             .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("broker")
             .whereLayer("search").mayOnlyBeAccessedByLayers("broker", "request")
-            .whereLayer("session").mayOnlyBeAccessedByLayers("broker", "request", "delivery", "search")
+            .whereLayer("session").mayOnlyBeAccessedByLayers("broker", "request", "delivery", "search", "replication")
             .whereLayer("metadata").mayOnlyBeAccessedByLayers(
                 "broker", "request", "append", "delivery", "search", "checkpoint")
             .whereLayer("delay").mayOnlyBeAccessedByLayers("broker", "request", "checkpoint", "metadata"));

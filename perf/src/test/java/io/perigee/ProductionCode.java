@@ -102,12 +102,12 @@ final class ProductionCode
     /** Types of the broker that other modules may use. */
     static final DescribedPredicate<JavaClass> BROKER_API = topLevelNames("io.perigee.broker.", Set.of(
         "Broker", "BrokerTopics", "config.BrokerContext", "config.BrokerCounters", "config.FailureCode",
-        "config.FlushMode"))
+        "config.FlushMode", "config.MasterAccess", "BrokerLauncher"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */
     static final DescribedPredicate<JavaClass> JOURNAL_API = resideInAnyPackage(
-        "io.perigee.journal", "io.perigee.journal.record", "io.perigee.journal.inspect")
+        "io.perigee.journal", "io.perigee.journal.record", "io.perigee.journal.inspect", "io.perigee.journal.replica")
         .or(topLevelNames("io.perigee.journal.", Set.of(
             "checkpoint.Checkpoint",
             "checkpoint.CheckpointWriter",
@@ -126,6 +126,7 @@ final class ProductionCode
             "log.LogReader",
             "log.LogRetention",
             "log.LogScrub",
+            "log.LogIdentity",
             "log.RemovalListener",
             "log.ReplayStart",
             "queue.ConsumeQueue",

@@ -16,6 +16,7 @@ public interface AckHandler
      * @param count             of sends.
      * @param status            of all of them: {@link io.perigee.protocol.ErrorCode#status()}, 0 if they were stored.
      *                          OUTCOME_UNKNOWN if the session was lost before an answer came.
+     *                          SLAVE_NOT_AVAILABLE if the master has stored them, but too few slaves have.
      * @param queueId           of all of them, -1 if they were not stored.
      * @param queueOffset       of the first, -1 if they were not stored.
      * @param position          of the first record in the log, -1 if they were not stored.

@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.ReplicaRole;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -25,6 +26,28 @@ public interface Admin extends AutoCloseable
     long EARLIEST = TopicFilter.EARLIEST;
     /** Stands for the end of each queue. */
     long LATEST = TopicFilter.LATEST;
+
+    /**
+     * A master or slave.
+     *
+     * @param role                 of it.
+     * @param appendPosition       end of its log.
+     * @param durablePosition      up to which that is on its disk.
+     * @param dispatchPosition     up to which it delivers messages.
+     * @param lastStoreTimestampMs of the last record of a slave.
+     * @param requiredSlaves       that a master waits for.
+     * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
+     */
+    record Replica(
+        ReplicaRole role,
+        long appendPosition,
+        long durablePosition,
+        long dispatchPosition,
+        long lastStoreTimestampMs,
+        int requiredSlaves,
+        int peerCount)
+    {
+    }
 
     /**
      * A consumer group at one broker.
@@ -198,11 +221,38 @@ public interface Admin extends AutoCloseable
     }
 
     /**
-     * List the brokers that have a topic.
+     * List the brokers that have a topic: for each name the master, or a slave if no master is registered.
      *
      * @param topic empty for all brokers.
      */
-    List<BrokerInfo> brokers(String topic);
+    default List<BrokerInfo> brokers(final String topic)
+    {
+        return BrokerInfo.onePerName(replicas(topic));
+    }
+
+    /**
+     * List the masters and slaves that have a topic.
+     *
+     * @param topic empty for all.
+     */
+    List<BrokerInfo> replicas(String topic);
+
+    /**
+     * Describe the master or slave that this admin is connected to.
+     */
+    Replica describeReplica();
+
+    /**
+     * Make the slave of {@link PerigeeClient#admin(BrokerInfo)} the master. It refuses while it reaches its master.
+     *
+     * @return its state at that moment; it serves as the master a little later.
+     */
+    Replica promote();
+
+    /**
+     * Set how many slaves must have a message, until the master is restarted.
+     */
+    void requireSlaves(int count);
 
     /**
      * Version of the protocol of the broker that has answered last, such as {@code 1.0}.

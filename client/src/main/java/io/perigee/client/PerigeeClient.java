@@ -3,6 +3,7 @@ package io.perigee.client;
 import io.perigee.client.admin.BrokerAdmin;
 import io.perigee.client.admin.CreatingRoutes;
 import io.perigee.client.publish.BrokerPublisher;
+import io.perigee.client.session.Connection;
 import io.perigee.client.session.RouteQueries;
 import io.perigee.client.subscribe.BrokerSubscriber;
 import io.perigee.protocol.ErrorCode;
@@ -141,13 +142,23 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
-     * Describe and change a given broker. Returns at once.
+     * Describe and change a given broker. While its master is away, a slave describes it. Returns at once.
      *
      * @return the admin, owned by the thread that uses it.
      */
     public Admin admin(final String brokerName)
     {
-        return new BrokerAdmin(context, brokerName, this::addSubscriber);
+        return new BrokerAdmin(context, brokerName, Connection.ANY_REPLICA, this::addSubscriber);
+    }
+
+    /**
+     * Describe and change one master or slave, of {@link Admin#replicas(String)}. Returns at once.
+     *
+     * @return the admin, owned by the thread that uses it.
+     */
+    public Admin admin(final BrokerInfo replica)
+    {
+        return new BrokerAdmin(context, replica.name(), replica.brokerId(), this::addSubscriber);
     }
 
     /**

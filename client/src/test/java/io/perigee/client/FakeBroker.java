@@ -356,6 +356,7 @@ public final class FakeBroker implements ClientTransport
             .term(term)
             .status(connectStatus.status())
             .protocolVersion(version)
+            .brokerId(0)
             .maxInFlight(Math.min(maxInFlight, connect.maxInFlight()))
             .maxMessageLengthBytes(maxMessageLength)
             .sessionTimeoutMs(connect.sessionTimeoutMs())

@@ -234,7 +234,7 @@ public final class FakeDatagrams implements DatagramTransport
                     .bootIdHigh(1)
                     .bootIdLow(2)
                     .term(3)
-                    .brokerId(i)
+                    .brokerId(0)
                     .readQueueCount(4)
                     .writeQueueCount(4)
                     .permission(6)

@@ -217,7 +217,7 @@ final class FakeDelivery
         final long pullId, final FakePull pull, final List<UnsafeBuffer> queue, final int recordsPerFrame)
     {
         final UnsafeBuffer frame = broker.reply();
-        recordsEncoder.wrapAndApplyHeader(frame, 0, headerEncoder);
+        recordsEncoder.wrapAndApplyHeader(frame, 0, headerEncoder).suggestedBrokerId(0);
         int length = 0;
         int count = 0;
         final int begin = recordsEncoder.limit() + 4;

@@ -16,7 +16,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.DeferredReporter;
 import io.perigee.broker.config.FailureCode;
-import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.config.Term;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delivery.DamagedRecordReporter;
@@ -25,6 +24,9 @@ import io.perigee.broker.delivery.Dispatcher;
 import io.perigee.broker.delivery.WakeQueue;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.replication.LogFetcher;
+import io.perigee.broker.replication.LogShipper;
+import io.perigee.broker.replication.SlaveAgent;
 import io.perigee.broker.request.AckStage;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Ingress;
@@ -35,6 +37,7 @@ import io.perigee.broker.request.MetadataCoordinator;
 import io.perigee.broker.request.RequestAdapter;
 import io.perigee.broker.request.ResponsePublisher;
 import io.perigee.broker.request.SendAdapter;
+import io.perigee.broker.request.SlaveSequencer;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.session.SessionPublisher;
@@ -45,49 +48,42 @@ import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.nameserver.Lineage;
+import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.AgentScheduler;
 import io.perigee.pipeline.Duty;
-import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.EventRing;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.pipeline.RingStage;
 import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
-import io.perigee.transport.RestingIdleStrategy;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.IdleStrategy;
 
-import java.util.LinkedHashMap;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.broker.config.BrokerContext.THREADING;
 
 /**
- * A standalone broker: one log with its topics, groups and sessions. {@link #launch(BrokerContext)} recovers the log
+ * A master or slave: one log with its topics, groups and sessions. {@link #launch(BrokerContext)} recovers the log
  * and starts the agents; {@link #close()} stops them and forces what is left.
  * <p>
  * Thread-safe unless a method says otherwise.
  */
 public final class Broker implements AutoCloseable
 {
-    private static final long HOUSEKEEPING_MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    private static final long HOUSEKEEPING_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long HOUSEKEEPING_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    private static final int HOUSEKEEPING_IDLES = 500;
     private static final int MAX_TRIM_STEPS = 1000;
-    private static final long ASYNC_FLUSHER_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long EPOCH_2026_MS = 1_767_225_600_000L;
 
     private final BrokerContext ctx;
@@ -97,7 +93,10 @@ public final class Broker implements AutoCloseable
     private final AgentScheduler scheduler;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
+    /** Null on a slave. */
     private LogSequencer sequencer;
+    /** Null on a master. */
+    private SlaveAgent slave;
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
@@ -106,7 +105,7 @@ public final class Broker implements AutoCloseable
     private final long startPosition;
     private boolean isClosed;
 
-    private Broker(final BrokerContext ctx)
+    Broker(final BrokerContext ctx)
     {
         this.ctx = ctx;
         final JournalContext journal = ctx.journal();
@@ -124,6 +123,10 @@ public final class Broker implements AutoCloseable
         ctx.positions().term(new Term(Math.max(commitLog.lastTerm() + 1, secondsSince2026(ctx.epochClock()))));
         try
         {
+            if (StoredRole.State.PROMOTED == ctx.storedRole())
+            {
+                ctx.storeRole(StoredRole.State.MASTER);
+            }
             snapshots.deleteAbove(startPosition);
             trimQueues();
             requestAcceptor = ctx.transport().listen(Lane.REQUEST);
@@ -138,7 +141,7 @@ public final class Broker implements AutoCloseable
     }
 
     /**
-     * Recover the log of a data directory and serve it.
+     * Recover the log of a data directory and serve it. A slave needs a {@link BrokerLauncher} instead.
      *
      * @param ctx that is concluded here.
      * @return the running broker.
@@ -231,6 +234,29 @@ public final class Broker implements AutoCloseable
         return new BrokerTopics(metadata.topics());
     }
 
+    /** What NameServers are told about this broker; the caller adds how to reach them. */
+    public RegistrationContext registration()
+    {
+        // With a token, a stranger cannot claim that a slave was promoted.
+        final String secret = commitLog.identity().originId() + " " + ctx.get(BrokerContext.ADMIN_TOKEN);
+        final long lineage = UUID.nameUUIDFromBytes(secret.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
+        return new RegistrationContext()
+            .nanoClock(ctx.nanoClock())
+            .topics(topics())
+            .address(ctx.transport().address())
+            .term(() -> isReady() ? term() : 0)
+            .logId(this::logId)
+            .lineage(new Lineage(lineage, commitLog.identity().promotions()))
+            .replacedHandler(this::onReplaced)
+            .brokerName(ctx.get(BrokerContext.NAME))
+            .brokerId(ctx.replica().brokerId());
+    }
+
+    public ReplicaRole role()
+    {
+        return ctx.replica().role();
+    }
+
     /**
      * Warnings about the data directory that did not prevent the start.
      *
@@ -241,21 +267,13 @@ public final class Broker implements AutoCloseable
         return commitLog.warnings();
     }
 
-    /**
-     * Position up to which the log is committed.
-     *
-     * @return absolute log position in bytes.
-     */
+    /** Position up to which the log is committed. */
     public long commitPosition()
     {
         return ctx.positions().commit().get();
     }
 
-    /**
-     * Position up to which messages can be read.
-     *
-     * @return absolute log position in bytes.
-     */
+    /** Position up to which messages can be read. */
     public long dispatchPosition()
     {
         return ctx.positions().dispatch().get();
@@ -275,6 +293,23 @@ public final class Broker implements AutoCloseable
             if (wasInterrupted)
             {
                 Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void onReplaced()
+    {
+        if (!ctx.replica().isSlave() && StoredRole.State.REPLACED != ctx.storedRole())
+        {
+            try
+            {
+                ctx.storeRole(StoredRole.State.REPLACED);
+                ctx.noticeHandler().accept(ErrorCode.MASTER_REPLACED.sentence() + ": this broker becomes its slave");
+                ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
+            }
+            catch (final JournalException ex)
+            {
+                failStop().onError(ex);
             }
         }
     }
@@ -306,7 +341,7 @@ public final class Broker implements AutoCloseable
         if (null != checkpointer && isReady() && end == positions.durable().get())
         {
             positions.commit().set(end);
-            while (positions.dispatch().get() < end)
+            while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition))
             {
                 dispatcher.perform(ctx.nanoClock().nanoTime());
                 consumeQueues.doWork();
@@ -362,23 +397,25 @@ public final class Broker implements AutoCloseable
         final Duty ingress = new Ingress(
             ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
             new RequestAdapter(searchRequests, ctx.get(BrokerContext.ADMIN_TOKEN)));
-        final UncommittedMetadata uncommitted = newUncommittedMetadata(recovery);
+        final LogReader replay = commitLog.newReader();
+        replay.seek(recovery.startPosition());
+        final UncommittedMetadata uncommitted = new UncommittedMetadata(metadata, replay);
         final RecordWriter writer = new RecordWriter(
             commitLog.appender(), commitLog.preparer().preparedLengthBytes(), ctx.positions().durable(),
             ctx.epochClock(), space, uncommitted, commitLog.lastStoreTimestampMs());
         final DelayedMessageLoader delayed = new DelayedMessageLoader(commitLog.newReader(), ctx.errorHandler());
-        sequencer = new LogSequencer(
-            ctx, stages[0], ring, writer,
+        final Duty logWriter = newSequencer(stages[0], ring, writer,
             new MessageAppender(writer, metadata, slab, largePayloads),
             new MetadataCoordinator(ctx, writer, metadata, uncommitted, commitLog, delayed), uncommitted, flushGate);
         dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
-        final DamagedRecordReporter damaged = new DamagedRecordReporter(ctx.counters().corruptRecords());
+        final DamagedRecordReporter damaged = new DamagedRecordReporter(
+            ctx.counters().corruptRecords(), null == slave ? (position) -> {} : slave::onDamage);
+        final LogShipper shipper = new LogShipper(ctx, commitLog);
         final Delivery delivery = new Delivery(
-            ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged);
+            ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(
-            ctx, stages[1], ring, new ResponsePublisher(topics), new SessionPublisher(ctx, commitLog.logId()),
-            slowClients);
+            ctx, stages[1], ring, new ResponsePublisher(ctx, topics), new SessionPublisher(ctx, logId()), slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);
@@ -386,46 +423,41 @@ public final class Broker implements AutoCloseable
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
+        final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        startHot(ingress, sequencer, dispatcher, delivery, ack);
-        scheduler.start(agent(flusher.roleName(), flusher), flusherIdleStrategy(flusherIdle));
+        threads.startHot(ingress, logWriter, dispatcher, delivery, ack);
+        threads.startFlusher(flusher, flusherIdle);
         keyIndex = new KeyIndex(commitLog);
-        final Duty searcher = new Searcher(
-            ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
-        startBackground(housekeeping.roleName(), housekeeping, checkpointer, searcher, delayed);
-        startBackground(delivery.prefetcher().roleName(), delivery.prefetcher());
-        startBackground(preparer.roleName(), preparer);
-        allocations.watch(threads());
-    }
-
-    private UncommittedMetadata newUncommittedMetadata(final BrokerRecovery recovery)
-    {
-        final LogReader reader = commitLog.newReader();
-        reader.seek(recovery.startPosition());
-
-        return new UncommittedMetadata(metadata, reader);
-    }
-
-    private void startHot(final Duty... duties)
-    {
-        if (ThreadingMode.SHARED == ctx.get(THREADING))
+        final Duty searcher = new Searcher(ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
+        threads.startBackground(housekeeping, checkpointer, searcher, delayed);
+        threads.startBackground(delivery.prefetcher(), shipper.loader());
+        threads.startBackground(preparer);
+        if (null != slave)
         {
-            scheduler.start(agent("hot", duties), newIdleStrategy());
+            threads.startBackground(slave);
         }
-        else
-        {
-            for (final Duty duty : duties)
-            {
-                scheduler.start(agent(duty.roleName(), duty), newIdleStrategy());
-            }
-        }
+        allocations.watch(threads.byName());
     }
 
-    /** Start an agent that no client waits for, so that it takes no core from the others. */
-    private void startBackground(final String roleName, final Duty... duties)
+    private Duty newSequencer(
+        final RingStage stage,
+        final EventRing<BrokerEvent> ring,
+        final RecordWriter writer,
+        final MessageAppender messages,
+        final MetadataCoordinator coordinator,
+        final UncommittedMetadata uncommitted,
+        final FlushGate flushGate)
     {
-        scheduler.start(agent(roleName, duties), new RestingIdleStrategy(
-            0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS));
+        if (!ctx.replica().isSlave())
+        {
+            sequencer = new LogSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, flushGate);
+            return sequencer;
+        }
+
+        final LogFetcher fetcher = new LogFetcher(ctx, commitLog, writer);
+        slave = new SlaveAgent(ctx, commitLog, fetcher);
+        consumeQueues.repairs(slave::onDamage);
+        return new SlaveSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, fetcher);
     }
 
     private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)
@@ -441,36 +473,6 @@ public final class Broker implements AutoCloseable
         return new Checkpointer(ctx, follower, task,
             new DurableMarks(checkpoints, ctx.positions().durable(), ctx.counters().durableMarks()),
             checkpoints.current().checkpointPosition());
-    }
-
-    private Map<String, Thread> threads()
-    {
-        final Map<String, Thread> threads = new LinkedHashMap<>();
-        scheduler.threads().forEach((thread) -> threads.put(thread.getName(), thread));
-        threads.putAll(ctx.transport().threads());
-
-        return threads;
-    }
-
-    private DutyAgent agent(final String roleName, final Duty... duties)
-    {
-        return new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties);
-    }
-
-    private IdleStrategy newIdleStrategy()
-    {
-        return ctx.get(IDLE_STRATEGY)
-            .newStrategy(ctx.positions().append()::get, ctx.counters().sessions()::get, ctx.nanoClock());
-    }
-
-    private IdleStrategy flusherIdleStrategy(final SignalledIdleStrategy signalled)
-    {
-        if (FlushMode.SYNC == ctx.get(FLUSH_MODE))
-        {
-            return IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : signalled;
-        }
-
-        return new BackoffIdleStrategy(1, 1, ASYNC_FLUSHER_MAX_PARK_NS / 2, ASYNC_FLUSHER_MAX_PARK_NS);
     }
 
     /**

@@ -21,6 +21,7 @@ final class BrokerEntry
     private String cluster;
     private long incarnation;
     private long logId;
+    private Lineage lineage = Lineage.NONE;
     private long term;
     private boolean hasAnswered;
     private boolean isChanged;
@@ -83,6 +84,16 @@ final class BrokerEntry
     long logId()
     {
         return logId;
+    }
+
+    Lineage lineage()
+    {
+        return lineage;
+    }
+
+    void lineage(final Lineage newLineage)
+    {
+        lineage = newLineage;
     }
 
     int topicCount()

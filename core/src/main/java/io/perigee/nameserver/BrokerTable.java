@@ -102,6 +102,13 @@ final class BrokerTable
         return null;
     }
 
+    /** Whether a master or slave of a name, which has answered a query, has a log that replaces another one. */
+    boolean isReplaced(final String brokerName, final Lineage lineage)
+    {
+        return brokers.values().stream().anyMatch((entry) ->
+            entry.hasAnswered() && entry.brokerName().equals(brokerName) && entry.lineage().replaces(lineage));
+    }
+
     boolean hasRoomFor(final BrokerEntry entry, final String topicName, final int topicsAdded)
     {
         return topicCount + topicsAdded < maxTopics || null != entry.topic(topicName);

@@ -152,7 +152,7 @@ public final class NameServer implements Agent
         final int firstBroker = Math.max(0, routeQuery.firstBroker());
         final String topicName = routeQuery.topicName();
         counters.onQuery();
-        send(sender, reply.route(correlationId, topicName, firstBroker, table));
+        send(sender, reply.route(correlationId, topicName, routeQuery.scope(), firstBroker, table));
     }
 
     private void onRegister(final InetSocketAddress sender, final DirectBuffer buffer, final int offset)
@@ -176,6 +176,12 @@ public final class NameServer implements Agent
         {
             counters.onInvalidDatagram();
             send(sender, reply.registered(correlationId, ErrorCode.REQUEST_INVALID, 0));
+            return;
+        }
+
+        if (0 == brokerRegister.brokerId() && table.isReplaced(brokerName, lineage()))
+        {
+            send(sender, reply.registered(correlationId, ErrorCode.MASTER_REPLACED, 0));
             return;
         }
 
@@ -210,6 +216,11 @@ public final class NameServer implements Agent
     private boolean admitRival(final BrokerEntry entry, final InetSocketAddress rival, final long correlationId)
     {
         final IdentityCheck.Verdict verdict = checkIdentity(entry);
+        if (lineage().replaces(entry.lineage()))
+        {
+            // If the old master is alive, the query makes it register again, and so it is told.
+            return true;
+        }
         if (IdentityCheck.Verdict.REFUSE == verdict)
         {
             send(rival, reply.registered(correlationId, ErrorCode.BROKER_NAME_TAKEN, 0));
@@ -272,6 +283,7 @@ public final class NameServer implements Agent
         final int topicCountBefore = entry.topicCount();
         entry.onBeat(sender, incarnation, logId(), term, cluster(), address, nowNs);
 
+        entry.lineage(lineage());
         ErrorCode status = ErrorCode.OK;
         if (entry.onVersion(brokerRegister.topicsVersion()))
         {
@@ -306,6 +318,13 @@ public final class NameServer implements Agent
     {
         final long logId = brokerRegister.logId();
         return BrokerRegisterDecoder.logIdNullValue() == logId ? 0 : logId;
+    }
+
+    /** Frames before version 9 have none. */
+    private Lineage lineage()
+    {
+        return brokerRegister.promotions() < 0 ?
+            Lineage.NONE : new Lineage(brokerRegister.lineage(), brokerRegister.promotions());
     }
 
     private String cluster()

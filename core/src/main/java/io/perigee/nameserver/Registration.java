@@ -195,6 +195,8 @@ final class Registration implements AutoCloseable
             .controlPort(address.controlPort())
             .topicCount(roundTopicCount)
             .logId(context.logId().getAsLong())
+            .lineage(context.lineage().id())
+            .promotions(context.lineage().promotions())
             .cluster(context.get(CLUSTER));
         encodeTopics();
         register
@@ -292,7 +294,11 @@ final class Registration implements AutoCloseable
 
     private void reportRefusal(final ErrorCode status)
     {
-        if (status != lastRefusal)
+        if (ErrorCode.MASTER_REPLACED == status)
+        {
+            context.replacedHandler().run();
+        }
+        else if (status != lastRefusal)
         {
             lastRefusal = status;
             errorHandler.onError(new IllegalStateException(

@@ -42,6 +42,8 @@ public final class RegistrationContext extends Settings<RegistrationContext>
     private BrokerAddress address;
     private LongSupplier term = () -> 1;
     private LongSupplier logId = () -> 0;
+    private Lineage lineage = Lineage.NONE;
+    private Runnable replacedHandler = () -> {};
     private String brokerName;
     private int brokerId;
     private long incarnation;
@@ -157,6 +159,29 @@ public final class RegistrationContext extends Settings<RegistrationContext>
     public RegistrationContext logId(final LongSupplier supplier)
     {
         logId = supplier;
+        return this;
+    }
+
+    public Lineage lineage()
+    {
+        return lineage;
+    }
+
+    public RegistrationContext lineage(final Lineage ofLog)
+    {
+        lineage = ofLog;
+        return this;
+    }
+
+    /** Called when a NameServer has a broker whose log replaces that of this master. */
+    public Runnable replacedHandler()
+    {
+        return replacedHandler;
+    }
+
+    public RegistrationContext replacedHandler(final Runnable handler)
+    {
+        replacedHandler = handler;
         return this;
     }
 

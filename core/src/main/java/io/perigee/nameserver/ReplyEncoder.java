@@ -10,6 +10,7 @@ import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RegisterReplyEncoder;
 import io.perigee.protocol.RouteQueryDecoder;
 import io.perigee.protocol.RouteReplyEncoder;
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramPort;
 import org.agrona.DirectBuffer;
@@ -19,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Writes a NameServer's replies and queries into one buffer, each from offset 0.
@@ -61,9 +63,13 @@ final class ReplyEncoder
             encodedLength(address.driverDirectory()) > MAX_TEXT_LENGTH;
     }
 
-    int route(final long correlationId, final String topicName, final int firstBroker, final BrokerTable table)
+    int route(
+        final long correlationId, final String name, final int scope, final int firstBroker, final BrokerTable table)
     {
-        final ErrorCode status = select(topicName, firstBroker, table);
+        final String topicName = RouteScope.NAMED_MASTER == scope ? "" : name;
+        final Predicate<BrokerEntry> isInScope = (entry) -> RouteScope.REPLICAS == scope ||
+            0 == entry.brokerId() && (RouteScope.NAMED_MASTER != scope || name.equals(entry.brokerName()));
+        final ErrorCode status = select(topicName, isInScope, firstBroker, table);
         routeReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .status(status.status())
@@ -126,13 +132,14 @@ final class ReplyEncoder
         return MessageHeaderEncoder.ENCODED_LENGTH + errorReply.encodedLength();
     }
 
-    private ErrorCode select(final String topicName, final int firstBroker, final BrokerTable table)
+    private ErrorCode select(
+        final String topicName, final Predicate<BrokerEntry> isInScope, final int firstBroker, final BrokerTable table)
     {
         int length = ROUTE_HEADER_LENGTH;
         brokerCount = 0;
         for (final BrokerEntry entry : table.brokers())
         {
-            if (topicName.isEmpty() || null != entry.topic(topicName))
+            if (isInScope.test(entry) && (topicName.isEmpty() || null != entry.topic(topicName)))
             {
                 if (brokerCount >= firstBroker && length <= DatagramPort.MAX_DATAGRAM_LENGTH)
                 {

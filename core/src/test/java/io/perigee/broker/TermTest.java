@@ -2,6 +2,7 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
@@ -49,7 +50,8 @@ class TermTest
     void shouldIgnoreAClockBeyondTheTermsOfRecords()
     {
         final long nowNs = TimeUnit.DAYS.toNanos(200 * 365);
-        try (BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (settings) -> {}, nowNs))
+        try (BrokerFixture fixture = new BrokerFixture(
+            FlushMode.SYNC, (ctx) -> ctx.journal().storageIo(new SimulatedStorageIo()), nowNs))
         {
             assertEquals(1, fixture.broker().term());
         }

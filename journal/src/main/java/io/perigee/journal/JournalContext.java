@@ -50,6 +50,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<String> BROKER_NAME = internal("");
     /** Identity of a log that is new or branches off in this start; 0 for the time in nanoseconds. */
     public static final Setting<Long> NEW_LOG_ID = internal(0L);
+    /** Whether a slave becomes the master in this start: its log branches off. */
+    public static final Setting<Boolean> IS_PROMOTED = internal(false);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */
@@ -68,7 +70,7 @@ public final class JournalContext extends Settings<JournalContext>
     /** Longest name of a broker, in characters. */
     static final int BROKER_NAME_LENGTH_MAX = 1000;
 
-    private StorageIo storageIo;
+    private StorageIo storageIo = new FileStorageIo();
     private EpochClock epochClock = SystemEpochClock.INSTANCE;
 
     /**
@@ -89,7 +91,6 @@ public final class JournalContext extends Settings<JournalContext>
             "a position that a start has named");
         require(get(BROKER_NAME).length() <= BROKER_NAME_LENGTH_MAX,
             "the name of the broker must have at most " + BROKER_NAME_LENGTH_MAX + " characters");
-        storageIo = null == storageIo ? new FileStorageIo() : storageIo;
         return 0 == get(NEW_LOG_ID) ? set(NEW_LOG_ID, SystemEpochNanoClock.INSTANCE.nanoTime()) : this;
     }
 

@@ -7,6 +7,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -51,6 +52,12 @@ final class PeerComparison
             }
         });
         report.addPeer(node);
+        if (series.settings().slaves() > 0)
+        {
+            report.addLines(List.of(String.format(Locale.ROOT, "  lag of the slaves: p50 %.0f us  p99 %.0f us",
+                series.spread((result) -> result.json().at("/slaveLagUs/p50").asDouble()).median(),
+                series.spread((result) -> result.json().at("/slaveLagUs/p99").asDouble()).median())));
+        }
         report.addLines(RigTable.table(RigCommand.title(peer.settings()), peer));
         if (!ratios.isEmpty())
         {
@@ -74,9 +81,12 @@ final class PeerComparison
             final List<String> percentiles = first.json().has("latencyUs") ? LatencySummary.NAMES : List.of();
             percentiles.forEach((name) ->
                 ratios.put(name, ratio((result) -> result.json().path("latencyUs").path(name).asDouble())));
-            if (first.json().has("throughput"))
+            for (final String name : List.of("throughput", "serverCpuUs"))
             {
-                ratios.put("throughput", ratio((result) -> result.json().path("throughput").asDouble()));
+                if (first.json().has(name))
+                {
+                    ratios.put(name, ratio((result) -> result.json().path(name).asDouble()));
+                }
             }
         }
         return ratios;

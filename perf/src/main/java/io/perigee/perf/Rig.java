@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.DisturbanceProcess;
@@ -9,11 +10,13 @@ import io.perigee.perf.process.JavaCommand;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Shutdown;
 import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
+import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -197,7 +200,7 @@ final class Rig
         {
             broker.awaitLine("ready ", READY_TIMEOUT);
             return null != settings.during() && settings.during().hasClients() ?
-                runBesideClients(settings, broker) : runLoad(settings, broker);
+                runBesideClients(settings, broker) : runBesideSlaves(settings, broker);
         }
     }
 
@@ -220,9 +223,38 @@ final class Rig
         try (ChildProcess clients = start("the disturbance", DisturbanceProcess.class, false, settings, "clients"))
         {
             clients.awaitLine("ready", FILL_TIMEOUT);
-            final LoadResult result = runLoad(settings, broker);
+            final LoadResult result = runBesideSlaves(settings, broker);
             clients.checkAlive();
             return result;
+        }
+    }
+
+    private LoadResult runBesideSlaves(final LoadSettings settings, final ChildProcess broker)
+    {
+        final boolean isCopy = Disturbance.COPY == settings.during();
+        final List<ChildProcess> slaves = new ArrayList<>();
+        final Path data = workspace.newDirectory(dataParent, "slaves-" + runNumber);
+        try
+        {
+            for (int i = 0; i < (isCopy ? 1 : settings.slaves()); i++)
+            {
+                final List<String> arguments =
+                    BrokerCommand.slaveArguments(settings, data.resolve("slave-" + i), workspace.newDriverDirectory());
+                slaves.add(new ChildProcess("the slave", JavaCommand.of(
+                    jvmFlags.of(false, List.of("-Dperigee.client.transport=udp")), BrokerCommand.MAIN_CLASS, arguments),
+                    settings.resultDirectory().resolve("slave-" + i + ".log")));
+                slaves.get(i).awaitLine(isCopy ? "copying " : "following ", READY_TIMEOUT);
+            }
+
+            final LoadResult result = runLoad(settings, broker);
+            slaves.forEach(ChildProcess::checkAlive);
+            return isCopy && slaves.get(0).hasLine("ready ") ?
+                result.judge("the copy was over before the measurement: raise --replay-bytes") : result;
+        }
+        finally
+        {
+            CloseHelper.closeAll(slaves);
+            IoUtil.delete(data.toFile(), true);
         }
     }
 
@@ -233,11 +265,14 @@ final class Rig
 
     private static List<String> brokerFlags(final LoadSettings settings)
     {
-        return null == settings.during() ? List.of() : settings.during().brokerFlags();
+        return null == settings.during() ?
+            List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.requiredSlaves()) :
+            settings.during().brokerFlags();
     }
 
     private LoadResult runLoad(final LoadSettings settings, final ChildProcess server)
     {
+        settings.serverPid(null == server ? 0 : server.pid());
         try (ChildProcess load = start(
             "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
         {

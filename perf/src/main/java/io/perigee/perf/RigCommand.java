@@ -68,7 +68,7 @@ abstract class RigCommand implements Callable<Integer>
         final List<LoadSettings> loads = new ArrayList<>(options.isWithLimits() ? List.of(limits) : List.of());
         if (null != options.peer())
         {
-            loads.add(settings.copy().isClassic(false).peer(options.peer()));
+            loads.add(settings.copy().isClassic(false).slaves(0, 0).peer(options.peer()));
         }
         loads.add(settings);
         return loads;

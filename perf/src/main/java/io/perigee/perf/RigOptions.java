@@ -106,6 +106,14 @@ final class RigOptions
             "and Subscriber, and print the ratios")
     private String api;
 
+    @Option(names = "--slaves", paramLabel = "N",
+        description = "attach slaves over UDP, in turn with a standalone broker, and print the ratios")
+    private int slaves;
+
+    @Option(names = "--level", paramLabel = "master|replicated", defaultValue = "master",
+        description = "whether an acknowledgement waits for the slaves (default: ${DEFAULT-VALUE})")
+    private String level;
+
     @Option(names = "--out", paramLabel = "DIR", description = "directory for result.json, .hlog and .hgrm files")
     private Path outDirectory;
 
@@ -121,6 +129,7 @@ final class RigOptions
     LoadSettings toSettings(final Workload workload)
     {
         check();
+        checkSlaves(workload);
         if (Workload.SOAK == workload && null != peer)
         {
             throw invalid("--peer is an option of run, throughput and limits");
@@ -141,6 +150,7 @@ final class RigOptions
             .forceBytes((int)(null == forceBytes ? RecordLayout.recordLength((int)sizeBytes) : forceBytes))
             .nameserver(nameserver)
             .isSingleJvm(isSingleJvm)
+            .slaves(slaves, "replicated".equalsIgnoreCase(level) ? slaves : 0)
             .isClassic(null != api)
             .flush(flush.toLowerCase(Locale.ROOT))
             .threading(threading.toLowerCase(Locale.ROOT));
@@ -181,7 +191,7 @@ final class RigOptions
     /** What to compare with; null for nothing. */
     Peer peer()
     {
-        return null != peer ? Peer.ARCHIVE : null != api ? Peer.PUBLISHER : null;
+        return null != peer ? Peer.ARCHIVE : null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
     }
 
     boolean isJson()
@@ -231,6 +241,20 @@ final class RigOptions
         if (null != peer && !nameserver.isEmpty())
         {
             throw invalid("--peer and --nameserver exclude each other");
+        }
+    }
+
+    private void checkSlaves(final Workload workload)
+    {
+        checkName("--level", level, List.of("master", "replicated"));
+        checkRange("--slaves", slaves, "master".equalsIgnoreCase(level) ? 0 : 1, BrokerContext.MAX_SLAVES);
+        if (slaves > 0 && (Workload.SOAK == workload || Workload.ECHO == workload))
+        {
+            throw invalid("--slaves is an option of run and throughput");
+        }
+        if (slaves > 0 && (isSingleJvm || !nameserver.isEmpty() || null != api))
+        {
+            throw invalid("--slaves cannot be combined with --single-jvm, --nameserver or --api");
         }
     }
 

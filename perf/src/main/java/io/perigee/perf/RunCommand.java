@@ -25,7 +25,7 @@ final class RunCommand extends RigCommand
 {
     private static final int DEFAULT_RUNS = 5;
     private static final List<String> DISTURBANCES =
-        List.of("roll", "retention", "replay", "topics", "connects", "polls");
+        List.of("roll", "retention", "replay", "topics", "connects", "polls", "copy");
     private static final String BOUNDED = "p999";
     private static final double MAX_RATIO = 1.5;
 
@@ -37,11 +37,11 @@ final class RunCommand extends RigCommand
         description = "measure with and without this work of the broker, in turn: roll (segments of 64 MiB are " +
             "filled), retention (segments are also deleted), replay (a group reads the log from its " +
             "start), topics (there are 10,000 more topics), connects (a client connects and leaves every " +
-            "100 ms), polls (10,000 other queues have long polls)")
+            "100 ms), polls (10,000 other queues have long polls), copy (an empty slave copies a long log)")
     private String during;
 
     @Option(names = "--replay-bytes", paramLabel = "BYTES", defaultValue = "5GiB", converter = Converters.Bytes.class,
-        description = "--during replay: length of the log that is replayed (default: ${DEFAULT-VALUE})")
+        description = "--during replay or copy: length of the log (default: ${DEFAULT-VALUE})")
     private long replayBytes;
 
     @Spec
@@ -62,7 +62,7 @@ final class RunCommand extends RigCommand
         if (null != during && (isCompared || settings.isSingleJvm() || !settings.nameserver().isEmpty()))
         {
             throw new ParameterException(spec.commandLine(),
-                "--during cannot be combined with --limits, --peer, --api, --single-jvm or --nameserver");
+                "--during cannot be combined with --limits, --peer, --api, --slaves, --single-jvm or --nameserver");
         }
     }
 

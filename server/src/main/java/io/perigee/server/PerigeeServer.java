@@ -1,21 +1,26 @@
 package io.perigee.server;
 
 import io.perigee.broker.Broker;
+import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.MasterAccess;
 import io.perigee.client.NameServerAddresses;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
-import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientTransport;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.ModuleFlags;
+import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.AeronServerTransport;
 import io.perigee.transport.aeron.driver.DriverAccess;
@@ -24,6 +29,7 @@ import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 
 import java.net.InetSocketAddress;
@@ -33,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CancellationException;
 
 import static io.perigee.server.PerigeeServerContext.BROKER_PORT;
 import static io.perigee.server.PerigeeServerContext.NAMESERVERS;
@@ -67,7 +74,7 @@ public final class PerigeeServer implements AutoCloseable
     }
 
     /**
-     * Start a server. The broker accepts clients and registers while this returns.
+     * Start a server. The broker accepts clients and registers while this returns. A new slave copies its master first.
      *
      * @param context is concluded here.
      * @throws RuntimeException if the start fails; everything is closed then.
@@ -185,31 +192,59 @@ public final class PerigeeServer implements AutoCloseable
         launched.add(port);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
-        final BrokerContext brokerContext = brokerContext();
-        broker = Broker.launch(brokerContext);
+        final BrokerContext brokerContext = brokerContext().noticeHandler(this::onNotice);
+        final List<InetSocketAddress> nameServers = nameServers();
+        if (!context.hasNameServer())
+        {
+            brokerContext.masterAccess(new MasterAccess(masterLinks(), datagrams, nameServers));
+        }
+        broker = launchBroker(brokerContext);
         launched.add(broker);
 
         // Only now does the broker hold the lock of the directory. The log is closed last.
         launched.add(0, log.open(context.get(JournalContext.DIRECTORY), "perigee " + BuildVersion.current() + " pid " +
             ProcessHandle.current().pid() + " java " + Runtime.version() + " term " + broker.term() + " " + context));
         broker.warnings().forEach((warning) -> log.line("warning " + warning));
-        registration = new RegistrationAgent(new RegistrationContext()
+        registration = new RegistrationAgent(broker.registration()
             .setAll(context)
             .transport(datagrams)
-            .nameServers(nameServers())
-            .topics(broker.topics())
-            .term(() -> broker.isReady() ? broker.term() : 0)
-            .logId(broker::logId)
-            .brokerName(brokerContext.get(BrokerContext.NAME))
+            .nameServers(nameServers)
             // Clients can derive the broker's own incarnation from their session ids.
             .incarnation(new SecureRandom().nextLong())
-            .address(transport.address())
             .warningHandler(this::warn)
             .errorHandler((refusal) -> warn(refusal.getMessage())));
         launched.add(NameServerProcess.start(log, null == port ? new CompositeAgent(registration, log.agent()) :
             new CompositeAgent(NameServerProcess.newNameServer(
                 context, port, new NameServerCounters(transport.counters()), log), registration, log.agent())));
         launched.add(() -> log.line("stopping"));
+    }
+
+    private Broker launchBroker(final BrokerContext brokerContext)
+    {
+        final IdleStrategy idleStrategy = new RestingIdleStrategy();
+        try (BrokerLauncher launcher = new BrokerLauncher(brokerContext))
+        {
+            launcher.doWork();
+            while (null == launcher.broker())
+            {
+                if (null != fault || context.isCancelled() || Thread.currentThread().isInterrupted())
+                {
+                    throw null != fault ? fault : new CancellationException("the start was interrupted");
+                }
+                idleStrategy.idle(launcher.doWork());
+            }
+            return launcher.broker();
+        }
+    }
+
+    /** Over UDP, the links of a slave to its master go through the media driver of this server. */
+    private ClientTransport masterLinks()
+    {
+        final AeronClientContext links = new AeronClientContext().errorHandler(log);
+        links.driver().set(MediaDriverContext.IS_EXTERNAL, true).set(MediaDriverContext.DIRECTORY, driverDirectory());
+        final ClientTransport launchedLinks = AeronClientTransport.launch(links);
+        launched.add(launchedLinks);
+        return launchedLinks;
     }
 
     private AeronServerContext transportContext()
@@ -247,6 +282,12 @@ public final class PerigeeServer implements AutoCloseable
         return brokerContext;
     }
 
+    private void onNotice(final String notice)
+    {
+        log.line(notice);
+        context.noticeHandler().accept(notice);
+    }
+
     private void warn(final String warning)
     {
         log.line("warning " + warning);
@@ -257,7 +298,9 @@ public final class PerigeeServer implements AutoCloseable
     {
         if (null == fault)
         {
-            fault = new CommandException(code, sentence + log.lastErrorInBrackets());
+            final TransportException refusal = log.lastError(code);
+            fault = new CommandException(
+                code, null == refusal ? sentence + log.lastErrorInBrackets() : refusal.getMessage());
             context.faultHandler().run();
         }
     }

@@ -13,6 +13,7 @@ import io.perigee.transport.aeron.driver.MediaDriverContext;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import static io.perigee.settings.Setting.count;
@@ -37,6 +38,8 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     private static final int BROKER_PORT_COUNT = 2;
 
     private final Map<String, Integer> topics = new TreeMap<>();
+    private Consumer<String> noticeHandler = (notice) -> {};
+    private BooleanSupplier cancellation = () -> false;
     private Runnable faultHandler = () -> {};
     private Consumer<String> warningHandler = (warning) -> {};
 
@@ -100,6 +103,30 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     {
         warningHandler = handler;
         return this;
+    }
+
+    /** Receives the progress of a slave and changes of the role, which are also in the server's log. Any thread. */
+    public Consumer<String> noticeHandler()
+    {
+        return noticeHandler;
+    }
+
+    public PerigeeServerContext noticeHandler(final Consumer<String> handler)
+    {
+        noticeHandler = handler;
+        return this;
+    }
+
+    /** Set what ends a launch that waits for a master, with a CancellationException. */
+    public PerigeeServerContext cancellation(final BooleanSupplier isRequested)
+    {
+        cancellation = isRequested;
+        return this;
+    }
+
+    boolean isCancelled()
+    {
+        return cancellation.getAsBoolean();
     }
 
     /** Create a topic at the start if it does not exist. */

@@ -1,6 +1,8 @@
 package io.perigee.server;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.Failures;
+import io.perigee.transport.TransportException;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
@@ -17,7 +19,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -30,6 +34,7 @@ final class ServerLog implements ErrorHandler
     static final String FILE_NAME = "server.log";
     private static final String OLD_SUFFIX = ".1";
     private static final long MAX_FILE_LENGTH = 16L * 1024 * 1024;
+    private static final int MAX_EARLY_LINES = 100;
     private static final int ERROR_BUFFER_LENGTH = 256 * 1024;
     private static final long SCAN_INTERVAL_MS = TimeUnit.SECONDS.toMillis(1);
     private static final long REPEAT_INTERVAL_MS = TimeUnit.MINUTES.toMillis(1);
@@ -42,6 +47,8 @@ final class ServerLog implements ErrorHandler
     private final Map<Long, Written> written = new HashMap<>();
     private final EpochClock epochClock;
     private final DistinctErrorLog errors;
+    /** Lines from before the file is open. */
+    private final List<String> earlyLines = new ArrayList<>();
     private Writer writer;
     private long nextScanMs;
     private volatile Throwable lastError;
@@ -79,16 +86,21 @@ final class ServerLog implements ErrorHandler
     }
 
     /** Writes to something else. Closing the result writes the remaining errors. */
-    AutoCloseable open(final Writer target, final String firstLine)
+    synchronized AutoCloseable open(final Writer target, final String firstLine)
     {
         writer = target;
         line(firstLine);
+        earlyLines.forEach(this::line);
 
         return this::close;
     }
 
     synchronized void line(final String text)
     {
+        if (null == writer && earlyLines.size() < MAX_EARLY_LINES)
+        {
+            earlyLines.add(text);
+        }
         if (null != writer)
         {
             try
@@ -102,6 +114,12 @@ final class ServerLog implements ErrorHandler
                 lastError = ignore;
             }
         }
+    }
+
+    /** The last error, if it has this code and a sentence of its own; otherwise null. */
+    TransportException lastError(final ErrorCode code)
+    {
+        return lastError instanceof TransportException error && code == error.code() ? error : null;
     }
 
     /** The last error, as the end of a sentence. */

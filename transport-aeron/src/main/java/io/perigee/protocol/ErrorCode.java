@@ -168,9 +168,31 @@ public enum ErrorCode
     /** The broker is shutting down. */
     SHUTTING_DOWN(5001, "the broker is shutting down", "Connect again in a moment."),
     /** The session belonged to a term that is over. */
-    TERM_ENDED(5002, "the broker has started another term", "Connect again in a moment.");
+    TERM_ENDED(5002, "the broker has started another term", "Connect again in a moment."),
 
-    private static final ErrorCode[] BY_STATUS = new ErrorCode[5003];
+    /** The request needs the master. */
+    NOT_MASTER(6001, "the broker is a slave", "Start its master, or promote a slave."),
+    /** The message is stored, and invisible until enough slaves have it. */
+    SLAVE_NOT_AVAILABLE(6002, "the master has stored the message, but too few slaves have",
+        "Do not send it again. Start a slave, or lower the required slaves; consumers get it then."),
+    /** The message is not stored. */
+    SLAVES_BEHIND(6003, "too many messages wait for slaves",
+        "Start a slave, or lower the required slaves; then send again."),
+    /** Another replica, or this one later, may have the message. */
+    OFFSET_NOT_AVAILABLE(6004, "the replica cannot serve the offset now", "Pull again in a moment."),
+    /** A slave and its master have different records. */
+    LOG_DIVERGED(6005, "the log of the slave does not match that of its master",
+        "If the master is right, start the slave with an empty directory; else stop the master and promote the slave."),
+    /** The master's log continues that of the slave under another id. */
+    LOG_BRANCHED(6006, "the log of the master has a new identity", "The slave adopts it by itself."),
+    /** A promotion would make two masters. */
+    MASTER_ALIVE(6007, "the master can still be reached", "Stop it first."),
+    /** A NameServer has a newer branch of the log. */
+    MASTER_REPLACED(6008, "a slave of this master was promoted", "The broker becomes a slave by itself."),
+    /** The broker has to be launched again. */
+    ROLE_CHANGED(6009, "the role of the broker has changed", "Launch it again.");
+
+    private static final ErrorCode[] BY_STATUS = new ErrorCode[6010];
 
     static
     {

@@ -96,6 +96,15 @@ public final class FrameGuard
         bytes(RecordsDecoder.TEMPLATE_ID, RecordsDecoder.BLOCK_LENGTH);
         bytes(RecordPartDecoder.TEMPLATE_ID, RecordPartDecoder.BLOCK_LENGTH);
         texts(PullEndDecoder.TEMPLATE_ID, PullEndDecoder.BLOCK_LENGTH, 0);
+        texts(LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.BLOCK_LENGTH, 0);
+        bytes(LogBytesDecoder.TEMPLATE_ID, LogBytesDecoder.BLOCK_LENGTH);
+        texts(LogAckDecoder.TEMPLATE_ID, LogAckDecoder.BLOCK_LENGTH, 0);
+        texts(LogRefusalDecoder.TEMPLATE_ID, LogRefusalDecoder.BLOCK_LENGTH, 0);
+        texts(SnapshotFetchDecoder.TEMPLATE_ID, SnapshotFetchDecoder.BLOCK_LENGTH, 0);
+        bytes(SnapshotPartDecoder.TEMPLATE_ID, SnapshotPartDecoder.BLOCK_LENGTH);
+        texts(ReplicaRequestDecoder.TEMPLATE_ID, ReplicaRequestDecoder.BLOCK_LENGTH, 0);
+        texts(ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.BLOCK_LENGTH, 0);
+
         texts(RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.BLOCK_LENGTH, 1);
         texts(RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BLOCK_LENGTH, 0);
         group(RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BrokersDecoder.sbeBlockLength(), 3);
@@ -107,6 +116,10 @@ public final class FrameGuard
         texts(IdentityReplyDecoder.TEMPLATE_ID, IdentityReplyDecoder.BLOCK_LENGTH, 0);
         texts(ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, 1);
 
+        grown(9, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.brokerIdEncodingOffset());
+        grown(9, RecordsDecoder.TEMPLATE_ID, RecordsDecoder.suggestedBrokerIdEncodingOffset());
+        grown(9, RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.scopeEncodingOffset());
+        grown(9, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.lineageEncodingOffset());
         grown(8, MessageQueryReplyDecoder.TEMPLATE_ID, MessageQueryReplyDecoder.backlogBytesEncodingOffset());
         grown(6, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.clusterEncodingOffset());
         grown(6, GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.memberIdEncodingOffset());

@@ -38,6 +38,7 @@ final class FrameSamples
         addRequestFrames();
         addDeliveryFrames();
         addNameServerFrames();
+        addReplicationFrames();
     }
 
     static Set<Integer> templateIdsInSchema()
@@ -158,6 +159,18 @@ final class FrameSamples
         add(begin(new RecordsEncoder()).putRecords(BODY, 0, BODY.length), new RecordsDecoder());
         add(begin(new RecordPartEncoder()).putSlice(BODY, 0, BODY.length), new RecordPartDecoder());
         add(begin(new PullEndEncoder()), new PullEndDecoder());
+    }
+
+    private void addReplicationFrames()
+    {
+        add(begin(new LogFetchEncoder()), new LogFetchDecoder());
+        add(begin(new LogBytesEncoder()).putBytes(BODY, 0, BODY.length), new LogBytesDecoder());
+        add(begin(new LogAckEncoder()), new LogAckDecoder());
+        add(begin(new LogRefusalEncoder()), new LogRefusalDecoder());
+        add(begin(new SnapshotFetchEncoder()), new SnapshotFetchDecoder());
+        add(begin(new SnapshotPartEncoder()).putBytes(BODY, 0, BODY.length), new SnapshotPartDecoder());
+        add(begin(new ReplicaRequestEncoder()), new ReplicaRequestDecoder());
+        add(begin(new ReplicaReplyEncoder()), new ReplicaReplyDecoder());
     }
 
     private void addNameServerFrames()

@@ -113,7 +113,7 @@ public final class SimulatedLink implements ClientLink
     @Override
     public boolean isLocal()
     {
-        return !isRemote;
+        return !isRemote && !network.areHostsRemote();
     }
 
     public void connected(final boolean isNowConnected)

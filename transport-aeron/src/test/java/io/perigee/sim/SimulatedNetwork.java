@@ -27,6 +27,7 @@ public final class SimulatedNetwork
     private NetworkSettings settings;
     private FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
     private long nextLinkId = 1;
+    private boolean areHostsRemote;
 
     public SimulatedNetwork(final Simulation simulation, final NetworkSettings settings)
     {
@@ -44,6 +45,17 @@ public final class SimulatedNetwork
     public void settings(final NetworkSettings settings)
     {
         this.settings = settings;
+    }
+
+    /** Let servers take all their clients for those of other hosts. */
+    public void makeHostsRemote()
+    {
+        areHostsRemote = true;
+    }
+
+    boolean areHostsRemote()
+    {
+        return areHostsRemote;
     }
 
     /** Observe every frame. */

@@ -172,5 +172,29 @@ public enum TraceKind
     /** A listener got a message that one had failed on; detail: queue offset and retries. */
     MESSAGE_RETRIED,
     /** A dead letter was read; detail: queue offset. */
-    DEAD_LETTER
+    DEAD_LETTER,
+    /** A slave has begun to copy the log up to a snapshot. */
+    SLAVE_COPYING,
+    /** A slave has fallen behind the retention of its master. */
+    SLAVE_OUTDATED,
+    /** A bit of a slave's log was flipped. */
+    SLAVE_DAMAGED,
+    /** A start of a slave has found damage. */
+    SLAVE_DAMAGED_AT_START,
+    /** A slave has repaired records. */
+    SLAVE_REPAIRED,
+    /** A slave was promoted. */
+    SLAVE_PROMOTED,
+    /** A slave follows one that was promoted. */
+    SLAVE_BRANCHED,
+    /** A master has put its log aside. */
+    MASTER_REPLACED,
+    /** A slave that follows its master has delivered records. */
+    READ_BESIDE_MASTER,
+    /** A slave without a master has delivered records. */
+    READ_WITHOUT_MASTER,
+    /** A disk has run out of space. */
+    DISK_FULL,
+    /** A slave has got an empty disk. */
+    DISK_REPLACED
 }

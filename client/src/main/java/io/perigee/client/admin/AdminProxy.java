@@ -1,22 +1,32 @@
 package io.perigee.client.admin;
 
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.BrokerAlterEncoder;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
+import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.TopicAlterEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.protocol.TopicDeleteEncoder;
+
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 
 /**
  * Writes the requests of an admin.
  */
 final class AdminProxy extends RequestProxy
 {
+    private static final int MAX_KEY_LENGTH = 1024;
+
+    private final ReplicaRequestEncoder replicaEncoder = new ReplicaRequestEncoder();
     private final AuthorizeEncoder authorizeEncoder = new AuthorizeEncoder();
     private final TopicCreateEncoder topicCreateEncoder = new TopicCreateEncoder();
     private final TopicAlterEncoder topicAlterEncoder = new TopicAlterEncoder();
@@ -111,5 +121,31 @@ final class AdminProxy extends RequestProxy
             .groupId(groupId)
             .last(isLast ? 1 : 0);
         return write(offsetResetEncoder.encodedLength());
+    }
+
+    long replica(final int action, final int requiredSlaves)
+    {
+        replicaEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).action(action).requiredSlaves(requiredSlaves);
+        return write(replicaEncoder.encodedLength());
+    }
+
+    /** Check a key, and return what writes the search for it. */
+    LongSupplier keySearch(
+        final int kind,
+        final int topicId,
+        final String key,
+        final int maxCount,
+        final long beginTimestampMs,
+        final long endTimestampMs)
+    {
+        final int length = key.getBytes(StandardCharsets.UTF_8).length;
+        if (0 == length || length > MAX_KEY_LENGTH)
+        {
+            throw new PerigeeException(ErrorCode.REQUEST_INVALID,
+                "a key to search for must have 1 to " + MAX_KEY_LENGTH + " bytes, and this one has " + length);
+        }
+
+        return () -> search(
+            kind, topicId, 0, key, beginTimestampMs, endTimestampMs, 0, Math.min(maxCount, Admin.MAX_FOUND));
     }
 }

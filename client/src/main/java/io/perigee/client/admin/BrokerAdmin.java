@@ -21,12 +21,12 @@ import io.perigee.client.session.BrokerQuery;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.ReplicaAction;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,6 @@ import static io.perigee.client.ClientContext.ADMIN_TOKEN;
 public final class BrokerAdmin implements Admin, ConnectionHandler
 {
     private static final int FRAME_LIMIT = 16;
-    private static final int MAX_KEY_LENGTH = 1024;
     private static final Duration SEARCH_PAUSE = Duration.ofMillis(20);
 
     private final ClientContext context;
@@ -63,11 +62,14 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
      * @param subscribers makes the subscribers that read messages which a search has found.
      */
     public BrokerAdmin(
-        final ClientContext context, final String brokerName, final Function<Subscription, Subscriber> subscribers)
+        final ClientContext context,
+        final String brokerName,
+        final int brokerId,
+        final Function<Subscription, Subscriber> subscribers)
     {
         this.context = context;
         this.subscribers = subscribers;
-        this.connection = new Connection(context, "", brokerName, this);
+        this.connection = new Connection(context, "", brokerName, brokerId, this);
         this.session = connection.session();
         this.requests = new AdminProxy(session);
         this.pending = new PendingRequests(session);
@@ -215,9 +217,27 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     }
 
     @Override
-    public List<BrokerInfo> brokers(final String topic)
+    public List<BrokerInfo> replicas(final String topic)
     {
         return new BrokerQuery(context).await(topic, timeout);
+    }
+
+    @Override
+    public Replica describeReplica()
+    {
+        return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)), "").replica();
+    }
+
+    @Override
+    public Replica promote()
+    {
+        return await(add(() -> requests.replica(ReplicaAction.PROMOTE, 0)), "").replica();
+    }
+
+    @Override
+    public void requireSlaves(final int count)
+    {
+        await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)), count + " slaves");
     }
 
     @Override
@@ -240,7 +260,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         }
         final int topicId = describeTopic(topic).topicId();
         final LongSupplier search =
-            keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
+            requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
 
         return find(topic, search, (message) -> message.hasKey(key));
     }
@@ -249,7 +269,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public FoundMessages queryByUniqueId(final String topic, final String uniqueId)
     {
         final int topicId = describeTopic(topic).topicId();
-        final LongSupplier search = keySearch(
+        final LongSupplier search = requests.keySearch(
             RequestProxy.SEARCH_UNIQUE_ID, topicId, uniqueId, MAX_FOUND, Long.MIN_VALUE, Long.MAX_VALUE);
 
         return find(topic, search, (message) -> uniqueId.equals(message.uniqueId()));
@@ -311,7 +331,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public AdminRequest requestQueryMessage(final int topicId, final String key, final int maxCount)
     {
-        return add(keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, Long.MIN_VALUE, Long.MAX_VALUE));
+        return add(requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, Long.MIN_VALUE, Long.MAX_VALUE));
     }
 
     @Override
@@ -379,25 +399,6 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private PendingRequest requestOffset(final int topicId, final int queueId, final int groupId, final int kind)
     {
         return add(() -> requests.offsetQuery(topicId, queueId, groupId, kind));
-    }
-
-    private LongSupplier keySearch(
-        final int kind,
-        final int topicId,
-        final String key,
-        final int maxCount,
-        final long beginTimestampMs,
-        final long endTimestampMs)
-    {
-        final int length = key.getBytes(StandardCharsets.UTF_8).length;
-        if (0 == length || length > MAX_KEY_LENGTH)
-        {
-            throw new PerigeeException(ErrorCode.REQUEST_INVALID,
-                "a key to search for must have 1 to " + MAX_KEY_LENGTH + " bytes, and this one has " + length);
-        }
-
-        return () -> requests.search(
-            kind, topicId, 0, key, beginTimestampMs, endTimestampMs, 0, Math.min(maxCount, MAX_FOUND));
     }
 
     private FoundMessages find(

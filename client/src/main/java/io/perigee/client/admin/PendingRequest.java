@@ -7,6 +7,8 @@ import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
+import io.perigee.protocol.ReplicaReplyDecoder;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.TopicReplyDecoder;
 
 import java.util.ArrayList;
@@ -37,6 +39,7 @@ final class PendingRequest implements AdminRequest
     private String groupName = "";
     private boolean isCut;
     private Admin.Backlog backlog;
+    private Admin.Replica replica;
 
     /**
      * @param writer writes the request, and returns its sequence, or a negative transport result.
@@ -98,6 +101,11 @@ final class PendingRequest implements AdminRequest
     {
         acceptedIfRepeated = code;
         return this;
+    }
+
+    Admin.Replica replica()
+    {
+        return replica;
     }
 
     String explanation()
@@ -214,6 +222,16 @@ final class PendingRequest implements AdminRequest
         }
         groupName = reply.groupName();
         onDone(code, "");
+    }
+
+    void onReplica(final ReplicaReplyDecoder reply)
+    {
+        final ReplicaRole[] roles = ReplicaRole.values();
+        replica = new Admin.Replica(
+            reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
+            reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),
+            reply.requiredSlaves(), reply.peerCount());
+        onDone(ErrorCode.of(reply.status()), "");
     }
 
     void onOffset(final long offset, final ErrorCode code)

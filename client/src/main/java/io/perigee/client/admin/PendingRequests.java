@@ -8,6 +8,7 @@ import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
+import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
@@ -29,6 +30,7 @@ final class PendingRequests
     private final GroupInfoDecoder groupInfoDecoder = new GroupInfoDecoder();
     private final OffsetReplyDecoder offsetReplyDecoder = new OffsetReplyDecoder();
     private final MessageQueryReplyDecoder queryReplyDecoder = new MessageQueryReplyDecoder();
+    private final ReplicaReplyDecoder replicaReplyDecoder = new ReplicaReplyDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
 
     PendingRequests(final BrokerSession session)
@@ -99,6 +101,11 @@ final class PendingRequests
             {
                 queryReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(queryReplyDecoder.requestSequence()).onFound(queryReplyDecoder);
+            }
+            case ReplicaReplyDecoder.TEMPLATE_ID ->
+            {
+                replicaReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                find(replicaReplyDecoder.requestSequence()).onReplica(replicaReplyDecoder);
             }
             case ErrorReplyDecoder.TEMPLATE_ID ->
             {

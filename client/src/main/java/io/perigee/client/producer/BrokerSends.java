@@ -64,9 +64,11 @@ final class BrokerSends implements AckHandler
             }
             avoid(ErrorCode.OUTCOME_UNKNOWN.status() == status ? agent.faults().afterUnknownNs() :
                 agent.faults().afterNs(agent.nowNs() - send.offeredNs()));
-            if (ErrorCode.OK.status() == status)
+            final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
+            if (ErrorCode.OK.status() == status || lacksSlaves)
             {
-                send.onStored(name, address, queueId, queueOffset + i, position + (long)i * recordLengthBytes);
+                send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
+                    name, address, queueId, queueOffset + i, position + (long)i * recordLengthBytes);
             }
             else
             {

@@ -28,7 +28,9 @@ final class SendFailure
         ErrorCode.SESSION_UNKNOWN,
         ErrorCode.SESSION_EXPIRED,
         ErrorCode.SEQUENCE_GAP,
-        ErrorCode.SESSION_TOO_SLOW);
+        ErrorCode.SESSION_TOO_SLOW,
+        ErrorCode.NOT_MASTER,
+        ErrorCode.SLAVES_BEHIND);
 
     private SendFailure()
     {

@@ -173,6 +173,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     }
 
     void onStored(
+        final SendStatus status,
         final String brokerName,
         final InetSocketAddress brokerAddress,
         final int storedQueueId,
@@ -180,6 +181,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         final long position)
     {
         complete(new SendResult(
+            status,
             message.msgId(),
             brokerAddress,
             position,

@@ -50,13 +50,14 @@ public class SendResult
 
     /** A stored message, whose offset message id is made only if it is wanted. */
     SendResult(
+        final SendStatus sendStatus,
         final String msgId,
         final SocketAddress storeHost,
         final long position,
         final MessageQueue messageQueue,
         final long queueOffset)
     {
-        this(SendStatus.SEND_OK, msgId, null, messageQueue, queueOffset);
+        this(sendStatus, msgId, null, messageQueue, queueOffset);
         this.storeHost = storeHost;
         this.position = position;
     }

@@ -2,7 +2,7 @@ package io.perigee.client.producer;
 
 /**
  * What became of a message that a broker accepted. Anything but {@link #SEND_OK} means that it is stored, but not as
- * safely as it should be; this version's brokers answer only when it is.
+ * safely as it should be. The two timeouts exist for programs that were written for RocketMQ, and never occur.
  */
 public enum SendStatus
 {
@@ -12,6 +12,6 @@ public enum SendStatus
     FLUSH_DISK_TIMEOUT,
     /** Stored, but the slave did not confirm in time. */
     FLUSH_SLAVE_TIMEOUT,
-    /** Stored, but there is no slave. */
+    /** Stored by the master, and invisible until enough slaves have it. */
     SLAVE_NOT_AVAILABLE
 }

@@ -74,7 +74,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         final boolean isIdempotent)
     {
         this.context = context;
-        this.connection = new Connection(context, topicName, brokerName, this);
+        this.connection = new Connection(context, topicName, brokerName, Connection.MASTER, this);
         this.session = connection.session();
         this.topics = new TopicLookups(
             session, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());

@@ -285,7 +285,7 @@ final class InFlightSends
         final long position,
         final int recordLengthBytes)
     {
-        final boolean isStored = ErrorCode.OK.status() == status;
+        final boolean isStored = ErrorCode.OK.status() == status || ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
         boolean areKnown = count > 0;
         int done = 0;
         while (areKnown && done < count)

@@ -28,7 +28,7 @@ public final class BrokerQuery
     {
         this.context = context;
         this.queries = context.nameServerAddresses().stream()
-            .map((address) -> new NameServerQuery(context, List.of(address))).toList();
+            .map((address) -> new NameServerQuery(context, List.of(address)).withSlaves()).toList();
     }
 
     /**

@@ -3,7 +3,9 @@ package io.perigee.client.session;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import org.agrona.DirectBuffer;
 
 import java.util.Comparator;
 import java.util.List;
@@ -16,9 +18,35 @@ import static io.perigee.client.ClientContext.RECONNECT_MIN;
  * with growing pauses. Without an answer of a NameServer it uses the last known route. It stays with the first broker
  * of its topic that it was connected to, because positions in a queue mean nothing at another one. Stepped by its
  * owner.
+ * <p>
+ * A reader may fall back to a slave. It then keeps trying the master and the slaves with lower ids, so that all members
+ * of a group end up at the same replica.
  */
 public final class Connection
 {
+    /** Connect to a master only. */
+    public static final int MASTER = 0;
+    /** Connect to a master, or to a slave while that does not answer. */
+    public static final int ANY_REPLICA = -1;
+
+    private static final ConnectionHandler NO_HANDLER = new ConnectionHandler()
+    {
+        @Override
+        public void onSessionOpen()
+        {
+        }
+
+        @Override
+        public void onSessionEnded(final ErrorCode code, final String explanation)
+        {
+        }
+
+        @Override
+        public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+        {
+            return FrameAction.CONTINUE;
+        }
+    };
     private static final int WRITABLE = 2;
     private static final int MAX_DOUBLINGS = 20;
 
@@ -32,8 +60,14 @@ public final class Connection
     private final ConnectionHandler handler;
     private final NameServerQuery query;
     private final BrokerSession session;
+    private final int minBrokerId;
+    private final int maxBrokerId;
+    /** Tries better replicas while the session is with a slave; otherwise null. */
+    private Connection probe;
     private State state = State.PAUSING;
     private BrokerInfo broker;
+    /** Those with its name, as of the last route. */
+    private List<BrokerInfo> replicas = List.of();
     /** Name of the only broker to connect to; empty for any. */
     private String brokerName;
     private boolean hasStarted;
@@ -49,16 +83,43 @@ public final class Connection
     /**
      * @param topic      whose brokers to connect to; empty for any broker.
      * @param brokerName of the only broker to connect to; empty for any.
+     * @param brokerId   of the only replica to connect to, or one of the constants.
      */
     public Connection(
-        final ClientContext context, final String topic, final String brokerName, final ConnectionHandler handler)
+        final ClientContext context,
+        final String topic,
+        final String brokerName,
+        final int brokerId,
+        final ConnectionHandler handler)
+    {
+        this(context, topic, brokerName, brokerId, ANY_REPLICA == brokerId ? Integer.MAX_VALUE : brokerId, handler,
+            new BrokerSession(context, Lane.REQUEST, handler));
+    }
+
+    /** Open a session of the caller, on any lane, with one replica. */
+    public Connection(
+        final ClientContext context, final String brokerName, final int brokerId, final BrokerSession session)
+    {
+        this(context, "", brokerName, brokerId, brokerId, NO_HANDLER, session);
+    }
+
+    private Connection(
+        final ClientContext context,
+        final String topic,
+        final String brokerName,
+        final int minBrokerId,
+        final int maxBrokerId,
+        final ConnectionHandler handler,
+        final BrokerSession session)
     {
         this.context = context;
         this.topic = topic;
         this.brokerName = brokerName;
+        this.minBrokerId = minBrokerId;
+        this.maxBrokerId = maxBrokerId;
         this.handler = handler;
-        this.query = new NameServerQuery(context);
-        this.session = new BrokerSession(context, Lane.REQUEST, handler);
+        this.query = MASTER == maxBrokerId ? new NameServerQuery(context) : new NameServerQuery(context).withSlaves();
+        this.session = session;
     }
 
     public int poll(final long nowNs, final int frameLimit)
@@ -149,6 +210,7 @@ public final class Connection
     public void close()
     {
         state = State.CLOSED;
+        closeProbe();
         query.close();
         session.close();
     }
@@ -180,11 +242,16 @@ public final class Connection
     {
         final boolean wasOpen = session.isOpen();
         final int workCount = session.poll(nowNs, frameLimit);
-        if (!wasOpen && session.isOpen() && !broker.name().equals(session.handshake().brokerName()))
+        if (!wasOpen && session.isOpen() && (!broker.name().equals(session.handshake().brokerName()) ||
+            broker.brokerId() != session.handshake().brokerId()))
         {
-            // The route names a broker that has died, and another one has got its address.
+            // The route names a broker that has died, and another one has got its address; or its role has changed.
             session.leave(ErrorCode.BROKER_UNREACHABLE,
                 session.handshake().brokerName() + " answers at the address of " + broker.name());
+        }
+        if (null != probe)
+        {
+            pollProbe(nowNs);
         }
         if (session.isIdle())
         {
@@ -201,10 +268,34 @@ public final class Connection
             {
                 brokerName = broker.name();
             }
+            if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
+            {
+                probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, NO_HANDLER,
+                    new BrokerSession(context, Lane.REQUEST, NO_HANDLER));
+                probe.replicas = replicas.subList(0, replicas.indexOf(broker));
+            }
             handler.onSessionOpen();
         }
 
         return workCount;
+    }
+
+    private void pollProbe(final long nowNs)
+    {
+        probe.poll(nowNs, 1);
+        if (probe.session.isOpen())
+        {
+            session.end(ErrorCode.NOT_MASTER, "a preferred replica of " + broker.name() + " answers again");
+        }
+    }
+
+    private void closeProbe()
+    {
+        if (null != probe)
+        {
+            probe.close();
+            probe = null;
+        }
     }
 
     private void query(final String name, final long nowNs)
@@ -220,6 +311,11 @@ public final class Connection
         if (ErrorCode.OK == result)
         {
             final List<BrokerInfo> candidates = candidates();
+            if (maxBrokerId > MASTER && candidates.stream().noneMatch(BrokerInfo::isMaster))
+            {
+                // A NameServer that was just started may have the slaves only.
+                query.skipServer();
+            }
             if (candidates.isEmpty() && !isQueryForAll)
             {
                 // The topic may be deleted at this broker only, which still has others.
@@ -233,6 +329,7 @@ public final class Connection
             }
             // After failed connects one of the others.
             broker = candidates.get(failedConnects % candidates.size());
+            replicas = candidates.stream().filter((candidate) -> broker.name().equals(candidate.name())).toList();
             connect(nowNs);
         }
         else if (!isQueryForAll && (ErrorCode.TOPIC_NOT_FOUND == result || ErrorCode.NO_BROKER == result))
@@ -240,8 +337,9 @@ public final class Connection
             // The NameServer may have no route to a new topic yet, but any broker describes it.
             query("", nowNs);
         }
-        else if (ErrorCode.NAMESERVER_UNREACHABLE == result && null != broker)
+        else if (ErrorCode.NAMESERVER_UNREACHABLE == result && !replicas.isEmpty())
         {
+            broker = replicas.get(failedConnects % replicas.size());
             connect(nowNs);
         }
         else
@@ -255,13 +353,14 @@ public final class Connection
     {
         return query.brokers().stream()
             .filter((candidate) -> brokerName.isEmpty() || brokerName.equals(candidate.name()))
+            .filter((candidate) -> candidate.brokerId() >= minBrokerId && candidate.brokerId() <= maxBrokerId)
             .sorted(Comparator.comparingInt(Connection::rank).reversed())
             .toList();
     }
 
     private static int rank(final BrokerInfo broker)
     {
-        return (0 == broker.brokerId() ? 2 : 0) + (0 != (broker.permission() & WRITABLE) ? 1 : 0);
+        return !broker.isMaster() ? -broker.brokerId() : 0 != (broker.permission() & WRITABLE) ? 1 : 0;
     }
 
     private void connect(final long nowNs)
@@ -275,6 +374,7 @@ public final class Connection
     {
         final long longestNs =
             Math.min(context.get(RECONNECT_MIN) << Math.min(failures, MAX_DOUBLINGS), context.get(RECONNECT_MAX));
+        closeProbe();
         failures++;
         pauseEndNs = nowNs + longestNs / 2 + context.random().nextLong(longestNs / 2 + 1);
         state = State.PAUSING;

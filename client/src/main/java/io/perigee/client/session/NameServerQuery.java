@@ -9,6 +9,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RouteQueryEncoder;
 import io.perigee.protocol.RouteReplyDecoder;
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
@@ -43,6 +44,7 @@ public final class NameServerQuery
     private final RouteReplyDecoder replyDecoder = new RouteReplyDecoder();
     private final List<BrokerInfo> brokers = new ArrayList<>();
     private String topicName = "";
+    private int scope = RouteScope.MASTERS;
     private int next;
     private Server current;
     private Server polled;
@@ -68,6 +70,19 @@ public final class NameServerQuery
     {
         this.context = context;
         this.servers = addresses.stream().map(Server::new).toList();
+    }
+
+    /** Find slaves, too. */
+    NameServerQuery withSlaves()
+    {
+        scope = RouteScope.REPLICAS;
+        return this;
+    }
+
+    /** Start the next query at another NameServer than the one that has answered. */
+    void skipServer()
+    {
+        next = (next + 1) % servers.size();
     }
 
     /**
@@ -323,6 +338,7 @@ public final class NameServerQuery
             queryEncoder.wrapAndApplyHeader(queryBuffer, 0, headerEncoder)
                 .correlationId(correlationId)
                 .firstBroker(this == source ? brokers.size() : 0)
+                .scope(scope)
                 .topicName(topicName);
             final boolean isSent = port.send(
                 address, queryBuffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + queryEncoder.encodedLength());

@@ -1,5 +1,6 @@
 package io.perigee.client.session;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
@@ -29,7 +30,7 @@ public final class RouteQueries implements TopicRoutes
 
     public RouteQueries(final ClientContext context, final Listener listener)
     {
-        this.query = new NameServerQuery(context);
+        this.query = new NameServerQuery(context).withSlaves();
         this.listener = listener;
         this.clock = context.nanoClock();
         this.startNs = clock.nanoTime();
@@ -66,7 +67,7 @@ public final class RouteQueries implements TopicRoutes
             routes.add(new Route(queried.topic, elapsedNs + pauseNs, pauseNs));
             final String topic = queried.topic;
             queried = null;
-            listener.onRoute(topic, ErrorCode.OK == code ? List.copyOf(query.brokers()) : List.of(), code);
+            listener.onRoute(topic, ErrorCode.OK == code ? BrokerInfo.onePerName(query.brokers()) : List.of(), code);
         }
         return workCount;
     }

@@ -37,6 +37,7 @@ public final class SessionHandshake
     private long term;
     private int protocolVersion;
     private int schemaVersion;
+    private int brokerId;
     private long timeoutNs;
     private int maxInFlight;
     private int maxMessageLengthBytes;
@@ -143,6 +144,12 @@ public final class SessionHandshake
         return brokerName;
     }
 
+    /** Of the replica; 0 for a master. */
+    public int brokerId()
+    {
+        return brokerId;
+    }
+
     /** Id of the broker's log. */
     public long logId()
     {
@@ -195,6 +202,7 @@ public final class SessionHandshake
         logId = replyDecoder.logId();
         term = replyDecoder.term();
         protocolVersion = replyDecoder.protocolVersion();
+        brokerId = Math.max(0, replyDecoder.brokerId());
         schemaVersion = headerDecoder.version();
         maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), Math.max(1, replyDecoder.maxInFlight()));
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();

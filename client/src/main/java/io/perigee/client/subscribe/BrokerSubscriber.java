@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.client.ClientContext.CLOSE_TIMEOUT;
 import static io.perigee.client.ClientContext.COMMIT_INTERVAL;
 import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
+import static io.perigee.client.session.Connection.ANY_REPLICA;
 
 /**
  * Subscribes at one broker, in two sessions that start and end together: one for requests and commits, one for
@@ -69,7 +70,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         this.context = context;
         this.subscription = subscription;
         this.topics = new SubscriberTopics(subscription.topics());
-        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), this);
+        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
         this.session = connection.session();
         this.nextRequestPollNs = context.nanoClock().nanoTime();
         final SubscriberProxy requests = new SubscriberProxy(session);
@@ -304,7 +305,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     {
         explainSessionEnd(session);
         setup.onSessionOpen(context.nanoClock().nanoTime());
-        commits.onSessionOpen();
+        commits.onSessionOpen(connection.broker().isMaster());
     }
 
     @Override
@@ -381,7 +382,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
             setup.poll(nowNs, delivery.session().isOpen());
             if (delivery.session().isIdle() && (setup.isJoining() || setup.isDone()))
             {
-                delivery.connect(connection.broker().address(), nowNs);
+                delivery.connect(connection.broker(), nowNs);
             }
             if (!wasDone && setup.isDone())
             {
@@ -418,7 +419,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
 
     private void endDelivery()
     {
-        delivery.session().close();
+        delivery.close();
         membership.onSessionEnded();
         leases.onSessionEnded();
         sentBack.onSessionEnded();
@@ -446,10 +447,9 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
 
     private void onQueryReply(final MessageQueryReplyDecoder reply)
     {
-        final long sequence = reply.requestSequence();
         final ErrorCode status = ErrorCode.of(reply.status());
         final MessageQueryReplyDecoder.MessagesDecoder messages = reply.messages();
-        setup.onOffset(sequence, status, messages.hasNext() ? messages.next().queueOffset() : 0, 0);
+        setup.onOffset(reply.requestSequence(), status, messages.hasNext() ? messages.next().queueOffset() : 0, 0);
         delivery.pulls().resume();
     }
 

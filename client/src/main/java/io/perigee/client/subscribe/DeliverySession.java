@@ -1,5 +1,6 @@
 package io.perigee.client.subscribe;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
@@ -14,7 +15,6 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
-import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
@@ -44,6 +44,8 @@ final class DeliverySession implements SessionFrameHandler
     private final OffsetCommits commits;
     private final BrokerSession session;
     private final Pulls pulls;
+    /** Null in the session with the slave itself. */
+    private final SlaveDelivery slave;
     private final RecordView view = new RecordView();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RecordsDecoder recordsDecoder = new RecordsDecoder();
@@ -72,13 +74,31 @@ final class DeliverySession implements SessionFrameHandler
             membership,
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
+        this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
     }
 
-    void connect(final BrokerAddress address, final long nowNs)
+    private DeliverySession(final DeliverySession master)
+    {
+        this.context = master.context;
+        this.subscription = master.subscription;
+        this.commits = master.commits;
+        this.session = new BrokerSession(context, Lane.DELIVERY, this);
+        this.pulls = master.pulls;
+        this.slave = null;
+    }
+
+    void connect(final BrokerInfo broker, final long nowNs)
     {
         resumeOffset = 0;
         pulls.start(new QueueSubscription[0]);
-        session.connect(address, nowNs);
+        session.connect(broker.address(), nowNs);
+        slave.begin(broker, nowNs);
+    }
+
+    void close()
+    {
+        session.close();
+        slave.close();
     }
 
     /**
@@ -92,10 +112,11 @@ final class DeliverySession implements SessionFrameHandler
         limit = messageLimit;
         delivered = 0;
         session.poll(nowNs, Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT));
-        pulls.poll();
+        pulls.poll(nowNs);
         handler = null;
 
-        return delivered;
+        final boolean isSlavePolled = null != slave && null == pollFailure && session.isOpen() && !isDropping;
+        return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, messageLimit - delivered) : 0);
     }
 
     /** Throw what the handler threw in the last poll. */
@@ -202,6 +223,7 @@ final class DeliverySession implements SessionFrameHandler
 
         resumeOffset = 0;
         onReadTo(queue, recordsDecoder.nextQueueOffset(), recordsDecoder.maxQueueOffset());
+        pulls.onSuggestion(queue, recordsDecoder.suggestedBrokerId());
         return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
@@ -342,6 +364,12 @@ final class DeliverySession implements SessionFrameHandler
         final long fromOffset = queue.position().nextOffset();
         final long toOffset = endDecoder.nextQueueOffset();
         pulls.onPullEnd(queue, status);
+        if (null == slave && ErrorCode.LONG_POLL_EXPIRED != status || ErrorCode.OFFSET_NOT_AVAILABLE == status)
+        {
+            // The next pull starts at the same offset.
+            return;
+        }
+
         queue.maxOffset(endDecoder.maxQueueOffset());
         switch (status)
         {

@@ -16,6 +16,7 @@ final class OffsetCommits
     private boolean hasChanges;
     private boolean isUrgent;
     private boolean isFlushing;
+    private boolean canStore;
     private long nextSendNs;
     private PerigeeException refusal;
 
@@ -33,8 +34,10 @@ final class OffsetCommits
         this.nextSendNs = nowNs;
     }
 
-    void onSessionOpen()
+    /** A slave stores no offsets: they are kept until the master has them. */
+    void onSessionOpen(final boolean isMaster)
     {
+        canStore = isMaster;
         hasChanges = true;
     }
 
@@ -88,7 +91,7 @@ final class OffsetCommits
         isUrgent = false;
         for (final QueueSubscription queue : topics.queues())
         {
-            if (queue.commit().isDue(isFlushing))
+            if (queue.commit().isDue(isFlushing && canStore))
             {
                 if (send(queue))
                 {
@@ -149,10 +152,10 @@ final class OffsetCommits
         // A crash may have taken back the messages, or another member may have moved the group, since the commit.
         final boolean isHeld = queue.commit().isHeld() || !queue.lease().isHeld() &&
             (membership.hasLeases() || QueueSubscription.State.GROUP_OFFSET_DUE == queue.state());
-        final long sequence = isHeld ? 0 : requests.offsetCommit(membership, queue, isFlushing);
+        final long sequence = isHeld ? 0 : requests.offsetCommit(membership, queue, isFlushing && canStore);
         if (sequence > 0)
         {
-            queue.commit().onSent(sequence, isFlushing);
+            queue.commit().onSent(sequence, isFlushing && canStore);
         }
 
         return sequence > 0;

@@ -14,6 +14,7 @@ final class Pull
     private long consumedBytes;
     private long keptBytes;
     private boolean isCreditDue;
+    private boolean isAtSlave;
     private UnsafeBuffer record = new UnsafeBuffer(new byte[0]);
     private int receivedLength;
 
@@ -34,6 +35,18 @@ final class Pull
     void end()
     {
         id = 0;
+        isAtSlave = false;
+    }
+
+    /** Send the next pull to a slave. After its end the queue is read at the master again. */
+    void moveToSlave()
+    {
+        isAtSlave = true;
+    }
+
+    boolean isAtSlave()
+    {
+        return isAtSlave;
     }
 
     /** Id of the pull, 0 if it has ended. */

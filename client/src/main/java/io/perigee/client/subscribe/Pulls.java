@@ -4,13 +4,19 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.concurrent.TimeUnit;
+
 /**
- * Pulls the queues of a delivery session, and gives credit.
+ * Pulls the queues of a delivery session, and gives credit. Single queues are pulled from a slave instead, for as long
+ * as the brokers suggest that.
  */
 final class Pulls
 {
     private static final int INDEX_BITS = 20;
     private static final int INDEX_MASK = (1 << INDEX_BITS) - 1;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** After a queue has returned from the slave, so that none alternates between the replicas. */
+    private static final long SLAVE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerSession session;
     private final SubscriberProxy requests;
@@ -19,6 +25,14 @@ final class Pulls
     private final int longPollMs;
     private QueueSubscription[] queues = {};
     private long pullCount;
+    /** Null unless a session with a slave is open. */
+    private BrokerSession slaveSession;
+    private SubscriberProxy slaveRequests;
+    private int suggestedBrokerId;
+    private long nowNs;
+    private long slavePauseEndNs;
+    private long retryNs;
+    private boolean isRetryDue;
     private boolean isRequestDue;
     private boolean areAllPulled;
 
@@ -73,17 +87,71 @@ final class Pulls
     void stop(final QueueSubscription queue)
     {
         final long pullId = queue.pull().id();
-        if (0 != pullId && session.isOpen() && requests.pullStop(pullId) < 0)
+        final BrokerSession pulled = queue.pull().isAtSlave() ? slaveSession : session;
+        if (0 != pullId && pulled.isOpen() && requests(queue).pullStop(pullId) < 0)
         {
             // Otherwise the broker would go on sending messages of this pull.
-            session.end(ErrorCode.PULL_STOPPED, "there was no room to stop a pull");
+            pulled.end(ErrorCode.PULL_STOPPED, "there was no room to stop a pull");
         }
     }
 
     void onPullEnd(final QueueSubscription queue, final ErrorCode status)
     {
+        if (queue.pull().isAtSlave())
+        {
+            slavePauseEndNs = nowNs + SLAVE_PAUSE_NS;
+        }
+        else if (ErrorCode.OFFSET_NOT_AVAILABLE == status)
+        {
+            retryNs = nowNs + RETRY_NS;
+            isRetryDue = true;
+        }
+        isRequestDue |= queue.pull().isAtSlave() || ErrorCode.OFFSET_NOT_AVAILABLE != status;
         queue.onPullEnd(status);
-        isRequestDue = true;
+    }
+
+    /** A broker has named the replica for the next messages of a queue; 0 or less is the master. */
+    void onSuggestion(final QueueSubscription queue, final int brokerId)
+    {
+        final boolean isToSlave = brokerId > 0;
+        suggestedBrokerId = isToSlave ? brokerId : suggestedBrokerId;
+        if (isToSlave != queue.pull().isAtSlave() &&
+            (!isToSlave || null != slaveSession && nowNs - slavePauseEndNs >= 0))
+        {
+            stop(queue);
+            onPullEnd(queue, ErrorCode.PULL_STOPPED);
+            if (isToSlave)
+            {
+                queue.pull().moveToSlave();
+            }
+        }
+    }
+
+    /** A slave that was suggested since the last call; 0 if none was. */
+    int takeSuggestion()
+    {
+        final int brokerId = suggestedBrokerId;
+        suggestedBrokerId = 0;
+        return brokerId;
+    }
+
+    void onSlaveOpen(final BrokerSession opened)
+    {
+        slaveSession = opened;
+        slaveRequests = new SubscriberProxy(opened);
+        slavePauseEndNs = nowNs;
+    }
+
+    void onSlaveClosed()
+    {
+        slaveSession = null;
+        for (final QueueSubscription queue : queues)
+        {
+            if (queue.pull().isAtSlave())
+            {
+                onPullEnd(queue, ErrorCode.PULL_STOPPED);
+            }
+        }
     }
 
     /** Give credit, if half of it is used up. */
@@ -93,7 +161,7 @@ final class Pulls
         if (0 != pull.id() && pull.isCreditDue(creditBytes))
         {
             final long limitBytes = pull.nextCreditLimitBytes(creditBytes);
-            if (requests.credit(pull.id(), limitBytes) > 0)
+            if (requests(queue).credit(pull.id(), limitBytes) > 0)
             {
                 pull.onCreditSent(limitBytes);
             }
@@ -105,8 +173,14 @@ final class Pulls
     }
 
     /** Send the pulls and credits that are due, as far as there is room. */
-    void poll()
+    void poll(final long newNowNs)
     {
+        nowNs = newNowNs;
+        if (isRetryDue && nowNs - retryNs >= 0)
+        {
+            isRetryDue = false;
+            isRequestDue = true;
+        }
         if (!isRequestDue || !session.isOpen())
         {
             return;
@@ -128,11 +202,17 @@ final class Pulls
         areAllPulled |= !isRequestDue;
     }
 
+    private SubscriberProxy requests(final QueueSubscription queue)
+    {
+        return queue.pull().isAtSlave() ? slaveRequests : requests;
+    }
+
     private boolean pull(final QueueSubscription queue, final int index)
     {
         // The next message confirms the position. Without that, the application may be unable to make room.
         queue.pull().start(++pullCount << INDEX_BITS | index, creditBytes, queue.commit().isHeld());
-        if (requests.pull(membership, queue, longPollMs) > 0)
+        // New messages are awaited at the master.
+        if (requests(queue).pull(membership, queue, queue.pull().isAtSlave() ? 1 : longPollMs) > 0)
         {
             queue.onPulled();
             return true;

@@ -32,7 +32,7 @@ class NameServerQueryTest
         assertEquals("b1", broker.name());
         assertEquals("trading", broker.cluster());
         assertEquals("DefaultCluster", query.brokers().get(0).cluster());
-        assertEquals(1, broker.brokerId());
+        assertEquals(0, broker.brokerId());
         assertEquals(3, broker.term());
         assertEquals(6, broker.permission());
         assertEquals("localhost", broker.address().host());

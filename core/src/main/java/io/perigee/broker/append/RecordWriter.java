@@ -26,6 +26,7 @@ public final class RecordWriter
     private long lastStoreTimestampMs;
     private long clockMs;
     private long term;
+    private boolean dropsMetadata;
 
     public RecordWriter(
         final LogAppender appender,
@@ -61,6 +62,12 @@ public final class RecordWriter
     {
         term = newTerm;
         appender.term(newTerm);
+    }
+
+    /** Store no leases and offsets: the log is that of a slave. */
+    public void dropMetadata()
+    {
+        dropsMetadata = true;
     }
 
     /**
@@ -149,6 +156,11 @@ public final class RecordWriter
      */
     public long appendMetadata(final int type, final int topicId, final DirectBuffer body, final int length)
     {
+        if (dropsMetadata)
+        {
+            return 0;
+        }
+
         final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
             RecordType.TERM == type;
         if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > space.messageLimit())

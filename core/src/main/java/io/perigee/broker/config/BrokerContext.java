@@ -4,9 +4,11 @@ import io.perigee.broker.Broker;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.replica.StoredRole;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.CounterFactory;
@@ -97,6 +99,16 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<String> ADMIN_TOKEN = secret(
         "perigee.broker.admin.token",
         "Token that clients on other hosts need to change topics, groups and brokers; without one they cannot.");
+    public static final Setting<ReplicaRole> ROLE = choice("perigee.broker.role", ReplicaRole.MASTER,
+        "master; slave of the master with the same name; or mirror, a slave that the master never waits for.");
+    public static final Setting<Integer> REQUIRED_SLAVES = count(
+        "perigee.broker.required.slaves", 0, 0, BrokerContext.MAX_SLAVES,
+        "Slaves that must have a message before the master acknowledges and delivers it.");
+    public static final Setting<Long> SLAVE_TIMEOUT = duration("perigee.broker.slave.timeout", "2s", "1ms", "1h",
+        "How long a master waits for its slaves, and a slave for a sign of its master.");
+    public static final Setting<Long> SLAVE_READ_LAG = longSize(
+        "perigee.broker.slave.read.lag", "256m", "0", "1000000g",
+        "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");
 
     /** Number of this start of the broker, different at every start. */
     public static final Setting<Long> INCARNATION = internal(0L);
@@ -125,6 +137,8 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final int FRAMES_PER_CYCLE = 256;
     /** Records that an agent handles at most in one duty cycle. */
     public static final int RECORDS_PER_CYCLE = 512;
+    /** Most slaves and mirrors of a master. */
+    public static final int MAX_SLAVES = 8;
     public static final long HANDSHAKE_TIMEOUT_NS = SECONDS.toNanos(2);
     /** Time after which a full disk is tried again. */
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
@@ -141,6 +155,10 @@ public final class BrokerContext extends Settings<BrokerContext>
     private Consumer<ErrorCode> terminationHook;
     private BrokerCounters counters;
     private BrokerPositions positions;
+    private ReplicaState replica;
+    private StoredRole storedRole;
+    private MasterAccess masterAccess;
+    private Consumer<String> noticeHandler = (notice) -> {};
 
     /**
      * Check every setting alone and against the others, and pass on to the journal what it shares with the broker.
@@ -160,6 +178,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         checkTimes();
         checkLengths();
         checkCounts();
+        concludeRole();
         if (!journal.isConcluded())
         {
             journal.set(JournalContext.BROKER_NAME, get(NAME))
@@ -179,6 +198,25 @@ public final class BrokerContext extends Settings<BrokerContext>
         positions = new BrokerPositions(counterFactory);
 
         return this;
+    }
+
+    private void concludeRole()
+    {
+        storedRole = StoredRole.read(journal);
+        final ReplicaRole role = switch (storedRole.state())
+        {
+            case NONE -> get(ROLE);
+            case MASTER, PROMOTED -> ReplicaRole.MASTER;
+            default -> ReplicaRole.MASTER == get(ROLE) ? ReplicaRole.SLAVE : get(ROLE);
+        };
+        replica = new ReplicaState(role, storedRole.brokerId(), get(REQUIRED_SLAVES));
+        journal.set(JournalContext.IS_PROMOTED, StoredRole.State.PROMOTED == storedRole.state());
+        if (replica.isSlave())
+        {
+            require(null != masterAccess, "a slave needs the NameServers of its master: start it with the verb broker");
+            // No request waits for the disk of a slave.
+            set(FLUSH_MODE, FlushMode.ASYNC);
+        }
     }
 
     private void checkTimes()
@@ -290,7 +328,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         return this;
     }
 
-    /** Ends the process: called once, by a thread of the broker, if the storage fails or an invariant is broken. */
+    /** Ends the process: called by a thread of the broker if it cannot go on, or its role has changed. */
     public Consumer<ErrorCode> terminationHook()
     {
         return terminationHook;
@@ -322,6 +360,47 @@ public final class BrokerContext extends Settings<BrokerContext>
     public BrokerPositions positions()
     {
         return positions;
+    }
+
+    public ReplicaState replica()
+    {
+        return replica;
+    }
+
+    /** The state of the data directory. */
+    public StoredRole.State storedRole()
+    {
+        return storedRole.state();
+    }
+
+    /** Change the state of the data directory. Waits for the disk; one thread at a time. */
+    public void storeRole(final StoredRole.State state)
+    {
+        storedRole = storedRole.change(state, journal);
+    }
+
+    /** Needed by a broker that is a slave, or may become one. */
+    public MasterAccess masterAccess()
+    {
+        return masterAccess;
+    }
+
+    public BrokerContext masterAccess(final MasterAccess masterAccess)
+    {
+        this.masterAccess = masterAccess;
+        return this;
+    }
+
+    /** Receives sentences for an operator about the progress of a slave, from threads that may wait. */
+    public Consumer<String> noticeHandler()
+    {
+        return noticeHandler;
+    }
+
+    public BrokerContext noticeHandler(final Consumer<String> noticeHandler)
+    {
+        this.noticeHandler = noticeHandler;
+        return this;
     }
 
     public long nextSessionId()

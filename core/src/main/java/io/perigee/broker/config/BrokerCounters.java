@@ -67,6 +67,16 @@ public final class BrokerCounters
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
     /** Blocks of consume queues that were damaged or gone and have been built again from the log. */
     public static final int TYPE_REPAIRED_BLOCKS = 7050;
+    /** Slaves that follow this master and count for acknowledgements. */
+    public static final int TYPE_SLAVES = 7060;
+    /** Durable bytes of the master that its slowest slave lacks; on a slave its own. */
+    public static final int TYPE_SLAVE_LAG_BYTES = 7061;
+    /** Time from a recent force of the master until all its slaves had reported the bytes, ns. */
+    public static final int TYPE_SLAVE_LAG_TIME = 7062;
+    /** Bytes of the log that were sent to slaves and mirrors. */
+    public static final int TYPE_SHIPPED_BYTES = 7063;
+    /** Damaged records of a slave that were copied from its master again. */
+    public static final int TYPE_REPAIRED_RECORDS = 7064;
 
     private final CounterFactory factory;
     private final AtomicCounter sessions;
@@ -92,6 +102,11 @@ public final class BrokerCounters
     private final AtomicCounter prefetchedBytes;
     private final AtomicCounter checkpointRunning;
     private final AtomicCounter snapshotPosition;
+    private final AtomicCounter slaves;
+    private final AtomicCounter slaveLagBytes;
+    private final AtomicCounter slaveLagNs;
+    private final AtomicCounter shippedBytes;
+    private final AtomicCounter repairedRecords;
 
     BrokerCounters(final CounterFactory factory)
     {
@@ -119,6 +134,11 @@ public final class BrokerCounters
         prefetchedBytes = factory.newCounter(TYPE_PREFETCHED_BYTES, "prefetched bytes");
         checkpointRunning = factory.newCounter(TYPE_CHECKPOINT_RUNNING, "checkpoint running");
         snapshotPosition = factory.newCounter(TYPE_SNAPSHOT, "started from snapshot");
+        slaves = factory.newCounter(TYPE_SLAVES, "slaves");
+        slaveLagBytes = factory.newCounter(TYPE_SLAVE_LAG_BYTES, "slave lag bytes");
+        slaveLagNs = factory.newCounter(TYPE_SLAVE_LAG_TIME, "slave lag ns");
+        shippedBytes = factory.newCounter(TYPE_SHIPPED_BYTES, "shipped bytes");
+        repairedRecords = factory.newCounter(TYPE_REPAIRED_RECORDS, "records repaired");
     }
 
     public AtomicCounter sessions()
@@ -234,6 +254,31 @@ public final class BrokerCounters
     public AtomicCounter snapshotPosition()
     {
         return snapshotPosition;
+    }
+
+    public AtomicCounter slaves()
+    {
+        return slaves;
+    }
+
+    public AtomicCounter slaveLagBytes()
+    {
+        return slaveLagBytes;
+    }
+
+    public AtomicCounter slaveLagNs()
+    {
+        return slaveLagNs;
+    }
+
+    public AtomicCounter shippedBytes()
+    {
+        return shippedBytes;
+    }
+
+    public AtomicCounter repairedRecords()
+    {
+        return repairedRecords;
     }
 
     public AtomicCounter maxCycleTime(final String roleName)

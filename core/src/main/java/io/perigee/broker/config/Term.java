@@ -1,7 +1,7 @@
 package io.perigee.broker.config;
 
 /**
- * A term in which this broker leads. The sequencer starts and ends it; any agent may read it. A request belongs to the
+ * A term of this broker or of its master. The sequencer starts and ends it; all agents read it. A request is of the
  * term in which its records were appended, because the commit position says nothing about records of earlier terms.
  */
 public final class Term
@@ -49,6 +49,11 @@ public final class Term
     public void end(final long commitPosition)
     {
         lastCommitPosition = commitPosition;
+    }
+
+    public boolean isEnded()
+    {
+        return Long.MAX_VALUE != lastCommitPosition;
     }
 
     /**

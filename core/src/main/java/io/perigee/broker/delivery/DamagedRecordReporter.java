@@ -6,6 +6,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.util.function.LongConsumer;
+
 /**
  * Reports stored records that have changed since they were written. Delivery finds those that a client wants, the scrub
  * of housekeeping the others; housekeeping reports each once.
@@ -18,9 +20,14 @@ public final class DamagedRecordReporter
     private final DeferredReporter<Damage> unreported;
     private final LongHashSet reported = new LongHashSet();
     private final AtomicCounter counter;
+    private final LongConsumer repairs;
 
-    public DamagedRecordReporter(final AtomicCounter counter)
+    /**
+     * @param repairs gets the position each time that a record is found damaged.
+     */
+    public DamagedRecordReporter(final AtomicCounter counter, final LongConsumer repairs)
     {
+        this.repairs = repairs;
         this.counter = counter;
         this.unreported = new DeferredReporter<>(counter);
     }
@@ -64,6 +71,7 @@ public final class DamagedRecordReporter
 
     private void handle(final Damage damage, final ErrorHandler errorHandler)
     {
+        repairs.accept(damage.position);
         if (reported.size() < MAX_REPORTED && reported.add(damage.position))
         {
             errorHandler.onError(new JournalException(JournalException.Kind.INVALID,

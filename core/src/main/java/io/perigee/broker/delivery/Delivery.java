@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.Term;
 import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.journal.log.CommitLog;
@@ -24,10 +25,9 @@ import org.agrona.DirectBuffer;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.MAX_PULLS;
-import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * Sends records to consumers: receives the delivery lane, and gives pulls their turns.
+ * Sends records to consumers and slaves: receives the delivery lane, and gives pulls and fetches their turns.
  */
 public final class Delivery extends SessionReceiver<DeliverySession> implements Duty
 {
@@ -41,6 +41,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
     private final Prefetcher prefetcher;
+    private final LogShipper shipper;
     private final BrokerPositions positions;
     private final int maxPulls;
     private Term term;
@@ -53,13 +54,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final CommitLog log,
         final ConsumeQueueStore consumeQueues,
         final WakeQueue wakeQueue,
-        final DamagedRecordReporter damaged)
+        final DamagedRecordReporter damaged,
+        final LogShipper shipper)
     {
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
         final PrefetchQueue singlePrefetches = new PrefetchQueue();
         final PrefetchQueue prefetches = new PrefetchQueue();
-        final RecordPublisher records = new RecordPublisher(log.newReader(), ctx.journal().get(SEGMENT_LENGTH));
+        final RecordPublisher records = new RecordPublisher(ctx, log.newReader(), shipper);
         this.pulls = new PullScheduler(
             ctx, new TailReader(hotTail, records),
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records), records,
@@ -67,6 +69,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, topics, log);
         this.prefetcher = new Prefetcher(ctx, singlePrefetches, prefetches, log.newReader(), hotTail);
+        this.shipper = shipper;
         this.positions = ctx.positions();
         this.term = positions.term();
         this.maxPulls = ctx.get(MAX_PULLS);
@@ -93,7 +96,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             term = positions.term();
             endAll(ErrorCode.TERM_ENDED);
         }
-        final int workCount = poll(nowNs) + pulls.doWork(nowNs);
+        final int workCount = poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs);
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
@@ -170,7 +173,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 break;
 
             default:
-                end(session, ErrorCode.REQUEST_INVALID);
+                final ErrorCode status = shipper.onFrame(session, templateId, buffer, offset);
+                if (ErrorCode.OK != status)
+                {
+                    end(session, status);
+                }
                 break;
         }
 
@@ -185,6 +192,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             pulls.drop(pull);
         }
         session.pulls.clear();
+        shipper.remove(session);
         publisher.close(session, status, nowNs());
     }
 

@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.PlainMessages;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
@@ -26,6 +27,7 @@ public final class Dispatcher implements Duty
     private final TopicTable topics;
     private final WakeQueue wakeQueue;
     private final Position commit;
+    private final ReplicaState replica;
     private final Position dispatch;
     private final PlainMessages plainMessages;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
@@ -45,6 +47,7 @@ public final class Dispatcher implements Duty
         this.topics = topics;
         this.wakeQueue = wakeQueue;
         this.commit = ctx.positions().commit();
+        this.replica = ctx.replica();
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
         plainPosition = startPosition;
@@ -56,7 +59,7 @@ public final class Dispatcher implements Duty
     @Override
     public int perform(final long nowNs)
     {
-        final long limit = commit.get();
+        final long limit = Math.min(commit.get(), replica.visiblePosition);
         if (!isRecordPending && dispatch.get() >= limit)
         {
             return 0;

@@ -29,12 +29,14 @@ final class PullAdapter
     private final CommitLog log;
     private final BrokerPositions positions;
     private final long maxLongPollNs;
+    private final boolean isSlave;
 
     PullAdapter(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
     {
         this.topics = topics;
         this.log = log;
         this.positions = ctx.positions();
+        this.isSlave = ctx.replica().isSlave();
         this.maxLongPollNs = ctx.get(MAX_LONG_POLL);
     }
 
@@ -53,7 +55,8 @@ final class PullAdapter
         final long longPollNs = Math.min(maxLongPollNs, TimeUnit.MILLISECONDS.toNanos(Math.max(1, frame.longPollMs())));
         final long creditLimit = frame.creditLimitBytes();
         final long generation = frame.generation();
-        final int groupId = Math.max(0, frame.groupId());
+        // The leases in the log of a slave may be old ones.
+        final int groupId = isSlave ? 0 : Math.max(0, frame.groupId());
         final long requestedOffset = frame.queueOffset();
         // Fields that an older client does not send are negative.
         final long logId = Math.max(0, frame.logId());
@@ -80,6 +83,10 @@ final class PullAdapter
         {
             pull.end(pull.readStatus());
         }
+        else if (isPending(queue, requestedOffset))
+        {
+            pull.end(ErrorCode.OFFSET_NOT_AVAILABLE);
+        }
         else
         {
             final boolean hasRead = lastTerm > 0;
@@ -88,6 +95,13 @@ final class PullAdapter
         }
 
         return pull;
+    }
+
+    /** Whether an offset past the end of a queue may be right: another replica, or the last start, was further. */
+    private boolean isPending(final TopicQueue queue, final long queueOffset)
+    {
+        return queueOffset > queue.consumeQueue().maxOffset() &&
+            (isSlave || queueOffset <= queue.nextAppendOffset || positions.dispatch().get() < log.recoveredPosition());
     }
 
     /**

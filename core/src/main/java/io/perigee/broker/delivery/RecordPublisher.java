@@ -1,6 +1,9 @@
 package io.perigee.broker.delivery;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.replication.LogShipper;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
@@ -33,6 +36,8 @@ final class RecordPublisher
         MessageHeaderEncoder.ENCODED_LENGTH + RecordPartEncoder.BLOCK_LENGTH + RecordPartEncoder.sliceHeaderLength();
 
     private final LogReader reader;
+    private final LogShipper shipper;
+    private final boolean isSlave;
     private final long segmentMask;
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final RecordsEncoder recordsEncoder = new RecordsEncoder();
@@ -50,10 +55,12 @@ final class RecordPublisher
     private long cycle;
     private long nowNs;
 
-    RecordPublisher(final LogReader reader, final int segmentLength)
+    RecordPublisher(final BrokerContext ctx, final LogReader reader, final LogShipper shipper)
     {
         this.reader = reader;
-        this.segmentMask = segmentLength - 1;
+        this.shipper = shipper;
+        this.isSlave = ctx.replica().isSlave();
+        this.segmentMask = ctx.journal().get(JournalContext.SEGMENT_LENGTH) - 1;
     }
 
     void beginCycle(final long newNowNs)
@@ -165,7 +172,9 @@ final class RecordPublisher
             .pullId(pull.id())
             .nextQueueOffset(nextOffset)
             .maxQueueOffset(maxOffset)
-            .recordCount(recordCount);
+            .recordCount(recordCount)
+            .suggestedBrokerId(nextOffset >= maxOffset ? 0 : shipper.suggestedBrokerId(slicePositions[0], session.id))
+            .reserved(0);
         int target = recordsEncoder.limit();
         buffer.putInt(target, totalLength, LITTLE_ENDIAN);
         target += RecordsEncoder.recordsHeaderLength();
@@ -218,7 +227,7 @@ final class RecordPublisher
             .nextQueueOffset(nextOffset)
             .minQueueOffset(minOffset)
             .maxQueueOffset(null == queue ? 0 : queue.consumeQueue().maxOffset())
-            .status(ended.endStatus().status())
+            .status(endStatus(ended).status())
             .reserved(0)
             .damagedPosition(damagedPosition)
             .damagedFile(damagedFile);
@@ -230,6 +239,16 @@ final class RecordPublisher
     void release()
     {
         reader.release();
+    }
+
+    /** A slave never lets a client skip messages: its master may have them. */
+    private ErrorCode endStatus(final PullSession ended)
+    {
+        return switch (ended.endStatus())
+        {
+            case CORRUPT, OFFSET_TOO_SMALL, LOG_CHANGED -> isSlave ? ErrorCode.OFFSET_NOT_AVAILABLE : ended.endStatus();
+            default -> ended.endStatus();
+        };
     }
 
     private boolean sendPart(final long maxOffset)

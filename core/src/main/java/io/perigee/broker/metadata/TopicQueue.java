@@ -16,7 +16,7 @@ public final class TopicQueue
     private final int queueId;
     private final ConsumeQueue consumeQueue;
 
-    /** Offset of the next message that is appended. The sequencer only. */
+    /** Offset of the next message that is appended. Written by the sequencer; delivery may read an older value. */
     public long nextAppendOffset;
     /** Last batch of records in which the dispatcher passed this queue. The dispatcher only. */
     public long dispatchBatch;

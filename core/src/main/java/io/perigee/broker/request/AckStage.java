@@ -3,6 +3,7 @@ package io.perigee.broker.request;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.DeferredReporter;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.config.Term;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.pipeline.Duty;
@@ -30,6 +31,7 @@ public final class AckStage implements Duty
     private final EventRing<BrokerEvent> ring;
     private final BrokerPositions positions;
     private final Position commit;
+    private final ReplicaState replica;
     private final ResponsePublisher responses;
     private final AtomicCounter repliesBlocked;
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
@@ -58,6 +60,7 @@ public final class AckStage implements Duty
         this.positions = ctx.positions();
         this.commit = positions.commit();
         this.term = positions.term();
+        this.replica = ctx.replica();
         this.repliesBlocked = ctx.counters().repliesBlocked();
         this.slowClientTimeoutNs = ctx.get(SLOW_CLIENT_TIMEOUT);
     }
@@ -86,7 +89,7 @@ public final class AckStage implements Duty
                     event.status = (EventKind.CONNECT == event.kind ?
                         ErrorCode.TERM_ENDED : ErrorCode.OUTCOME_UNKNOWN).status();
                 }
-                else if (event.endPosition > commitPosition)
+                else if (event.endPosition > commitPosition || awaitsSlaves(event))
                 {
                     break;
                 }
@@ -141,6 +144,22 @@ public final class AckStage implements Duty
     public String roleName()
     {
         return "ack";
+    }
+
+    /** Whether a committed event has to wait. Without enough slaves none does, and a send gets that as its status. */
+    private boolean awaitsSlaves(final BrokerEvent event)
+    {
+        // In the opposite order of the shipper's writes.
+        final boolean lacksSlaves = replica.lacksSlaves;
+        if (event.endPosition <= replica.visiblePosition)
+        {
+            return false;
+        }
+        if (lacksSlaves && event.isSend())
+        {
+            event.status = ErrorCode.SLAVE_NOT_AVAILABLE.status();
+        }
+        return !lacksSlaves;
     }
 
     private void complete(final BrokerEvent event, final long nowNs)
@@ -255,14 +274,14 @@ public final class AckStage implements Duty
     {
         for (final ClientSession session : connecting)
         {
-            if (session.term.number() < term.number())
+            if (session.term.isEnded())
             {
                 session.connectStatus = ErrorCode.TERM_ENDED;
             }
         }
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
-            if (sessions.get(i).term.number() < term.number())
+            if (sessions.get(i).term.isEnded())
             {
                 end(sessions.get(i), ErrorCode.TERM_ENDED, nowNs);
             }

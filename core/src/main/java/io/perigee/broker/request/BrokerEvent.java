@@ -64,6 +64,9 @@ public final class BrokerEvent
     int resetEpoch;
     /** Whether a reset ends with this queue. */
     boolean isLastReset;
+    /** Of a request about the role. */
+    int action;
+    int requiredSlaves;
     /** Settings of a topic. */
     int readQueueCount;
     int writeQueueCount;
@@ -131,6 +134,11 @@ public final class BrokerEvent
         members = null;
         description = null;
         waiting = null;
+    }
+
+    boolean isSend()
+    {
+        return EventKind.SEND == kind || EventKind.SEND_BATCH == kind;
     }
 
     /** Copy the fields that the first frame of a message or batch has. */

@@ -36,8 +36,6 @@ final class ClientSession extends Session
     long claimed;
     /** Ingress: why the session is over. */
     ErrorCode closeStatus = ErrorCode.OK;
-    /** Ingress: whether the client may make administrative changes, as far as that was asked. */
-    boolean isAuthorized;
     /** Ingress: the large message of which parts are missing, else null. */
     LargePayload largePayload;
 

@@ -43,6 +43,8 @@ enum EventKind
     OFFSET_QUERY,
     /** Take a message back that a group has failed on. */
     SEND_BACK,
+    /** Query or change the role of the broker. */
+    REPLICA,
     /** Search for messages. */
     MESSAGE_QUERY
 }

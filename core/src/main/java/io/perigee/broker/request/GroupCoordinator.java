@@ -88,9 +88,9 @@ final class GroupCoordinator
 
         if (!find(event))
         {
-            if (uncommitted.groupCount() >= ctx.get(MAX_GROUPS))
+            if (ctx.replica().isSlave() || uncommitted.groupCount() >= ctx.get(MAX_GROUPS))
             {
-                event.status = ErrorCode.LIMIT_REACHED.status();
+                event.status = (ctx.replica().isSlave() ? ErrorCode.NOT_MASTER : ErrorCode.LIMIT_REACHED).status();
                 return true;
             }
             final byte[] name = event.name.getBytes(StandardCharsets.UTF_8);

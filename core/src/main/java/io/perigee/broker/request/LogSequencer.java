@@ -6,6 +6,7 @@ import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.config.Term;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
@@ -35,6 +36,7 @@ public final class LogSequencer implements Duty
     private final UncommittedMetadata uncommitted;
     private final FlushGate flushGate;
     private final BrokerPositions positions;
+    private final ReplicaState replica;
     private final Position append;
     private final Position durable;
     private final Position commit;
@@ -66,6 +68,7 @@ public final class LogSequencer implements Duty
         this.uncommitted = uncommitted;
         this.flushGate = flushGate;
         this.positions = ctx.positions();
+        this.replica = ctx.replica();
         this.append = positions.append();
         this.durable = positions.durable();
         this.commit = positions.commit();
@@ -123,7 +126,7 @@ public final class LogSequencer implements Duty
     {
         final int workCount = uncommitted.replay(recoveredPosition, RECORDS_PER_CYCLE);
         commit.set(uncommitted.replayPosition());
-        if (0 == workCount && positions.dispatch().get() >= recoveredPosition)
+        if (0 == workCount && positions.dispatch().get() >= Math.min(recoveredPosition, replica.visiblePosition))
         {
             begin(positions.term());
             return 1;
@@ -180,7 +183,7 @@ public final class LogSequencer implements Duty
     private int takeEvents()
     {
         int workCount = 0;
-        messages.beginCycle();
+        messages.beginCycle(areSlavesBehind());
         while (workCount < FRAMES_PER_CYCLE && stage.hasNext() && (messages.isUnfinished() || hasWindow()))
         {
             final BrokerEvent event = ring.get(stage.next());
@@ -194,7 +197,7 @@ public final class LogSequencer implements Duty
             {
                 refuse(event);
             }
-            else if (EventKind.SEND == event.kind || EventKind.SEND_BATCH == event.kind)
+            else if (event.isSend())
             {
                 final int result = messages.append(event);
                 if (MessageAppender.DONE != result)
@@ -215,15 +218,22 @@ public final class LogSequencer implements Duty
         return workCount;
     }
 
+    /** Messages that wait for slaves may fill half of the tail window. */
+    private boolean areSlavesBehind()
+    {
+        return replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2;
+    }
+
     /** Whether what is appended now can still be read from memory, and leaves a part of the tail window to offsets. */
     private boolean hasWindow()
     {
         final long position = writer.appendPosition();
         if (position >= windowLimit)
         {
-            // On a full disk the dispatcher may wait for space, and no request must wait for it.
+            // The dispatcher may wait for space on the disk or for slaves, and no request must wait for it then.
+            final boolean isDispatcherHeld = writer.isStorageLimited() || replica.lacksSlaves;
             windowLimit = Math.min(
-                writer.isStorageLimited() ? Long.MAX_VALUE : positions.dispatch().get() + windowLength / 2,
+                isDispatcherHeld ? Long.MAX_VALUE : positions.dispatch().get() + windowLength / 2,
                 durable.get() + windowLength - windowLength / 8);
         }
         return position < windowLimit;
@@ -232,7 +242,7 @@ public final class LogSequencer implements Duty
     /** Do nothing for a session of an ended term: its client connects again, and must not meet its own old requests. */
     private void refuse(final BrokerEvent event)
     {
-        if (EventKind.SEND == event.kind || EventKind.SEND_BATCH == event.kind)
+        if (event.isSend())
         {
             messages.giveUp(event);
         }

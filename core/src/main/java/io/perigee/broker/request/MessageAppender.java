@@ -58,6 +58,7 @@ public final class MessageAppender
 
     private TopicQueue target;
     private int batchRecordsLeft;
+    private boolean areSlavesBehind;
     private int openPayload = NONE;
     private int extensionLength;
     private int copiedLength;
@@ -82,9 +83,10 @@ public final class MessageAppender
         this.largePayloads = largePayloads;
     }
 
-    /** Start a duty cycle, and with it another budget of records. */
-    void beginCycle()
+    /** Start a duty cycle with another budget of records; it stores no new messages if slaves are too far behind. */
+    void beginCycle(final boolean areBehind)
     {
+        areSlavesBehind = areBehind;
         batchRecordsLeft = RECORDS_PER_CYCLE;
     }
 
@@ -117,7 +119,8 @@ public final class MessageAppender
         final Topic topic = topics.byId(event.topicId);
         target = null == topic ? null : topic.queue(event.queueId);
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
-            null == target ? ErrorCode.QUEUE_NOT_FOUND : target.writeStatus()).status();
+            null == target ? ErrorCode.QUEUE_NOT_FOUND :
+            areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus()).status();
 
         return ErrorCode.OK.status() == event.status;
     }

@@ -3,12 +3,14 @@ package io.perigee.broker.request;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.MetadataRecords;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaAction;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -96,6 +98,7 @@ public final class MetadataCoordinator
             case GROUP_QUERY -> reporter.query(event);
             case GROUP_POLL -> groups.poll(event);
             case LEASE -> groups.lease(event);
+            case REPLICA -> changeReplica(event);
             case CLOSE -> groups.leave(event);
             default -> true;
         };
@@ -136,6 +139,12 @@ public final class MetadataCoordinator
         return !hasTermBegun;
     }
 
+    /** A slave starts to serve groups. Their members at the master keep their queues for their timeouts. */
+    void beginGroups(final long nowNs)
+    {
+        groups.beginTerm(nowNs);
+    }
+
     /** The term is over. */
     void endTerm()
     {
@@ -158,6 +167,26 @@ public final class MetadataCoordinator
         }
         event.status = ErrorCode.STORAGE_FULL.status();
 
+        return true;
+    }
+
+    private boolean changeReplica(final BrokerEvent event)
+    {
+        final ReplicaState replica = ctx.replica();
+        final boolean isCountValid = event.requiredSlaves >= 0 && event.requiredSlaves <= BrokerContext.MAX_SLAVES;
+        if (ReplicaAction.PROMOTE == event.action)
+        {
+            replica.isPromoted |= replica.isMasterLost && 0 == replica.peerCount;
+            event.status = (replica.isPromoted ? ErrorCode.OK : ErrorCode.MASTER_ALIVE).status();
+        }
+        else if (ReplicaAction.REQUIRE_SLAVES == event.action && isCountValid && !replica.isSlave())
+        {
+            replica.requiredSlaves = event.requiredSlaves;
+        }
+        else if (ReplicaAction.QUERY != event.action)
+        {
+            event.status = (replica.isSlave() ? ErrorCode.NOT_MASTER : ErrorCode.REQUEST_INVALID).status();
+        }
         return true;
     }
 }

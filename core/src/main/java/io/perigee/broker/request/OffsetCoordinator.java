@@ -125,6 +125,11 @@ final class OffsetCoordinator
         {
             final CommittedOffset offset = group.committed(event.topicId, event.queueId);
             final long before = offset.currentOffset();
+            if (ctx.replica().isSlave())
+            {
+                // The member may have read further at the master.
+                event.argument = Math.min(event.argument, queue.nextAppendOffset);
+            }
             event.status = commitStatus(event, queue, offset).status();
             if (ErrorCode.OK.status() == event.status && offset.moveTo(offset.resetEpoch(), event.argument))
             {

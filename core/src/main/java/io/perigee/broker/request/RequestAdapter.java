@@ -2,6 +2,7 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.search.SearchRequest;
 import io.perigee.broker.search.SearchRequestPool;
+import io.perigee.broker.session.Authorization;
 import io.perigee.protocol.AuthorizeDecoder;
 import io.perigee.protocol.BrokerAlterDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -16,6 +17,8 @@ import io.perigee.protocol.MessageQueryDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
 import io.perigee.protocol.OffsetQueryDecoder;
 import io.perigee.protocol.OffsetResetDecoder;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.ReplicaRequestDecoder;
 import io.perigee.protocol.SendBackDecoder;
 import io.perigee.protocol.TopicAlterDecoder;
 import io.perigee.protocol.TopicCreateDecoder;
@@ -48,6 +51,7 @@ public final class RequestAdapter
     private final OffsetResetDecoder reset = new OffsetResetDecoder();
     private final SendBackDecoder sendBack = new SendBackDecoder();
     private final MessageQueryDecoder messageQuery = new MessageQueryDecoder();
+    private final ReplicaRequestDecoder replica = new ReplicaRequestDecoder();
     private final AuthorizeDecoder authorize = new AuthorizeDecoder();
     private final SearchRequestPool searchRequests;
     private final Authorization authorization;
@@ -94,6 +98,7 @@ public final class RequestAdapter
             case LeaseRequestDecoder.TEMPLATE_ID -> read(event, lease.wrapAndApplyHeader(buffer, offset, header));
             case MessageQueryDecoder.TEMPLATE_ID ->
                 read(event, messageQuery.wrapAndApplyHeader(buffer, offset, header));
+            case ReplicaRequestDecoder.TEMPLATE_ID -> read(event, replica.wrapAndApplyHeader(buffer, offset, header));
             case AuthorizeDecoder.TEMPLATE_ID -> authorization.onToken(
                 event.session, authorize.wrapAndApplyHeader(buffer, offset, header).token());
             default ->
@@ -118,6 +123,7 @@ public final class RequestAdapter
             // Without a number of queues it is an automatic creation.
             case TOPIC_CREATE -> 0 != event.writeQueueCount;
             case BROKER_ALTER -> event.permission >= 0;
+            case REPLICA -> ReplicaAction.QUERY != event.action;
             default -> false;
         };
     }
@@ -267,5 +273,12 @@ public final class RequestAdapter
     {
         event.kind = EventKind.GROUP_DESCRIBE;
         event.name = describe.groupName();
+    }
+
+    private static void read(final BrokerEvent event, final ReplicaRequestDecoder request)
+    {
+        event.kind = EventKind.REPLICA;
+        event.action = request.action();
+        event.requiredSlaves = request.requiredSlaves();
     }
 }

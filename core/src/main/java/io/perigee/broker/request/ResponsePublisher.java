@@ -1,5 +1,6 @@
 package io.perigee.broker.request;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.protocol.GroupInfoEncoder;
@@ -10,6 +11,7 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryReplyEncoder;
 import io.perigee.protocol.OffsetReplyEncoder;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.ReplicaReplyEncoder;
 import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.TopicReplyEncoder;
 import io.perigee.transport.Link;
@@ -46,11 +48,14 @@ public final class ResponsePublisher
     private final LeaseReplyEncoder leaseReplyEncoder = new LeaseReplyEncoder();
     private final OffsetReplyEncoder offsetReplyEncoder = new OffsetReplyEncoder();
     private final MessageQueryReplyEncoder messageQueryReplyEncoder = new MessageQueryReplyEncoder();
+    private final ReplicaReplyEncoder replicaReplyEncoder = new ReplicaReplyEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TEXT_FRAME_LENGTH]);
     private final TopicTable topics;
+    private final BrokerContext ctx;
 
-    public ResponsePublisher(final TopicTable topics)
+    public ResponsePublisher(final BrokerContext ctx, final TopicTable topics)
     {
+        this.ctx = ctx;
         this.topics = topics;
     }
 
@@ -181,6 +186,7 @@ public final class ResponsePublisher
         return switch (row.kind)
         {
             case TOPIC_CREATE, TOPIC_ALTER, TOPIC_DELETE, TOPIC_DESCRIBE, BROKER_ALTER -> topicReply(session, row);
+            case REPLICA -> replicaReply(session, row);
             case LEASE -> leaseReply(session, row);
             case GROUP_QUERY -> groupInfo(session, row);
             case GROUP_JOIN, GROUP_DELETE, GROUP_DESCRIBE, GROUP_POLL -> groupReply(session, row);
@@ -330,6 +336,23 @@ public final class ResponsePublisher
             .messagesCount(0);
 
         return offerScratch(session, messageQueryReplyEncoder.encodedLength());
+    }
+
+    private boolean replicaReply(final ClientSession session, final Reply row)
+    {
+        replicaReplyEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .requestSequence(row.requestSequence)
+            .appendPosition(ctx.positions().append().get())
+            .durablePosition(ctx.positions().durable().get())
+            .dispatchPosition(ctx.positions().dispatch().get())
+            .lastStoreTimestampMs(ctx.replica().lastStoreTimestampMs)
+            .status(row.status)
+            .role(ctx.replica().role().ordinal())
+            .requiredSlaves(ctx.replica().requiredSlaves)
+            .peerCount(ctx.replica().peerCount);
+        return offerScratch(session, replicaReplyEncoder.encodedLength());
     }
 
     private boolean offerScratch(final ClientSession session, final int bodyLength)

@@ -28,6 +28,8 @@ public abstract class Session
     public long nextReceiveSequence = 1;
     long lastReceivedNs;
     boolean isConnected;
+    /** Receiver: whether the client may make administrative changes, as far as that was asked. */
+    boolean isAuthorized;
     /** Receiver: whether the session is over; frames that still come are dropped. */
     boolean isClosing;
     /** Receiver: whether the client has ended the session itself, and knows that it is over. */

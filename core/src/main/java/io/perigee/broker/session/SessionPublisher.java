@@ -68,6 +68,7 @@ public final class SessionPublisher
             .previousStatus(history.status(session.previousId))
             .maxAttributesLengthBytes(ctx.get(MAX_ATTRIBUTES_LENGTH))
             .logId(logId)
+            .brokerId(ctx.replica().brokerId())
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence());
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())

@@ -106,7 +106,8 @@ final class BrokerRun implements SeedRunner.Run
     {
         for (int i = 0; i < swarm.publisherCount(); i++)
         {
-            publishers.add(new SimulatedPublisher(simulation, network, swarm, history, rules, nextClient++));
+            publishers.add(
+                new SimulatedPublisher(simulation, network, swarm, history, rules::isInMessage, nextClient++));
         }
 
         // The first one reads all queues, so that every offset is read.

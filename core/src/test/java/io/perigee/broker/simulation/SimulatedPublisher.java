@@ -19,7 +19,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -36,7 +38,8 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
     private final Simulation simulation;
     private final BrokerSwarm swarm;
     private final History history;
-    private final BrokerRules rules;
+    private final IntPredicate isInMessage;
+    private Set<ErrorCode> undecided = Set.of(ErrorCode.OUTCOME_UNKNOWN);
     private final ClientProcess process;
     private final RandomGenerator random;
     private final Long2ObjectHashMap<Draft> pending = new Long2ObjectHashMap<>();
@@ -61,13 +64,13 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
         final SimulatedNetwork network,
         final BrokerSwarm swarm,
         final History history,
-        final BrokerRules rules,
+        final IntPredicate isInMessage,
         final int number)
     {
         this.simulation = simulation;
         this.swarm = swarm;
         this.history = history;
-        this.rules = rules;
+        this.isInMessage = isInMessage;
         topics = new PublishedTopic[swarm.topicCount()];
         lastOffsets = new long[swarm.queueCount()];
         lastEras = new int[swarm.queueCount()];
@@ -89,6 +92,12 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
         quota = count;
         isFinishing = true;
         toResend.clear();
+    }
+
+    /** Set the answers, besides OK, that a send may get; its message may be stored then, or not. */
+    void allow(final Set<ErrorCode> codes)
+    {
+        undecided = codes;
     }
 
     boolean isDone()
@@ -124,7 +133,7 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
     @Override
     public void died()
     {
-        if (rules.isInMessage(process.actor().id()))
+        if (isInMessage.test(process.actor().id()))
         {
             simulation.trace().record(TraceKind.CLIENT_CRASHED_IN_MESSAGE, process.actor().id(), 0);
         }
@@ -317,7 +326,7 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
             {
                 onStored(answered, queueId, queueOffset + i, position + (long)i * recordLengthBytes);
             }
-            else if (ErrorCode.OUTCOME_UNKNOWN.status() == status)
+            else if (undecided.contains(ErrorCode.of(status)))
             {
                 onUnknown(answered.ids);
             }

@@ -110,6 +110,45 @@ public final class SnapshotStore
     }
 
     /**
+     * Check the bytes of a snapshot of another replica.
+     *
+     * @throws JournalException of kind INVALID if they are damaged or of a newer format.
+     */
+    public static Snapshot decode(final byte[] bytes)
+    {
+        final Path name = Path.of(DirectoryLayout.SNAPSHOTS);
+        if (bytes.length < Snapshot.HEADER_LENGTH)
+        {
+            throw invalid(name, "has an impossible length of " + bytes.length + " bytes");
+        }
+        return verify(name, new Snapshot(new UnsafeBuffer(bytes)).position(), ByteBuffer.wrap(bytes));
+    }
+
+    /** Store a snapshot of another directory. */
+    public void copy(final Snapshot snapshot)
+    {
+        final SnapshotWriter writer =
+            begin(snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
+        final byte[] content = new byte[(int)snapshot.contentLength()];
+        snapshot.buffer().getBytes(Snapshot.HEADER_LENGTH, content);
+        writer.write(ByteBuffer.wrap(content));
+        writer.complete();
+    }
+
+    /** Read a snapshot while its owner runs; null if it is damaged, or was replaced by a newer one meanwhile. */
+    public Snapshot tryRead(final long position)
+    {
+        try
+        {
+            return read(position);
+        }
+        catch (final JournalException ignore)
+        {
+            return null;
+        }
+    }
+
+    /**
      * Delete incomplete snapshots and all others except those of two positions.
      *
      * @param position      of the newest snapshot.

@@ -42,7 +42,7 @@ public final class InspectedRecord
         this.bytes = bytes;
     }
 
-    static InspectedRecord read(final LogFiles files, final long position)
+    static InspectedRecord read(final LogFiles files, final LogScanner scan, final long position)
     {
         if (position < files.firstPosition() || position >= files.endPosition())
         {
@@ -55,7 +55,6 @@ public final class InspectedRecord
                 " is missing although later segments exist: restore it from a backup");
         }
 
-        final LogScanner scan = new LogScanner(files);
         final RecordDefect defect = scan.verify(position);
         final int length = RecordDefect.NONE == defect ? scan.length() : SAMPLE_LENGTH;
         final ByteBuffer content = ByteBuffer.allocate((int)Math.min(length, start + files.segmentLength() - position));

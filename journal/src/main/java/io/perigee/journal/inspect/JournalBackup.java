@@ -4,7 +4,6 @@ import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
-import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.log.LogScanner;
 import io.perigee.journal.record.RecordDefect;
@@ -116,24 +115,14 @@ public final class JournalBackup
         {
             for (final long position : store.positions())
             {
-                final Snapshot snapshot = tryRead(store, position);
+                final Snapshot snapshot = store.tryRead(position);
                 isCopied |= null != snapshot;
                 if (null != snapshot)
                 {
-                    copySnapshot(snapshot);
+                    new SnapshotStore(storageIo, to).copy(snapshot);
                 }
             }
         }
-    }
-
-    private void copySnapshot(final Snapshot snapshot)
-    {
-        final SnapshotWriter writer = new SnapshotStore(storageIo, to).begin(
-            snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
-        final byte[] content = new byte[(int)snapshot.contentLength()];
-        snapshot.buffer().getBytes(Snapshot.HEADER_LENGTH, content);
-        writer.write(ByteBuffer.wrap(content));
-        writer.complete();
     }
 
     /** The newest snapshot of the copy that a start could use, null without one. Those of a log that was cut go. */
@@ -143,19 +132,6 @@ public final class JournalBackup
         copied.deleteAbove(endPosition);
         final long[] positions = copied.positions();
         return 0 == positions.length ? null : copied.read(positions[positions.length - 1]);
-    }
-
-    private static Snapshot tryRead(final SnapshotStore store, final long position)
-    {
-        try
-        {
-            return store.read(position);
-        }
-        catch (final JournalException ignore)
-        {
-            // Damaged, or replaced by a newer one meanwhile: a start does not need it if there is another.
-            return null;
-        }
     }
 
     /**

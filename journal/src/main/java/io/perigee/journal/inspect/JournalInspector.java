@@ -1,11 +1,15 @@
 package io.perigee.journal.inspect;
 
+import io.perigee.journal.log.LogScanner;
+import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Inspects a data directory without owning it: takes no lock, writes nothing and maps nothing. The directory may be in
@@ -74,7 +78,34 @@ public final class JournalInspector
     {
         try (LogFiles logFiles = LogFiles.openAll(storageIo, directory))
         {
-            return InspectedRecord.read(logFiles, position);
+            return InspectedRecord.read(logFiles, new LogScanner(logFiles), position);
+        }
+    }
+
+    /**
+     * Read the records from a position to the end of the log.
+     *
+     * @param position start of a record, or end of the log.
+     * @param handler  gets each record, and returns false to stop. If there are bytes that are no record before the
+     *                 durable position, it gets those last.
+     * @throws OutsideLogException if the position lies before the first segment or after the last one.
+     */
+    public void records(final long position, final Predicate<InspectedRecord> handler)
+    {
+        final long mark = CheckpointInspection.read(storageIo, directory, new ArrayList<>()).durablePosition();
+        try (LogFiles logFiles = LogFiles.openAll(storageIo, directory))
+        {
+            final LogScanner scanner = new LogScanner(logFiles);
+            scanner.seek(position);
+            boolean isWanted = true;
+            while (isWanted && RecordDefect.NONE == scanner.next())
+            {
+                isWanted = handler.test(InspectedRecord.read(logFiles, scanner, scanner.position()));
+            }
+            if (isWanted && (scanner.position() < mark || position > logFiles.endPosition()))
+            {
+                handler.test(InspectedRecord.read(logFiles, scanner, scanner.position()));
+            }
         }
     }
 }

@@ -19,8 +19,9 @@ import java.util.Set;
  */
 public final class JournalListing
 {
-    /** Not files of the journal: the server's own log and the directory that mkfs creates. */
-    private static final Set<String> NOT_OURS = Set.of(DirectoryLayout.SERVER_LOGS, DirectoryLayout.LOST_AND_FOUND);
+    /** Not files of the journal: the server's own log, logs kept aside, and the directory that mkfs creates. */
+    private static final Set<String> NOT_OURS = Set.of(
+        DirectoryLayout.SERVER_LOGS, DirectoryLayout.ASIDE, DirectoryLayout.LOST_AND_FOUND);
 
     private final StorageIo storageIo;
     private final Path directory;
@@ -44,7 +45,8 @@ public final class JournalListing
         switch (name)
         {
             case DirectoryLayout.LOCK_FILE -> add(JournalFile.Kind.LOCK, name, -1);
-            case DirectoryLayout.IDENTITY_FILE -> add(JournalFile.Kind.IDENTITY, name, -1);
+            case DirectoryLayout.NEW_ROLE_FILE -> add(JournalFile.Kind.TEMPORARY, name, -1);
+            case DirectoryLayout.IDENTITY_FILE, DirectoryLayout.ROLE_FILE -> add(JournalFile.Kind.IDENTITY, name, -1);
             case DirectoryLayout.CHECKPOINT_FILE -> add(JournalFile.Kind.CHECKPOINT, name, -1);
             case DirectoryLayout.WINDOW_FILE -> add(JournalFile.Kind.WINDOW, name, -1);
             case DirectoryLayout.COMMIT_LOG -> addNumbered(JournalFile.Kind.SEGMENT, name, 1);

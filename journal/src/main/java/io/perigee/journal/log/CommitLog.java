@@ -181,6 +181,11 @@ public final class CommitLog implements AutoCloseable
         return List.copyOf(warnings);
     }
 
+    public LogIdentity identity()
+    {
+        return identity;
+    }
+
     /** Id of the log, more than 0. Positions, offsets and terms are valid only together with it. */
     public long logId()
     {
@@ -263,7 +268,7 @@ public final class CommitLog implements AutoCloseable
     {
         final StorageIo storageIo = context.storageIo();
         final Path directory = context.get(DIRECTORY).resolve(DirectoryLayout.COMMIT_LOG);
-        takeDirectory(storageIo);
+        takeDirectory();
         checkpoints = CheckpointWriter.open(storageIo, context.get(DIRECTORY));
         warnAboutSlots(DirectoryLayout.CHECKPOINT_FILE, checkpoints.damagedSlots());
         final LogRecovery recovery = new LogRecovery(context, directory, segments, checkpoints);
@@ -312,7 +317,11 @@ public final class CommitLog implements AutoCloseable
         identity = null == stored ?
             new LogIdentity(context.get(SEGMENT_LENGTH), context.get(BROKER_NAME), context.get(NEW_LOG_ID)) :
             stored.named(context.get(BROKER_NAME));
-        if (identity.isCopy() || recovery.isCut())
+        if (context.get(JournalContext.IS_PROMOTED))
+        {
+            identity = identity.promoted(context.get(NEW_LOG_ID), recovery.tail().term(), recovery.tail().position());
+        }
+        else if (identity.isCopy() || recovery.isCut())
         {
             identity = identity.branch(context.get(NEW_LOG_ID), recovery.tail().term());
         }
@@ -363,18 +372,10 @@ public final class CommitLog implements AutoCloseable
             " of 2 slots that could not be read, as after a crash during a write";
     }
 
-    /** Check, then lock. If there is a lock file, lock first, so that an error names its owner. */
-    private void takeDirectory(final StorageIo storageIo)
+    private void takeDirectory()
     {
         final DataDirectoryCheck check = new DataDirectoryCheck(context);
-        final Path lockFile = context.get(DIRECTORY).resolve(DirectoryLayout.LOCK_FILE);
-        check.checkFileSystem();
-        if (!storageIo.exists(lockFile))
-        {
-            check.checkContent();
-            storageIo.createDirectories(context.get(DIRECTORY), true);
-        }
-        lock = storageIo.lock(lockFile);
+        lock = check.lock();
         lockIdentity();
         check.checkContent();
         warnings.addAll(check.warnings());

@@ -4,6 +4,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
+import io.perigee.journal.storage.StorageLock;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ public final class DataDirectoryCheck
         DirectoryLayout.LOCK_FILE, DirectoryLayout.IDENTITY_FILE, DirectoryLayout.CHECKPOINT_FILE,
         DirectoryLayout.WINDOW_FILE, DirectoryLayout.COMMIT_LOG, DirectoryLayout.CONSUME_QUEUES,
         DirectoryLayout.SNAPSHOTS, DirectoryLayout.KEY_INDEX, DirectoryLayout.SERVER_LOGS,
-        DirectoryLayout.LOST_AND_FOUND);
+        DirectoryLayout.LOST_AND_FOUND,
+        DirectoryLayout.ROLE_FILE, DirectoryLayout.NEW_ROLE_FILE, DirectoryLayout.ASIDE);
     /** There, space can run out although it was filled with zeros, or a force may not reach the disk. */
     private static final Set<String> REFUSED_FILE_SYSTEMS = Set.of("btrfs", "zfs");
     private static final String NETWORK_FILE_SYSTEM_PREFIX = "nfs";
@@ -70,6 +72,19 @@ public final class DataDirectoryCheck
         {
             warnings.add(directory + " lies on " + type + ": a power loss deletes all data, even if it was forced");
         }
+    }
+
+    /** Check, then lock. If there is a lock file, lock first, so that an error names its owner. */
+    public StorageLock lock()
+    {
+        final Path lockFile = directory.resolve(DirectoryLayout.LOCK_FILE);
+        checkFileSystem();
+        if (!storageIo.exists(lockFile))
+        {
+            checkContent();
+            storageIo.createDirectories(directory, true);
+        }
+        return storageIo.lock(lockFile);
     }
 
     /** Reject unknown files, and the directory of another broker or format. */

@@ -5,6 +5,7 @@ import io.perigee.journal.record.DurableMark;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
@@ -186,6 +187,39 @@ public final class LogAppender
         complete(claimedLength);
         claimedOffset = NOT_READY;
         return position;
+    }
+
+    /**
+     * Append a record of another replica as it is, padding too, with the durable mark of this node.
+     *
+     * @param source          that holds a valid record, which continues the log.
+     * @param sourceOffset    of the record.
+     * @param durablePosition of this node.
+     * @return false if the space is not ready.
+     */
+    public boolean copy(final DirectBuffer source, final int sourceOffset, final long durablePosition)
+    {
+        final int length = RecordLayout.length(source, sourceOffset);
+        if (segmentEnd - position < RecordLayout.HEADER_LENGTH && !roll() ||
+            position + length > reserved && !reserve(position + length))
+        {
+            return false;
+        }
+
+        final int offset = window.offset(position);
+        final int begin = RecordLayout.CRC_BEGIN_OFFSET;
+        header.moveTo(offset, 0, lastCrc);
+        buffer.putBytes(offset + begin, source, sourceOffset + begin, length - begin);
+        lastCrc = RecordLayout.crc(source, sourceOffset);
+        header.publish(length, lastCrc, DurableMark.encode(durablePosition, lastCrc));
+        moveTo(position + length);
+        return true;
+    }
+
+    /** CRC of the last record. */
+    public int lastCrc()
+    {
+        return lastCrc;
     }
 
     /** Abandon the claim, if there is one. */

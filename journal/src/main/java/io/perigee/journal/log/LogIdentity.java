@@ -4,6 +4,7 @@ import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.TwoSlotFile;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -27,6 +28,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *       isCopy         i32  1 in a backup until its first start
  *       ancestorCount  i32
  *       ancestors           the newest last; each: logId i64, lastTerm i64
+ *       promotion           only after one: originId i64, parentId i64, position i64, count i32
  * </pre>
  */
 public final class LogIdentity
@@ -42,12 +44,15 @@ public final class LogIdentity
     private static final int NAME_OFFSET = 8;
     private static final int BRANCH_HEADER_LENGTH = 16;
     private static final int ANCESTOR_LENGTH = 16;
+    private static final int PROMOTION_LENGTH = 28;
 
     private final int segmentLength;
     private final String brokerName;
     private final long logId;
     private final boolean isCopy;
     private final List<Ancestor> ancestors;
+    /** Null if there was none. */
+    private final Promotion promotion;
 
     /**
      * A log that this one is a branch of.
@@ -59,24 +64,38 @@ public final class LogIdentity
     {
     }
 
+    /**
+     * The last promotion of a slave that has led to this log.
+     *
+     * @param originId of the log before the first one.
+     * @param parentId of the log before the last one.
+     * @param position up to which the slave had that log.
+     * @param count    of all promotions.
+     */
+    private record Promotion(long originId, long parentId, long position, int count)
+    {
+    }
+
     private LogIdentity(
         final int segmentLength,
         final String brokerName,
         final long logId,
         final boolean isCopy,
-        final List<Ancestor> ancestors)
+        final List<Ancestor> ancestors,
+        final Promotion promotion)
     {
         this.segmentLength = segmentLength;
         this.brokerName = brokerName;
         this.logId = logId;
         this.isCopy = isCopy;
         this.ancestors = ancestors;
+        this.promotion = promotion;
     }
 
     /** The identity of a new log. */
     LogIdentity(final int segmentLength, final String brokerName, final long logId)
     {
-        this(segmentLength, brokerName, logId, false, List.of());
+        this(segmentLength, brokerName, logId, false, List.of(), null);
     }
 
     /** The identity of a directory, or null if it has none that can be read. Changes nothing. */
@@ -98,7 +117,7 @@ public final class LogIdentity
                     " only: start the version that wrote it, and copy the messages from its 'sub TOPIC --until-end" +
                     " --raw' to 'pub TOPIC --lines FILE' of a broker of this version with another directory");
             }
-            return file.isPresent() ? decode(file) : null;
+            return file.isPresent() ? decode(new UnsafeBuffer(file.payload(), 0, file.payloadLength())) : null;
         }
     }
 
@@ -129,13 +148,13 @@ public final class LogIdentity
     /** The same log with the name of its broker, if there is one. */
     LogIdentity named(final String name)
     {
-        return name.isEmpty() ? this : new LogIdentity(segmentLength, name, logId, isCopy, ancestors);
+        return name.isEmpty() ? this : new LogIdentity(segmentLength, name, logId, isCopy, ancestors, promotion);
     }
 
     /** The identity of a backup: that of its source, until a broker starts with it. */
     public LogIdentity copied()
     {
-        return new LogIdentity(segmentLength, brokerName, logId, true, ancestors);
+        return new LogIdentity(segmentLength, brokerName, logId, true, ancestors, promotion);
     }
 
     /**
@@ -152,7 +171,44 @@ public final class LogIdentity
             shared.add(new Ancestor(logId, lastTerm));
         }
         final List<Ancestor> newest = shared.subList(Math.max(0, shared.size() - MAX_ANCESTORS), shared.size());
-        return new LogIdentity(segmentLength, brokerName, newLogId, false, List.copyOf(newest));
+        return new LogIdentity(segmentLength, brokerName, newLogId, false, List.copyOf(newest), promotion);
+    }
+
+    /** The identity of a backup that continues as a slave, and so does not branch off. */
+    public LogIdentity following()
+    {
+        return new LogIdentity(segmentLength, brokerName, logId, false, ancestors, promotion);
+    }
+
+    /** The identity of the branch that a slave starts as the master, after a record of a term that ends there. */
+    LogIdentity promoted(final long newLogId, final long lastTerm, final long position)
+    {
+        return new LogIdentity(segmentLength, brokerName, newLogId, false, branch(newLogId, lastTerm).ancestors,
+            new Promotion(originId(), logId, position, promotions() + 1));
+    }
+
+    /** Id of the log before the first promotion. */
+    public long originId()
+    {
+        return null == promotion ? logId : promotion.originId;
+    }
+
+    /** How many promotions have led to this log. */
+    public int promotions()
+    {
+        return null == promotion ? 0 : promotion.count;
+    }
+
+    /** Whether a promotion has put this log in the place of another one. */
+    public boolean replaces(final LogIdentity other)
+    {
+        return originId() == other.originId() && promotions() > other.promotions();
+    }
+
+    /** Position up to which this log has one that it replaces; -1 unless that was the last promotion. */
+    public long promotedAt(final LogIdentity replaced)
+    {
+        return null != promotion && promotion.parentId == replaced.logId ? promotion.position : -1;
     }
 
     public int segmentLength()
@@ -166,7 +222,7 @@ public final class LogIdentity
         return brokerName;
     }
 
-    long logId()
+    public long logId()
     {
         return logId;
     }
@@ -183,7 +239,7 @@ public final class LogIdentity
      * @return last term of the records that both share: {@link Long#MAX_VALUE} for this log itself, 0 if it is not
      * related.
      */
-    long lastSharedTerm(final long otherLogId)
+    public long lastSharedTerm(final long otherLogId)
     {
         long lastTerm = Long.MAX_VALUE;
         if (otherLogId == logId)
@@ -202,12 +258,14 @@ public final class LogIdentity
         return 0;
     }
 
-    private UnsafeBuffer encode()
+    /** The bytes that are stored, and sent to slaves. */
+    public UnsafeBuffer encode()
     {
         final byte[] name = brokerName.getBytes(StandardCharsets.UTF_8);
         final int branchOffset = NAME_OFFSET + name.length;
         final UnsafeBuffer buffer = new UnsafeBuffer(
-            new byte[branchOffset + BRANCH_HEADER_LENGTH + ancestors.size() * ANCESTOR_LENGTH]);
+            new byte[branchOffset + BRANCH_HEADER_LENGTH + ancestors.size() * ANCESTOR_LENGTH +
+                (null == promotion ? 0 : PROMOTION_LENGTH)]);
         buffer.putInt(0, segmentLength, LITTLE_ENDIAN);
         buffer.putInt(NAME_LENGTH_OFFSET, name.length, LITTLE_ENDIAN);
         buffer.putBytes(NAME_OFFSET, name);
@@ -221,14 +279,31 @@ public final class LogIdentity
             buffer.putLong(offset + 8, ancestor.lastTerm, LITTLE_ENDIAN);
             offset += ANCESTOR_LENGTH;
         }
+        if (null != promotion)
+        {
+            buffer.putLong(offset, promotion.originId, LITTLE_ENDIAN);
+            buffer.putLong(offset + 8, promotion.parentId, LITTLE_ENDIAN);
+            buffer.putLong(offset + 16, promotion.position, LITTLE_ENDIAN);
+            buffer.putInt(offset + 24, promotion.count, LITTLE_ENDIAN);
+        }
         return buffer;
     }
 
-    private static LogIdentity decode(final TwoSlotFile file)
+    /**
+     * Read the bytes of {@link #encode()}.
+     *
+     * @throws JournalException of kind INVALID if they are too short.
+     */
+    public static LogIdentity decode(final DirectBuffer payload)
     {
-        final UnsafeBuffer payload = new UnsafeBuffer(file.payload(), 0, file.payloadLength());
+        final int maxNameLength = payload.capacity() - NAME_OFFSET - BRANCH_HEADER_LENGTH;
+        if (maxNameLength < 0)
+        {
+            throw new JournalException(JournalException.Kind.INVALID, "the identity of the log is too short");
+        }
+
         final int nameLength = payload.getInt(NAME_LENGTH_OFFSET, LITTLE_ENDIAN);
-        final byte[] name = new byte[Math.max(0, Math.min(nameLength, payload.capacity() - NAME_OFFSET))];
+        final byte[] name = new byte[Math.max(0, Math.min(nameLength, maxNameLength))];
         payload.getBytes(NAME_OFFSET, name);
         final int segmentLength = payload.getInt(0, LITTLE_ENDIAN);
         final String brokerName = new String(name, StandardCharsets.UTF_8);
@@ -243,7 +318,10 @@ public final class LogIdentity
                 payload.getLong(offset + 8, LITTLE_ENDIAN)));
             offset += ANCESTOR_LENGTH;
         }
+        final Promotion promotion = offset + PROMOTION_LENGTH > payload.capacity() ? null : new Promotion(
+            payload.getLong(offset, LITTLE_ENDIAN), payload.getLong(offset + 8, LITTLE_ENDIAN),
+            payload.getLong(offset + 16, LITTLE_ENDIAN), payload.getInt(offset + 24, LITTLE_ENDIAN));
         return new LogIdentity(segmentLength, brokerName, payload.getLong(branchOffset, LITTLE_ENDIAN),
-            0 != payload.getInt(branchOffset + 8, LITTLE_ENDIAN), List.copyOf(ancestors));
+            0 != payload.getInt(branchOffset + 8, LITTLE_ENDIAN), List.copyOf(ancestors), promotion);
     }
 }

@@ -355,7 +355,7 @@ final class LogRecovery
         return new JournalException(JournalException.Kind.CORRUPT, fileOf(position) + what +
             ", though the log was on the disk up to " + mark +
             ": restore the directory from a backup, or lose everything from there on with --accept-loss-from " +
-            position);
+            position).at(position);
     }
 
     private Path fileOf(final long position)

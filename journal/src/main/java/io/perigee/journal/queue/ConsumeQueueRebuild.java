@@ -10,6 +10,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * Rebuilds blocks of consume queues from the log: damaged and missing ones that an agent wants to read, and those after
@@ -27,6 +28,8 @@ final class ConsumeQueueRebuild
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private CommitLog log;
     private LogScanner scanner;
+    /** Gets the positions of damage, if another replica can repair it; otherwise null. */
+    private LongConsumer repairs;
     /** Start of the damage at the current position of the walk, or {@link #NO_DAMAGE}. */
     private long damagePosition;
     /** Position up to which the end of the damage was searched. */
@@ -39,6 +42,11 @@ final class ConsumeQueueRebuild
     {
         log = newLog;
         scanner = newLog.newScanner();
+    }
+
+    void repairs(final LongConsumer newRepairs)
+    {
+        repairs = newRepairs;
     }
 
     /** Blocks that were rebuilt since the start. */
@@ -142,6 +150,12 @@ final class ConsumeQueueRebuild
         else if (scanner.position() >= limit)
         {
             scanner.seek(scanner.position());
+        }
+        else if (null != repairs)
+        {
+            // Entries would be lost for good. The readers retry.
+            repairs.accept(scanner.position());
+            walking.clear();
         }
         else
         {

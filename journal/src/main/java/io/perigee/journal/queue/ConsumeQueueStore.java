@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
@@ -160,6 +161,12 @@ public final class ConsumeQueueStore implements AutoCloseable
     public void log(final CommitLog log)
     {
         rebuild.log(log);
+    }
+
+    /** Have damage in the log repaired, by its position, before entries are rebuilt from there. Before agents run. */
+    public void repairs(final LongConsumer repairs)
+    {
+        rebuild.repairs(repairs);
     }
 
     /**

@@ -13,6 +13,12 @@ public final class DirectoryLayout
     public static final String CHECKPOINT_FILE = "checkpoint";
     /** The newest part of the log, which may not be in the segments yet. */
     public static final String WINDOW_FILE = "window";
+    /** Role of a broker that is, or was, a slave. */
+    public static final String ROLE_FILE = "role";
+    /** The next content of that file. */
+    public static final String NEW_ROLE_FILE = "role.tmp";
+    /** Directory of the logs that a master had when it was replaced. */
+    public static final String ASIDE = "aside";
     /** Directory of the segments of the log. */
     public static final String COMMIT_LOG = "commitlog";
     /** Directory of the consume queues: {@code TOPIC/QUEUE/}. */

@@ -28,6 +28,8 @@ public final class JournalException extends RuntimeException
 
     /** What went wrong. */
     private final Kind kind;
+    /** Log position of the damage, or -1. */
+    private long position = -1;
 
     public JournalException(final Kind kind, final String message)
     {
@@ -45,5 +47,18 @@ public final class JournalException extends RuntimeException
     public Kind kind()
     {
         return kind;
+    }
+
+    /** Log position of the record or batch that is damaged; -1 for other failures. */
+    public long position()
+    {
+        return position;
+    }
+
+    /** Set the {@link #position()}. */
+    public JournalException at(final long damagedPosition)
+    {
+        position = damagedPosition;
+        return this;
     }
 }

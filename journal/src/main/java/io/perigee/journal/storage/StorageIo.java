@@ -88,7 +88,7 @@ public interface StorageIo
     void delete(Path path);
 
     /**
-     * Rename a file within its directory, and replace the file with that name, if there is one. After a crash either
+     * Rename a file within its file system, and replace the file with that name, if there is one. After a crash either
      * the old or the new state is there; durable only after {@link #forceDirectory(Path)}.
      */
     void rename(Path from, Path to);

@@ -1,5 +1,6 @@
 package io.perigee.perf.load;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.LoadSettings;
@@ -7,6 +8,7 @@ import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -42,6 +44,18 @@ public final class BrokerCommand
             "--threading", settings.threading(),
             "--idle", settings.idle(),
             "--aeron-dir", settings.aeronDirectory());
+    }
+
+    /** The command of a slave of that broker. */
+    public static List<String> slaveArguments(final LoadSettings settings, final Path data, final Path driver)
+    {
+        return List.of(
+            "broker",
+            "--of", BrokerContext.NAME.defaultText(),
+            "--nameserver", settings.nameserver(),
+            "--data", data.toString(),
+            "--idle", settings.idle(),
+            "--aeron-dir", driver.toString());
     }
 
     /**

@@ -9,8 +9,10 @@ import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import org.HdrHistogram.Histogram;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -31,13 +33,15 @@ final class LoadRun
     /** The broker publishes its allocations four times a second. */
     private static final long BROKER_COUNTERS_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Threads that open files of segments and touch no message. */
-    private static final Pattern HOUSEKEEPING = Pattern.compile("housekeeping|preparer");
+    private static final Pattern HOUSEKEEPING = Pattern.compile("housekeeping|preparer|slave");
+    private static final long LAG_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final double NANOS_PER_MICRO = 1_000.0;
 
     private final LoadSettings settings;
     private final LoadTarget target;
     private final LoadControl control;
     private final LatencyRecorder recorder = new LatencyRecorder();
+    private final Histogram slaveLags = LatencyRecorder.newHistogram();
     private final HostPause hostPause = new HostPause();
     private final PublisherLoop publisher;
     private final SubscriberLoop subscriber;
@@ -103,12 +107,15 @@ final class LoadRun
         control.phase(Phase.PAUSE);
 
         final AllocationSnapshot brokerBefore = brokerAllocation();
+        final AllocationSnapshot slaveBefore = target.slaveAllocation();
         final AllocationSnapshot othersBefore = ThreadAllocation.ofThreads(target.dataPathThreads());
         final long sentBefore = control.sent().get();
         final long receivedBefore = control.received().get();
         final long settledBefore = control.settled().get();
         recorder.restart();
         hostPause.restart();
+        slaveLags.reset();
+        final long cpuBeforeNs = serverCpuNs();
 
         final long beginNs = System.nanoTime();
         control.phase(Phase.MEASURE);
@@ -121,10 +128,12 @@ final class LoadRun
             takeInterval(intervalLog);
         }
         final long elapsedNs = System.nanoTime() - beginNs;
+        final long cpuNs = serverCpuNs() - cpuBeforeNs;
 
         final AllocationSnapshot others =
             ThreadAllocation.ofThreads(target.dataPathThreads()).since(othersBefore);
         final AllocationSnapshot broker = brokerAllocation().since(brokerBefore);
+        final AllocationSnapshot slave = target.slaveAllocation().since(slaveBefore);
         control.phase(Phase.END);
         join(publisherThread);
         join(subscriberThread);
@@ -133,7 +142,22 @@ final class LoadRun
         final long received = settings.workload().isReceiving() ?
             control.received().get() - receivedBefore : control.settled().get() - settledBefore;
         report(result, sent, received, elapsedNs);
-        result.allocation(sent, allocation(broker, others));
+        result.allocation(sent, allocation(broker, slave, others));
+        if (cpuNs > 0 && sent > 0)
+        {
+            result.serverCpuUs(cpuNs / NANOS_PER_MICRO / sent);
+        }
+        if (slaveLags.getTotalCount() > 0)
+        {
+            result.slaveLag(LatencySummary.of(slaveLags));
+        }
+    }
+
+    /** Of all threads of the broker or peer, also while they spin or yield; 0 if its process is not known. */
+    private long serverCpuNs()
+    {
+        return ProcessHandle.of(settings.serverPid()).flatMap((server) -> server.info().totalCpuDuration())
+            .map(Duration::toNanos).orElse(0L);
     }
 
     private void report(final LoadResult result, final long sent, final long received, final long elapsedNs)
@@ -157,10 +181,11 @@ final class LoadRun
     }
 
     private Map<String, AllocationSnapshot> allocation(
-        final AllocationSnapshot broker, final AllocationSnapshot others)
+        final AllocationSnapshot broker, final AllocationSnapshot slave, final AllocationSnapshot others)
     {
         final Map<String, AllocationSnapshot> sides = new LinkedHashMap<>();
         sides.put("broker", broker.of((thread) -> !HOUSEKEEPING.matcher(thread).find()));
+        sides.put("slave", slave.of((thread) -> !HOUSEKEEPING.matcher(thread).find()));
         sides.put("publisher",
             new AllocationSnapshot(Map.of(PublisherLoop.THREAD_NAME, publisher.allocatedBytes())));
         if (settings.workload().isReceiving())
@@ -191,9 +216,15 @@ final class LoadRun
     {
         final long intervalNs = Math.max(MIN_INTERVAL_NS, settings.durationNs() / MAX_INTERVALS);
         long nextIntervalNs = System.nanoTime() + intervalNs;
+        long nextLagNs = System.nanoTime();
         while (phase != control.publisherDone() && null == control.failure())
         {
             hostPause.sleep();
+            if (settings.slaves() > 0 && System.nanoTime() - nextLagNs >= 0)
+            {
+                nextLagNs += LAG_INTERVAL_NS;
+                slaveLags.recordValue(Math.min(target.slaveLagNs(), LatencyRecorder.HIGHEST_NS));
+            }
             if (System.nanoTime() - nextIntervalNs >= 0)
             {
                 nextIntervalNs += intervalNs;

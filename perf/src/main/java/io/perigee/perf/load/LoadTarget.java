@@ -29,6 +29,18 @@ interface LoadTarget extends AutoCloseable
     /** Allocations of the threads of the broker; {@link AllocationSnapshot#NONE} if they are unknown. */
     AllocationSnapshot brokerAllocation();
 
+    /** The same for the first slave. */
+    default AllocationSnapshot slaveAllocation()
+    {
+        return AllocationSnapshot.NONE;
+    }
+
+    /** Time from a recent force of the broker until its slaves had the bytes. */
+    default long slaveLagNs()
+    {
+        return 0;
+    }
+
     @Override
     void close();
 }

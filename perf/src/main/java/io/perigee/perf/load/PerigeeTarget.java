@@ -1,5 +1,6 @@
 package io.perigee.perf.load;
 
+import io.perigee.broker.config.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageClaim;
@@ -20,6 +21,7 @@ import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableLong;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -107,10 +109,34 @@ final class PerigeeTarget implements LoadTarget
     @Override
     public AllocationSnapshot brokerAllocation()
     {
+        return allocation(brokerDriverDirectory);
+    }
+
+    @Override
+    public AllocationSnapshot slaveAllocation()
+    {
+        try (Admin admin = client.admin())
+        {
+            return 0 == settings.slaves() ?
+                AllocationSnapshot.NONE : allocation(admin.replicas("").get(1).address().driverDirectory());
+        }
+    }
+
+    @Override
+    public long slaveLagNs()
+    {
+        final MutableLong lagNs = new MutableLong();
+        AeronCounters.forEach(brokerDriverDirectory,
+            (typeId, label, value) -> lagNs.addAndGet(BrokerCounters.TYPE_SLAVE_LAG_TIME == typeId ? value : 0));
+        return lagNs.get();
+    }
+
+    private static AllocationSnapshot allocation(final String driverDirectory)
+    {
         final Map<String, Long> bytes = new LinkedHashMap<>();
         try
         {
-            AeronCounters.forEach(brokerDriverDirectory, (typeId, label, value) ->
+            AeronCounters.forEach(driverDirectory, (typeId, label, value) ->
             {
                 if (label.startsWith(ALLOCATION_LABEL))
                 {

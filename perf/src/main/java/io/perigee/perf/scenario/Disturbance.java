@@ -25,6 +25,8 @@ public enum Disturbance
 
     /** A log of some gibibytes exists, without a reader. */
     REPLAY_READY("-Dperigee.journal.segment.length=64m", "-Dperigee.journal.retention.time=0"),
+    /** An empty slave copies that log. */
+    COPY("-Dperigee.journal.segment.length=64m", "-Dperigee.journal.retention.time=0"),
     /** One new group after the other reads that log from the start. */
     REPLAY("-Dperigee.journal.segment.length=64m", "-Dperigee.journal.retention.time=0");
 
@@ -46,7 +48,7 @@ public enum Disturbance
     {
         return switch (this)
         {
-            case REPLAY -> REPLAY_READY;
+            case REPLAY, COPY -> REPLAY_READY;
             case TOPICS, CONNECTS, POLLS -> ROLL;
             default -> NONE;
         };
@@ -61,7 +63,7 @@ public enum Disturbance
     /** Whether it needs a long log. */
     public boolean isOnLongLog()
     {
-        return REPLAY == this || REPLAY_READY == this;
+        return REPLAY == this || COPY == this || REPLAY_READY == this;
     }
 
     public String label()

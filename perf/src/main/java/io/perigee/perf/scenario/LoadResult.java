@@ -83,6 +83,19 @@ public final class LoadResult
         return this;
     }
 
+    /** Set the processor time of the broker or peer for each message. */
+    public LoadResult serverCpuUs(final double perMessage)
+    {
+        json.put("serverCpuUs", round(perMessage, 1000.0));
+        return this;
+    }
+
+    public LoadResult slaveLag(final LatencySummary lag)
+    {
+        json.set("slaveLagUs", lag.toJson());
+        return this;
+    }
+
     public LoadResult hostPause(final LatencySummary pause)
     {
         json.set("hostPauseUs", pause.toJson());

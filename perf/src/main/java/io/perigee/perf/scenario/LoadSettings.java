@@ -282,6 +282,34 @@ public final class LoadSettings
         return set("classic", isClassic);
     }
 
+    /** Slaves of the broker, each in its own JVM. */
+    public int slaves()
+    {
+        return (int)number("slaves");
+    }
+
+    /** How many of them must have a message before it is acknowledged. */
+    public int requiredSlaves()
+    {
+        return (int)number("required-slaves");
+    }
+
+    public LoadSettings slaves(final int count, final int requiredCount)
+    {
+        return set("slaves", count).set("required-slaves", requiredCount);
+    }
+
+    /** Process of the broker or peer; 0 if it is not known. */
+    public long serverPid()
+    {
+        return number("server-pid");
+    }
+
+    public LoadSettings serverPid(final long pid)
+    {
+        return set("server-pid", pid);
+    }
+
     /** Takes the load for comparison; null if this load is the one to compare. */
     public Peer peer()
     {
@@ -338,6 +366,10 @@ public final class LoadSettings
         if (null != peer())
         {
             node.put("peer", peer().label());
+        }
+        if (slaves() > 0)
+        {
+            node.put("slaves", slaves()).put("requiredSlaves", requiredSlaves());
         }
         if (isClassic())
         {

@@ -10,7 +10,9 @@ public enum Peer
     /** A recorded publication, and a replay of the recording that follows it. */
     ARCHIVE("Aeron Archive"),
     /** Perigee through {@code Publisher} and {@code Subscriber}, beside its classic API. */
-    PUBLISHER("Publisher");
+    PUBLISHER("Publisher"),
+    /** Perigee without slaves, beside a master with some. */
+    ALONE("Standalone");
 
     private final String title;
 

@@ -8,6 +8,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.SimilarNames;
 import io.perigee.server.terminal.Terminal;
 import org.agrona.CloseHelper;
 
@@ -127,6 +128,18 @@ final class BrokerAdmins implements AutoCloseable
         }
     }
 
+    /** Reject the name of a broker that is not among the registered ones. */
+    static void checkName(final String name, final Collection<String> names)
+    {
+        if (!names.contains(name))
+        {
+            final String similar = SimilarNames.closest(name, List.copyOf(names));
+            throw new CommandException(ErrorCode.NO_BROKER,
+                "there is no broker '" + name + "'." + (null == similar ? "" : "  Did you mean '" + similar + "'?"),
+                "See:  " + Terminal.COMMAND + " cluster");
+        }
+    }
+
     /** Whether more than one broker has the topic. */
     boolean areSeveral()
     {
@@ -220,7 +233,7 @@ final class BrokerAdmins implements AutoCloseable
     {
         switch (failure.code())
         {
-            case BROKER_UNREACHABLE, NO_BROKER -> silent.add(name);
+            case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER -> silent.add(name);
             case GROUP_NOT_FOUND, MESSAGE_NOT_FOUND ->
             {
             }

@@ -1,12 +1,19 @@
 package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.nameserver.RegistrationContext;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -18,7 +25,7 @@ import static io.perigee.client.ClientContext.NAMESERVERS;
  */
 @Command(
     name = "broker",
-    description = "Run a broker that registers with NameServers in other processes.")
+    description = "Run a master or slave that registers with NameServers in other processes; or promote a slave.")
 final class BrokerCommand implements Callable<Integer>
 {
     private final Terminal terminal;
@@ -43,13 +50,30 @@ final class BrokerCommand implements Callable<Integer>
 
     @Option(
         names = "--data", paramLabel = "DIR",
-        description = "Data directory. Default: data/NAME of the checkout or distribution.")
+        description = "Data directory. Default: data/NAME, or data/NAME-ROLE, of the checkout or distribution.")
     private Path dataDirectory;
 
     @Option(
         names = "--port", paramLabel = "PORT",
-        description = "UDP port of the broker, which uses the next one, too. 0 selects free ones. Default: 10911.")
+        description = "UDP port of the broker, which uses the next one, too. 0 selects free ones. Default: 10911, " +
+            "and 0 with --of.")
     private Integer port;
+
+    @Option(
+        names = "--role",
+        paramLabel = "ROLE",
+        description = "master; slave; or mirror, a slave that the master never waits for. Default: master, and " +
+            "slave with --of. After a promotion the data directory decides.")
+    private ReplicaRole role;
+
+    @Option(names = "--of", paramLabel = "NAME", description = "Name of the master to copy, in the place of --name.")
+    private String masterName;
+
+    @Option(
+        names = "--required-slaves",
+        paramLabel = "K",
+        description = "Slaves that must have a message before the master acknowledges and delivers it. Default: 0.")
+    private Integer requiredSlaves;
 
     BrokerCommand(final Terminal terminal)
     {
@@ -68,8 +92,74 @@ final class BrokerCommand implements Callable<Integer>
         ServerOptions.apply(context, BrokerContext.NAME, name);
         ServerOptions.apply(context, RegistrationContext.CLUSTER, cluster);
         ServerOptions.apply(context, PerigeeServerContext.BROKER_PORT, port);
-        ServerOptions.applyDirectory(context, dataDirectory, "data/" + context.get(BrokerContext.NAME));
+        applyRole(context);
+        final ReplicaRole configured = context.get(BrokerContext.ROLE);
+        ServerOptions.applyDirectory(context, dataDirectory, "data/" + context.get(BrokerContext.NAME) +
+            (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)));
 
         return ServerOptions.run(context, terminal, (server) -> {});
+    }
+
+    @Command(
+        name = "promote",
+        description = "Make the slave with the longest log the master. Refuses while the master can be reached.")
+    int promote(
+        @Mixin final ClientOptions client,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String brokerName,
+        @Option(names = "--id", paramLabel = "ID", description = "Promote this slave; 'cluster' lists the ids.")
+        final Integer brokerId)
+    {
+        try (PerigeeClient perigee = client.connect())
+        {
+            terminal.out().println(new Replicas(perigee).promote(brokerName, brokerId, client.isJson()));
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+        name = "require",
+        description = "Set how many slaves must have a message, until the master is restarted.")
+    int require(
+        @Mixin final ClientOptions client,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String brokerName,
+        @Option(names = "--slaves", paramLabel = "K", required = true, description = "Number of slaves.")
+        final int count)
+    {
+        if (count < 0 || count > BrokerContext.MAX_SLAVES)
+        {
+            throw new CommandException(
+                ErrorCode.COMMAND_INVALID, "--slaves is 0 to " + BrokerContext.MAX_SLAVES + ", not " + count);
+        }
+        return client.request(terminal, "", (brokers) ->
+        {
+            BrokerAdmins.checkName(brokerName, brokers.names());
+            brokers.request(brokerName, (admin) -> admin.requireSlaves(count));
+            return client.isJson() ? new JsonText().beginObject()
+                .field("broker", brokerName).field("requiredSlaves", count).endObject().toString() :
+                "required slaves of " + brokerName + ": " + count + ", until its master is restarted";
+        });
+    }
+
+    private void applyRole(final PerigeeServerContext context)
+    {
+        if (null != masterName)
+        {
+            if (ReplicaRole.MASTER == role || null != name && !name.equals(masterName))
+            {
+                throw new CommandException(ErrorCode.COMMAND_INVALID, "--of starts a slave with the name of its master",
+                    "Leave out --name and --role master.");
+            }
+            context.set(BrokerContext.NAME, masterName);
+            if (ReplicaRole.MASTER == context.get(BrokerContext.ROLE))
+            {
+                context.set(BrokerContext.ROLE, ReplicaRole.SLAVE);
+            }
+            if (null == port && null == System.getProperty(PerigeeServerContext.BROKER_PORT.name()))
+            {
+                context.set(PerigeeServerContext.BROKER_PORT, 0);
+            }
+        }
+        ServerOptions.apply(context, BrokerContext.ROLE, role);
+        ServerOptions.apply(context, BrokerContext.REQUIRED_SLAVES, requiredSlaves);
     }
 }

@@ -7,11 +7,11 @@ import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.cluster.LocalCluster;
 import io.perigee.server.command.cluster.LocalServer;
+import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.OutputOptions;
-import io.perigee.server.terminal.SimilarNames;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
@@ -164,35 +164,36 @@ final class ClusterCommand implements Callable<Integer>
 
     private int list(final PerigeeClient perigee)
     {
-        final List<BrokerInfo> registered = BrokerAdmins.registered(perigee, cluster);
+        final Map<String, BrokerInfo> registered = new TreeMap<>();
+        BrokerAdmins.registered(perigee, cluster).forEach((broker) -> registered.put(broker.name(), broker));
+        final Replicas replicas = new Replicas(perigee);
+        final Map<String, Map<BrokerInfo, Admin.Replica>> states = new TreeMap<>();
+        for (final String name : registered.keySet())
+        {
+            states.put(name, replicas.describe(name));
+            // The first replica that answers describes the messages.
+            states.get(name).entrySet().stream().filter((state) -> null != state.getValue()).findFirst()
+                .ifPresent((state) -> registered.put(name, state.getKey()));
+        }
+
+        final ClusterTable table = new ClusterTable();
         try (BrokerAdmins brokers = new BrokerAdmins(
-            registered.stream().map(BrokerInfo::name).toList(), (name) -> perigee.admin(name).timeout(ANSWER_TIMEOUT)))
+            registered.keySet(), (name) -> perigee.admin(registered.get(name)).timeout(ANSWER_TIMEOUT)))
         {
             final Map<String, Sample> before = brokers.request(Sample::of);
             terminal.shutdownSignal().await(watch.interval());
             final Map<String, Sample> now = brokers.request(Sample::of);
             final Map<String, Long> lags = brokers.request(GroupsCommand::lag);
-            final Table table = new Table(
-                "BROKER", "CLUSTER", "ROLE", "ADDRESS", "VERSION", "TOPICS", "MESSAGES", "PER SECOND=perSecond",
-                "LAG", "STATE");
-            for (final BrokerInfo broker : registered)
+
+            states.forEach((name, ofName) ->
             {
-                final String role = 0 == broker.brokerId() ? "leader" : "follower";
-                final String address = broker.address().host() + ":" + broker.address().requestPort();
-                final Sample sample = now.get(broker.name());
-                if (null == sample)
-                {
-                    table.row(broker.name(), broker.cluster(), role, address, null, null, null, null, null, "silent");
-                }
-                else
-                {
-                    table.row(broker.name(), broker.cluster(), role, address, sample.version, sample.topics,
-                        sample.messages, sample.rate(before.get(broker.name())), lags.get(broker.name()),
-                        sample.isDrained ? DRAINED : ACTIVE);
-                }
-            }
+                final Sample sample = now.get(name);
+                table.add(ofName, registered.get(name), null == sample ? null : new ClusterTable.Content(
+                    sample.version, sample.topics, sample.messages, sample.rate(before.get(name)), lags.get(name),
+                    sample.isDrained ? DRAINED : ACTIVE));
+            });
             terminal.out().println(table.text(client.isJson()));
-            return brokers.report(terminal);
+            return Math.max(brokers.report(terminal), table.isHealthy() ? ExitCode.OK : ExitCode.PARTIAL);
         }
     }
 
@@ -201,13 +202,7 @@ final class ClusterCommand implements Callable<Integer>
     {
         return options.request(terminal, "", (brokers) ->
         {
-            if (!brokers.names().contains(name))
-            {
-                final String similar = SimilarNames.closest(name, List.copyOf(brokers.names()));
-                throw new CommandException(ErrorCode.NO_BROKER,
-                    "there is no broker '" + name + "'." + (null == similar ? "" : "  Did you mean '" + similar + "'?"),
-                    "See:  " + Terminal.COMMAND + " cluster");
-            }
+            BrokerAdmins.checkName(name, brokers.names());
             brokers.request(name, change);
             return options.isJson() ?
                 new JsonText().beginObject().field("broker", name).field("state", state).endObject().toString() :

@@ -17,6 +17,7 @@ import io.perigee.server.terminal.OutputOptions;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
+import org.agrona.collections.MutableBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 import java.nio.file.Path;
+import java.util.function.Predicate;
 
 /**
  * {@code perigee journal}: inspects data directories, also of running brokers.
@@ -89,29 +91,50 @@ final class JournalCommand implements Runnable
 
     @Command(
         name = "dump",
-        description = "Print the record at a position of the log.",
+        description = "Print the record at a position of the log, or all records from there on.",
         footer = {"", "Exits with 0 if a valid record starts there, with 1 if none does."})
     int dump(
         @Mixin final OutputOptions output,
         @Parameters(paramLabel = "DIR", description = DIRECTORY_DESCRIPTION) final Path directory,
         @Option(
-            names = "--at", paramLabel = "POSITION", required = true,
-            description = "Position in the log, in bytes, as printed by errors and other verbs.") final long position,
+            names = "--at", paramLabel = "POSITION",
+            description = "Position in the log, in bytes, as printed by errors and other verbs.")
+        final Long position,
+        @Option(names = "--from", paramLabel = "POSITION", description = "Print all records from this position on.")
+        final Long fromPosition,
         @Option(names = "--hex", description = "Also print the bytes.") final boolean isHex)
     {
+        if ((null == position) == (null == fromPosition))
+        {
+            throw new ParameterException(spec.subcommands().get("dump"), "name a position with either --at or --from");
+        }
+
         final JournalInspector inspector = inspector(directory);
-        final InspectedRecord record;
+        final MutableBoolean isValid = new MutableBoolean(true);
+        final Predicate<InspectedRecord> printer = (record) ->
+        {
+            final RecordText text = new RecordText(record);
+            terminal.out().println(output.isJson() ?
+                text.json(isHex) : text.lines(isHex) + (null == position ? System.lineSeparator() : ""));
+            isValid.set(record.isValid());
+            return !terminal.out().checkError() && !terminal.shutdownSignal().isRequested();
+        };
         try
         {
-            record = inspector.record(position);
+            if (null == position)
+            {
+                inspector.records(fromPosition, printer);
+            }
+            else
+            {
+                printer.test(inspector.record(position));
+            }
         }
         catch (final OutsideLogException ex)
         {
             throw new ParameterException(spec.subcommands().get("dump"), ex.getMessage(), ex);
         }
-        final RecordText text = new RecordText(record);
-        terminal.out().println(output.isJson() ? text.json(isHex) : text.lines(isHex));
-        return record.isValid() ? ExitCode.OK : ExitCode.FAILED;
+        return isValid.get() ? ExitCode.OK : ExitCode.FAILED;
     }
 
     @Command(

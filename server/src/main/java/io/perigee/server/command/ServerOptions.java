@@ -6,12 +6,14 @@ import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.ConfigFile;
 import io.perigee.server.DataDirectory;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.settings.Setting;
 import io.perigee.transport.aeron.AeronServerContext;
@@ -25,6 +27,7 @@ import java.time.Duration;
 import java.util.ListResourceBundle;
 import java.util.Locale;
 import java.util.ResourceBundle;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 
 /**
@@ -128,33 +131,66 @@ final class ServerOptions
         return Path.of(System.getProperty("perigee.home", "")).resolve(path);
     }
 
-    /** Run a server until it is interrupted, or fails. */
+    /** Run a server until it is interrupted, or fails. After a change of its role it is launched again. */
     static int run(
         final PerigeeServerContext context, final Terminal terminal, final Consumer<PerigeeServer> onReady)
     {
-        context.faultHandler(terminal.shutdownSignal()::request)
+        PerigeeServerContext current = context;
+        long startedMs = ManagementFactory.getRuntimeMXBean().getStartTime();
+        while (true)
+        {
+            try
+            {
+                runOnce(current, terminal, startedMs, onReady);
+                return ExitCode.OK;
+            }
+            catch (final CancellationException ignore)
+            {
+                return ExitCode.OK;
+            }
+            catch (final CommandException ex)
+            {
+                if (ErrorCode.ROLE_CHANGED != ex.code())
+                {
+                    throw ex;
+                }
+            }
+            current = new PerigeeServerContext().setAll(current).set(JournalContext.ACCEPT_LOSS_FROM, -1L);
+            startedMs = System.currentTimeMillis();
+        }
+    }
+
+    private static void runOnce(
+        final PerigeeServerContext context,
+        final Terminal terminal,
+        final long startedMs,
+        final Consumer<PerigeeServer> onReady)
+    {
+        final ShutdownSignal end = terminal.shutdownSignal().child();
+        context.faultHandler(end::request)
+            .cancellation(end::isRequested)
+            .noticeHandler(terminal.err()::println)
             .warningHandler((warning) -> terminal.err().println("warning " + warning));
         try (PerigeeServer server = PerigeeServer.launch(context))
         {
             awaitReady(server);
-            printReady(server, terminal.out());
+            printReady(server, terminal.out(), startedMs);
             onReady.accept(server);
-            terminal.shutdownSignal().await();
+            end.await();
             checkFault(server);
         }
-
-        return ExitCode.OK;
     }
 
-    private static void printReady(final PerigeeServer server, final PrintStream out)
+    private static void printReady(final PerigeeServer server, final PrintStream out, final long startedMs)
     {
         final PerigeeServerContext context = server.context();
-        final long startedMs = ManagementFactory.getRuntimeMXBean().getStartTime();
+        final ReplicaRole role = server.broker().role();
         out.printf(Locale.ROOT,
-            "ready in %.1f s  nameserver %s  broker %s:%d  flush %s  data %s  driver %s  access %s%n",
+            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%n",
             (System.currentTimeMillis() - startedMs) / MS_PER_S, server.nameServer(),
             server.address().host(), server.address().requestPort(),
-            BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
+            ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
+                "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
             context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess());
         out.flush();
     }

@@ -52,7 +52,7 @@ final class StatCommand implements Callable<Integer>
         final List<BrokerInfo> brokers;
         try (PerigeeClient perigee = client.connect(); Admin admin = perigee.admin())
         {
-            brokers = admin.brokers();
+            brokers = admin.replicas("");
         }
 
         return watch.repeat(terminal, client.isJson(), () -> showAll(brokers));
@@ -108,7 +108,8 @@ final class StatCommand implements Callable<Integer>
 
     private void print(final BrokerInfo broker, final CounterSample before, final CounterSample now)
     {
-        terminal.out().println("broker " + broker.name() + "  " + broker.address().host() + ":" +
+        terminal.out().println("broker " + broker.name() + (broker.isMaster() ? "" : " slave " + broker.brokerId()) +
+            "  " + broker.address().host() + ":" +
             broker.address().requestPort() + "  term " + broker.term() + "  driver " +
             broker.address().driverDirectory());
         terminal.out().println("clients of this user reach it through " + NetworkChecks.wayTo(broker));
@@ -151,6 +152,7 @@ final class StatCommand implements Callable<Integer>
     {
         json.beginObject()
             .field("broker", broker.name())
+            .field("brokerId", broker.brokerId())
             .field("host", broker.address().host())
             .field("requestPort", broker.address().requestPort())
             .field("term", broker.term())

@@ -34,7 +34,7 @@ public final class CommandException extends RuntimeException
         this.hint = hint;
     }
 
-    ErrorCode code()
+    public ErrorCode code()
     {
         return code;
     }

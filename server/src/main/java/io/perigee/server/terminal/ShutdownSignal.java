@@ -10,11 +10,28 @@ import java.util.concurrent.TimeUnit;
 public final class ShutdownSignal
 {
     private final CountDownLatch requested = new CountDownLatch(1);
+    private volatile ShutdownSignal child;
 
     /** May be called by any thread. */
     public void request()
     {
         requested.countDown();
+        final ShutdownSignal current = child;
+        if (null != current)
+        {
+            current.request();
+        }
+    }
+
+    /** A signal that ends a part of the command, and is requested with this one, too. Replaces the last child. */
+    public ShutdownSignal child()
+    {
+        child = new ShutdownSignal();
+        if (isRequested())
+        {
+            child.request();
+        }
+        return child;
     }
 
     public boolean isRequested()

@@ -59,7 +59,7 @@ class ClusterSystemTest
         run(ExitCode.OK, "pub", "orders", "hello", "--broker", "b1", "-n", nameServers);
         final List<String> brokers = run(ExitCode.OK, "cluster", "-n", nameServers, "--interval", "1ms").lines();
         assertTrue(brokers.get(1).matches(
-            "b1 +DefaultCluster +leader +127\\.0\\.0\\.1:\\d+ +1\\.0 +1 +1 +0 +0  active"), brokers::toString);
+            "b1 +DefaultCluster +master +127\\.0\\.0\\.1:\\d+ +1\\.0 +1 +1 +0 +0  active"), brokers::toString);
 
         assertEquals(List.of("killed b1"), run(ExitCode.OK, "cluster", "kill", "b1", "--dir", cluster()).lines());
         final List<String> status = run(ExitCode.OK, "cluster", "status", "--dir", cluster()).lines();

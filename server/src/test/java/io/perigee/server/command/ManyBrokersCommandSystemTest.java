@@ -168,7 +168,7 @@ class ManyBrokersCommandSystemTest
         final List<String> brokers =
             run(ExitCode.OK, "cluster", "--cluster", "cluster-b2", "--interval", "1ms").lines();
         assertEquals(2, brokers.size(), brokers::toString);
-        assertTrue(brokers.get(1).startsWith("b2      cluster-b2  leader "), brokers::toString);
+        assertTrue(brokers.get(1).startsWith("b2      cluster-b2  master "), brokers::toString);
         assertEquals(List.of("created quotes with 1 queues"),
             run(ExitCode.OK, "topics", "create", "quotes", "--queues", "1", "--cluster", "cluster-b2").lines());
         final String unknown = run(ExitCode.UNREACHABLE, "topics", "create", "quotes", "--cluster", "c").err();

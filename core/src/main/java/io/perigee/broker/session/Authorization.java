@@ -1,32 +1,32 @@
-package io.perigee.broker.request;
+package io.perigee.broker.session;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
  * Decides which sessions may make administrative changes: those of the same host, and those that have shown the
- * operator's token. Part of ingress.
+ * operator's token. Only they may copy the log, too.
  */
-final class Authorization
+public final class Authorization
 {
     private final byte[] token;
 
     /**
      * @param token of the operator; empty if there is none.
      */
-    Authorization(final String token)
+    public Authorization(final String token)
     {
         this.token = token.getBytes(StandardCharsets.UTF_8);
     }
 
     /** The client shows a token. The comparison takes as long for a wrong one as for the right one. */
-    void onToken(final ClientSession session, final String shown)
+    public void onToken(final Session session, final String shown)
     {
         session.isAuthorized |=
             token.length > 0 && MessageDigest.isEqual(token, shown.getBytes(StandardCharsets.UTF_8));
     }
 
-    boolean isGranted(final ClientSession session)
+    public boolean isGranted(final Session session)
     {
         session.isAuthorized = session.isAuthorized || session.link().isLocal();
         return session.isAuthorized;

@@ -1,0 +1,113 @@
+package io.perigee.broker;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.replication.LogRepair;
+import io.perigee.broker.replication.SlaveSetup;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.DataDirectoryCheck;
+import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.StorageLock;
+import io.perigee.transport.TransportException;
+import org.agrona.CloseHelper;
+
+/**
+ * Launches a broker of any role, in steps. A master needs one. A slave may need its master first, to copy the log or to
+ * repair it. For one thread.
+ */
+public final class BrokerLauncher implements AutoCloseable
+{
+    private final BrokerContext ctx;
+    private StorageLock lock;
+    private SlaveSetup setup;
+    private LogRepair repair;
+    private JournalException damage;
+    private Broker broker;
+
+    /**
+     * @param ctx that is concluded here.
+     */
+    public BrokerLauncher(final BrokerContext ctx)
+    {
+        this.ctx = ctx.conclude();
+    }
+
+    /**
+     * Do the next step. Waits for the disk, and throws as {@link Broker#launch(BrokerContext)} does.
+     *
+     * @return how much was done.
+     * @throws TransportException if the master refuses this slave.
+     */
+    public int doWork()
+    {
+        if (ctx.replica().isSlave() && StoredRole.State.SLAVE != ctx.storedRole())
+        {
+            if (null == setup)
+            {
+                lockDirectory();
+                setup = new SlaveSetup(ctx);
+            }
+            return setup.doWork(ctx.nanoClock().nanoTime());
+        }
+        if (null != repair && !repair.isDone())
+        {
+            return repair.doWork(ctx.nanoClock().nanoTime());
+        }
+        if (null != repair && !repair.hasRepaired())
+        {
+            throw damage;
+        }
+
+        close();
+        launch();
+        return 1;
+    }
+
+    /** The running broker, which the caller closes; null until the last step. */
+    public Broker broker()
+    {
+        return broker;
+    }
+
+    /** Give up the steps before the launch. */
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(setup, repair, lock);
+        setup = null;
+        repair = null;
+        lock = null;
+    }
+
+    private void launch()
+    {
+        try
+        {
+            broker = new Broker(ctx);
+        }
+        catch (final JournalException ex)
+        {
+            final JournalContext journal = ctx.journal();
+            final LogIdentity identity = ctx.replica().isSlave() && ex.position() >= 0 ?
+                LogIdentity.read(journal.storageIo(), journal.get(JournalContext.DIRECTORY)) : null;
+            if (null == identity)
+            {
+                throw ex;
+            }
+
+            ctx.noticeHandler().accept("the log is damaged at position " + ex.position() +
+                ": waiting for the records of the master");
+            lockDirectory();
+            damage = ex;
+            repair = new LogRepair(ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength());
+        }
+    }
+
+    private void lockDirectory()
+    {
+        final DataDirectoryCheck check = new DataDirectoryCheck(ctx.journal());
+        lock = check.lock();
+        check.checkContent();
+    }
+}

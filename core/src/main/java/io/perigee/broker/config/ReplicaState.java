@@ -1,0 +1,56 @@
+package io.perigee.broker.config;
+
+import io.perigee.protocol.ReplicaRole;
+
+/**
+ * What the agents of a master or slave share about replication. Each field names its writer.
+ */
+public final class ReplicaState
+{
+    private final ReplicaRole role;
+    private final int brokerId;
+
+    /**
+     * Messages after this position are neither acknowledged nor delivered, because too few slaves have them. Metadata
+     * does not wait for it: the log of a master is never cut. The shipper; on a slave the fetcher.
+     */
+    public volatile long visiblePosition;
+    /** How many slaves must have a message. The sequencer. */
+    public volatile int requiredSlaves;
+    /** Whether they are missing or too slow, so that no request waits for them. The shipper. */
+    public volatile boolean lacksSlaves;
+    /** Slaves that count; on a slave 1 while it follows its master. The shipper or the fetcher. */
+    public volatile int peerCount;
+    /** Whether the last attempt of a slave to connect to its master has failed. The slave's agent. */
+    public volatile boolean isMasterLost;
+    /** Store time of the last record of a slave. The fetcher. */
+    public volatile long lastStoreTimestampMs;
+    /** Whether an operator has promoted this slave. The sequencer. */
+    public volatile boolean isPromoted;
+
+    ReplicaState(final ReplicaRole role, final int brokerId, final int requiredSlaves)
+    {
+        this.role = role;
+        this.brokerId = isSlave() ? brokerId : 0;
+        this.requiredSlaves = isSlave() ? 0 : requiredSlaves;
+        this.lacksSlaves = this.requiredSlaves > 0;
+        this.visiblePosition = isSlave() || lacksSlaves ? 0 : Long.MAX_VALUE;
+    }
+
+    public ReplicaRole role()
+    {
+        return role;
+    }
+
+    /** Whether the broker copies the log of a master, as a mirror does, too. */
+    public boolean isSlave()
+    {
+        return ReplicaRole.MASTER != role;
+    }
+
+    /** Number among the brokers of its name; 0 for the master. */
+    public int brokerId()
+    {
+        return brokerId;
+    }
+}

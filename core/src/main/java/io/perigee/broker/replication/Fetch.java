@@ -1,0 +1,272 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordDefect;
+import io.perigee.journal.replica.RecordStream;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LogAckEncoder;
+import io.perigee.protocol.LogBytesDecoder;
+import io.perigee.protocol.LogFetchEncoder;
+import io.perigee.protocol.LogRefusalDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.SnapshotFetchEncoder;
+import io.perigee.protocol.SnapshotPartDecoder;
+import io.perigee.transport.TransportException;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+import java.util.Arrays;
+import java.util.function.IntSupplier;
+
+import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
+
+/**
+ * The slave's side of a fetch, for its first copy, its tail and its repairs alike. The owner takes records from the
+ * stream; the credit follows them, and so bounds the stream. A refusal ends the session with its status.
+ */
+final class Fetch implements AutoCloseable
+{
+    private static final int MAX_CREDIT_LENGTH = 2 * 1024 * 1024;
+
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final LogAckEncoder ackEncoder = new LogAckEncoder();
+    private final LogBytesDecoder bytesDecoder = new LogBytesDecoder();
+    private final BrokerContext ctx;
+    private final MasterSession session;
+    private final RecordStream records;
+    private final int creditLength;
+    /** Encodes the request that is still to be sent, and returns its length; null if there is none. */
+    private IntSupplier request;
+    private ErrorCode reportedCode = ErrorCode.OK;
+    private boolean isAccepted;
+    private long acknowledgedPosition;
+    private long limitPosition;
+    private long masterPosition;
+    private long visiblePosition;
+    private ExpandableArrayBuffer parts;
+    private int partsLength;
+    private Base base;
+
+    Fetch(final BrokerContext ctx)
+    {
+        final int segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+        this.ctx = ctx;
+        session = new MasterSession(ctx, this::onFrame);
+        records = new RecordStream(segmentLength);
+        creditLength = Math.min(MAX_CREDIT_LENGTH, segmentLength / 4);
+    }
+
+    MasterSession session()
+    {
+        return session;
+    }
+
+    RecordStream records()
+    {
+        return records;
+    }
+
+    /** Ask for the {@link #base()}, in a session that has just been opened. */
+    void requestBase()
+    {
+        parts = new ExpandableArrayBuffer();
+        partsLength = 0;
+        base = null;
+        limitPosition = -1;
+        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder).limit();
+    }
+
+    /** Null until all of it has arrived. */
+    Base base()
+    {
+        return base;
+    }
+
+    /**
+     * Ask for the log after a record.
+     *
+     * @param lastTerm of that record; 0 if it is not known.
+     * @param brokerId 0 unless this slave is to count.
+     */
+    void requestLog(
+        final long logId, final long endPosition, final long lastTerm, final int lastCrc, final int brokerId)
+    {
+        records.begin(endPosition, lastTerm > 0, lastCrc);
+        isAccepted = false;
+        acknowledgedPosition = records.position();
+        limitPosition = records.position() + creditLength;
+        request = () -> new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
+            .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
+            .lastCrc(lastCrc).brokerId(brokerId).limit();
+    }
+
+    /** Send the request, and receive. For an open session. */
+    int poll(final long nowNs)
+    {
+        final int frames = session.poll(nowNs);
+        if (null != request && session.isOpen() && session.send(request.getAsInt()))
+        {
+            request = null;
+        }
+        return frames;
+    }
+
+    /** Report progress and give credit, after records were taken. */
+    void acknowledge(final long position)
+    {
+        final long limit = records.endPosition() + creditLength;
+        if (RecordDefect.NONE != records.defect())
+        {
+            session.end(ErrorCode.CORRUPT);
+        }
+        else if (session.isOpen() && (position > acknowledgedPosition || limit - limitPosition >= creditLength / 4))
+        {
+            ackEncoder.wrapAndApplyHeader(session.request(), 0, headerEncoder).position(position).limitPosition(limit);
+            if (session.send(ackEncoder.limit()))
+            {
+                acknowledgedPosition = Math.max(acknowledgedPosition, position);
+                limitPosition = limit;
+            }
+        }
+    }
+
+    /** Whether the master has compared the logs, and sends. */
+    boolean isAccepted()
+    {
+        return isAccepted;
+    }
+
+    /** Durable position of the master, as of its last frame. */
+    long masterPosition()
+    {
+        return masterPosition;
+    }
+
+    long visiblePosition()
+    {
+        return visiblePosition;
+    }
+
+    /**
+     * Report why there is no session, once for each reason.
+     *
+     * @throws TransportException if the master will refuse the next one, too.
+     */
+    void reportEnd()
+    {
+        final ErrorCode code = session.endCode();
+        final String refusal = switch (code)
+        {
+            case NOT_AUTHORIZED -> "takes slaves on other hosts only if both have the same " + ADMIN_TOKEN;
+            case VERSION_UNSUPPORTED -> "runs a version of Perigee that cannot serve this slave";
+            default -> null;
+        };
+        if (null != refusal)
+        {
+            throw refusal(code, refusal);
+        }
+
+        if (code != reportedCode && ErrorCode.OK != code)
+        {
+            reportedCode = code;
+            ctx.noticeHandler().accept("waiting for " + session + ": " + switch (code)
+            {
+                case NO_BROKER -> "no NameServer has named it";
+                case CORRUPT -> "its record at position " + records.position() + " " + records.defect();
+                default -> code.sentence();
+            } + " (" + code.label() + ")");
+        }
+    }
+
+    /** Report progress; the next end is reported again. */
+    void report(final String notice)
+    {
+        reportedCode = ErrorCode.OK;
+        ctx.noticeHandler().accept(notice);
+    }
+
+    /** A reason for this slave to stop, from the rest of a sentence about the master. */
+    TransportException refusal(final ErrorCode code, final String predicate)
+    {
+        return new TransportException(code, session + " " + predicate);
+    }
+
+    TransportException otherLog()
+    {
+        return refusal(ErrorCode.LOG_DIVERGED, "has another log than " + ctx.journal().get(JournalContext.DIRECTORY));
+    }
+
+    @Override
+    public void close()
+    {
+        session.close();
+    }
+
+    private void onFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (LogBytesDecoder.TEMPLATE_ID == templateId)
+        {
+            onBytes(bytesDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        else if (LogRefusalDecoder.TEMPLATE_ID == templateId)
+        {
+            final LogRefusalDecoder refusal = new LogRefusalDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+            masterPosition = refusal.durablePosition();
+            session.end(ErrorCode.of(refusal.status()));
+        }
+        else if (SnapshotPartDecoder.TEMPLATE_ID == templateId && null != parts)
+        {
+            onPart(new SnapshotPartDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+        }
+        else
+        {
+            session.end(ErrorCode.FRAME_INVALID);
+        }
+    }
+
+    private void onBytes(final LogBytesDecoder frame)
+    {
+        if (frame.position() != records.receivedPosition() || frame.position() + frame.bytesLength() > limitPosition)
+        {
+            session.end(ErrorCode.FRAME_INVALID);
+            return;
+        }
+
+        isAccepted = true;
+        masterPosition = frame.durablePosition();
+        visiblePosition = frame.visiblePosition();
+        records.add(frame.buffer(), frame.limit() + LogBytesDecoder.bytesHeaderLength(), frame.bytesLength());
+    }
+
+    private void onPart(final SnapshotPartDecoder frame)
+    {
+        final int length = frame.bytesLength();
+        final int identityLength = frame.identityLengthBytes();
+        parts.putBytes(partsLength, frame.buffer(), frame.limit() + SnapshotPartDecoder.bytesHeaderLength(), length);
+        partsLength += length;
+        if (partsLength > frame.totalLengthBytes() || identityLength < 0 || identityLength > frame.totalLengthBytes())
+        {
+            session.end(ErrorCode.FRAME_INVALID);
+        }
+        else if (partsLength == frame.totalLengthBytes())
+        {
+            base = new Base(frame.minPosition(), Arrays.copyOf(parts.byteArray(), identityLength),
+                Arrays.copyOfRange(parts.byteArray(), identityLength, partsLength));
+            parts = null;
+        }
+    }
+
+    /**
+     * What a copy of the master's log starts from; not validated yet.
+     *
+     * @param minPosition start of the log.
+     * @param identity    of the log.
+     * @param snapshot    the newest; empty if there is none.
+     */
+    record Base(long minPosition, byte[] identity, byte[] snapshot)
+    {
+    }
+}

@@ -1,0 +1,131 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.Term;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.checkpoint.Snapshot;
+import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.pipeline.Duty;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.Arrays;
+import java.util.function.Supplier;
+
+/**
+ * Waits for the disk on behalf of the shipper: compares the logs at the start of a fetch, reads snapshots, and
+ * prefetches for slaves that are far behind. Runs on the thread of the prefetcher.
+ */
+final class FetchLoader implements Duty
+{
+    private static final int STRETCH_LENGTH = 1024 * 1024;
+    private static final int AHEAD_LENGTH = 8 * STRETCH_LENGTH;
+
+    private final Supplier<FetchSession[]> fetches;
+    private final CommitLog log;
+    private final LogReader reader;
+    private final SnapshotStore snapshots;
+    private final Position durable;
+    private final int segmentLength;
+
+    FetchLoader(final BrokerContext ctx, final CommitLog log, final Supplier<FetchSession[]> fetches)
+    {
+        this.fetches = fetches;
+        this.log = log;
+        this.reader = log.newReader();
+        this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
+        this.durable = ctx.positions().durable();
+        this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        int workCount = 0;
+        for (final FetchSession fetch : fetches.get())
+        {
+            if (null == fetch.status)
+            {
+                fetch.status = null == fetch.start ? loadSnapshot(fetch) : compare(fetch.start, fetch.session.term);
+                workCount++;
+            }
+            else if (ErrorCode.OK == fetch.status && null != fetch.start)
+            {
+                workCount += prefetch(fetch);
+            }
+        }
+        reader.release();
+        return workCount;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "fetch-loader";
+    }
+
+    /** Same position, term and CRC mean the same log before it. */
+    private ErrorCode compare(final FetchSession.Start start, final Term term)
+    {
+        final long lastSharedTerm = log.lastSharedTerm(start.logId());
+        final long endPosition = RecordLayout.nextPosition(durable.get(), segmentLength);
+        if (0 == lastSharedTerm)
+        {
+            return ErrorCode.LOG_CHANGED;
+        }
+
+        final boolean isSame = start.position() <= endPosition && start.lastTerm() <= lastSharedTerm &&
+            (0 == start.lastTerm() ||
+                (start.position() == endPosition ? start.lastTerm() == term.number() : continues(start)));
+        if (reader.isRemoved(start.position()))
+        {
+            return ErrorCode.OFFSET_TOO_SMALL;
+        }
+        return !isSame ? ErrorCode.LOG_DIVERGED : start.logId() == log.logId() ? ErrorCode.OK : ErrorCode.LOG_BRANCHED;
+    }
+
+    private boolean continues(final FetchSession.Start start)
+    {
+        return reader.verifiedAt(start.position()) > 0 &&
+            start.lastCrc() == RecordLayout.prevCrc(reader.buffer(), reader.offset());
+    }
+
+    private ErrorCode loadSnapshot(final FetchSession fetch)
+    {
+        final long[] positions = snapshots.positions();
+        Snapshot newest = null;
+        for (int i = positions.length - 1; i >= 0 && null == newest; i--)
+        {
+            newest = snapshots.tryRead(positions[i]);
+        }
+
+        final byte[] identity = log.identity().encode().byteArray();
+        final int length = null == newest ? 0 : newest.buffer().capacity();
+        fetch.identityLength = identity.length;
+        fetch.snapshot = Arrays.copyOf(identity, identity.length + length);
+        if (null != newest)
+        {
+            newest.buffer().getBytes(0, fetch.snapshot, identity.length, length);
+        }
+        return ErrorCode.OK;
+    }
+
+    private int prefetch(final FetchSession fetch)
+    {
+        final long sentPosition = fetch.sentPosition;
+        final long from = Math.max(sentPosition, fetch.loadedPosition);
+        final long to = Math.min(Math.min(from + STRETCH_LENGTH, (from | segmentLength - 1) + 1),
+            Math.min(log.windowPosition(), durable.get()));
+        if (from >= to || from - sentPosition >= AHEAD_LENGTH)
+        {
+            return 0;
+        }
+
+        reader.prefetch(from, (int)(to - from));
+        fetch.loadedPosition = to;
+        return 1;
+    }
+}

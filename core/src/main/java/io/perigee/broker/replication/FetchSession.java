@@ -1,0 +1,53 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.session.Session;
+import io.perigee.protocol.ErrorCode;
+
+/**
+ * One fetch of the log or of a snapshot, at the master. Owned by the shipper; the loader writes what is marked so.
+ */
+final class FetchSession
+{
+    final Session session;
+    /** Null for the fetch of a snapshot. */
+    final Start start;
+    /** Of a slave that counts; otherwise 0. */
+    int brokerId;
+    long limitPosition;
+    long acknowledgedPosition;
+    /** As of the last frame; -1 before the first. */
+    long sentVisiblePosition = -1;
+    int sentSnapshotLength;
+    volatile long sentPosition;
+
+    /** Loader: OK, or why the fetch is refused; null until it has decided. */
+    volatile ErrorCode status;
+    /** Loader: up to here the log before the tail window is in memory. */
+    volatile long loadedPosition;
+    /** Loader, before the status: the identity of the log, and the snapshot after it. */
+    byte[] snapshot;
+    int identityLength;
+
+    FetchSession(final Session session, final Start start)
+    {
+        this.session = session;
+        this.start = start;
+    }
+
+    boolean isCounted()
+    {
+        return 0 != brokerId && sentVisiblePosition >= 0;
+    }
+
+    /**
+     * The end of the slave's log.
+     *
+     * @param logId    of that log.
+     * @param position of the next record.
+     * @param lastTerm of the last record; 0 if there is nothing to compare.
+     * @param lastCrc  of the last record.
+     */
+    record Start(long logId, long position, long lastTerm, int lastCrc)
+    {
+    }
+}

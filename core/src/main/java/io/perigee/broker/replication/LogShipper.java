@@ -1,0 +1,318 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.session.Authorization;
+import io.perigee.broker.session.Session;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.pipeline.Duty;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.AuthorizeDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LogAckDecoder;
+import io.perigee.protocol.LogBytesEncoder;
+import io.perigee.protocol.LogFetchDecoder;
+import io.perigee.protocol.LogRefusalEncoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.SnapshotFetchDecoder;
+import io.perigee.protocol.SnapshotPartEncoder;
+import io.perigee.transport.Link;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.ArrayUtil;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Streams the durable log of a master to its slaves, so that none ever has to be cut. The open fetches are all that a
+ * master keeps of its slaves. Part of delivery, whose lane they connect to.
+ */
+public final class LogShipper
+{
+    /** Each slave may repair damage, or still have a session that it has lost. */
+    private static final int MAX_FETCHES = 3 * BrokerContext.MAX_SLAVES;
+    private static final int BYTES_PER_TURN = 64 * 1024;
+    private static final int BYTES_HEADER_LENGTH =
+        MessageHeaderEncoder.ENCODED_LENGTH + LogBytesEncoder.BLOCK_LENGTH + LogBytesEncoder.bytesHeaderLength();
+    private static final int PART_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
+        SnapshotPartEncoder.BLOCK_LENGTH + SnapshotPartEncoder.bytesHeaderLength();
+
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final AuthorizeDecoder authorizeDecoder = new AuthorizeDecoder();
+    private final LogFetchDecoder fetchDecoder = new LogFetchDecoder();
+    private final LogAckDecoder ackDecoder = new LogAckDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final LogBytesEncoder bytesEncoder = new LogBytesEncoder();
+    private final LogRefusalEncoder refusalEncoder = new LogRefusalEncoder();
+    private final SnapshotPartEncoder partEncoder = new SnapshotPartEncoder();
+    private final CommitLog log;
+    private final LogReader reader;
+    private final ReplicaState replica;
+    private final SlaveQuorum quorum;
+    private final FetchLoader loader;
+    private final Authorization authorization;
+    private final Position durable;
+    private final Position dispatch;
+    private final AtomicCounter shippedBytes;
+    private final int segmentLength;
+    private final long readLag;
+    private volatile FetchSession[] fetches = {};
+
+    public LogShipper(final BrokerContext ctx, final CommitLog log)
+    {
+        this.log = log;
+        this.reader = log.newReader();
+        this.replica = ctx.replica();
+        this.quorum = new SlaveQuorum(ctx);
+        this.loader = new FetchLoader(ctx, log, () -> fetches);
+        this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
+        this.durable = ctx.positions().durable();
+        this.dispatch = ctx.positions().dispatch();
+        this.shippedBytes = ctx.counters().shippedBytes();
+        this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+        this.readLag = ctx.get(BrokerContext.SLAVE_READ_LAG);
+    }
+
+    /** The duty that waits for the disk on behalf of this one. */
+    public Duty loader()
+    {
+        return loader;
+    }
+
+    /**
+     * Take a frame of a slave.
+     *
+     * @return OK, or why the session must end.
+     */
+    public ErrorCode onFrame(final Session session, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        return switch (templateId)
+        {
+            case LogAckDecoder.TEMPLATE_ID ->
+                onAck(find(session), ackDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case LogFetchDecoder.TEMPLATE_ID ->
+                onFetch(session, fetchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null));
+            case AuthorizeDecoder.TEMPLATE_ID ->
+            {
+                authorizeDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                authorization.onToken(session, authorizeDecoder.token());
+                yield ErrorCode.OK;
+            }
+            default -> ErrorCode.REQUEST_INVALID;
+        };
+    }
+
+    /** Forget the fetch of a session, if it has one. */
+    public void remove(final Session session)
+    {
+        fetches = ArrayUtil.remove(fetches, find(session));
+    }
+
+    /** Send what is due, a bounded amount for each fetch. */
+    public int doWork(final long nowNs)
+    {
+        final FetchSession[] open = fetches;
+        if (0 == open.length && (replica.isSlave() || quorum.isAtRest()))
+        {
+            return 0;
+        }
+
+        final long durablePosition = durable.get();
+        quorum.update(open, durablePosition, nowNs);
+        int workCount = 0;
+        for (final FetchSession fetch : open)
+        {
+            final ErrorCode status = fetch.status;
+            if (ErrorCode.OK == status)
+            {
+                workCount += null == fetch.start ? sendSnapshot(fetch) : sendLog(fetch, durablePosition);
+            }
+            else if (null != status)
+            {
+                refuse(fetch, status);
+            }
+        }
+        reader.release();
+        return workCount;
+    }
+
+    /**
+     * The replica that a reader should go on at. It returns from a slave only well after the point at which it was sent
+     * there, so that it does not alternate.
+     *
+     * @param position of the record that the reader gets.
+     * @param choice   spreads readers over the slaves.
+     * @return 0 for the master.
+     */
+    public int suggestedBrokerId(final long position, final long choice)
+    {
+        final long endPosition = dispatch.get();
+        if (replica.isSlave())
+        {
+            return endPosition - position > readLag / 8 ? replica.brokerId() : 0;
+        }
+        return readLag > 0 && endPosition - position > readLag ?
+            SlaveQuorum.choose(fetches, endPosition - readLag / 4, choice) : 0;
+    }
+
+    private ErrorCode onFetch(final Session session, final LogFetchDecoder frame)
+    {
+        final long position = frame.position();
+        if (position < 0 || 0 != position % RecordLayout.ALIGNMENT || frame.brokerId() < 0)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        final FetchSession fetch = new FetchSession(
+            session, new FetchSession.Start(frame.logId(), position, frame.lastTerm(), frame.lastCrc()));
+        fetch.brokerId = frame.brokerId();
+        fetch.limitPosition = Math.max(position, frame.limitPosition());
+        fetch.sentPosition = position;
+        fetch.acknowledgedPosition = position;
+        return open(fetch);
+    }
+
+    private ErrorCode open(final FetchSession fetch)
+    {
+        final ErrorCode status = replica.isSlave() ? ErrorCode.NOT_MASTER :
+            !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
+            null != find(fetch.session) ? ErrorCode.REQUEST_INVALID :
+            MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;
+        if (ErrorCode.OK == status)
+        {
+            for (final FetchSession older : fetches)
+            {
+                // A slave that has connected again must not count twice.
+                older.brokerId = older.brokerId == fetch.brokerId ? 0 : older.brokerId;
+            }
+            fetches = ArrayUtil.add(fetches, fetch);
+        }
+        return status;
+    }
+
+    private ErrorCode onAck(final FetchSession fetch, final LogAckDecoder ack)
+    {
+        if (null == fetch)
+        {
+            // The refusal is on its way.
+            return ErrorCode.OK;
+        }
+        if (ack.position() > RecordLayout.nextPosition(fetch.sentPosition, segmentLength))
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        fetch.acknowledgedPosition = Math.max(fetch.acknowledgedPosition, ack.position());
+        fetch.limitPosition = Math.max(fetch.limitPosition, ack.limitPosition());
+        return ErrorCode.OK;
+    }
+
+    private FetchSession find(final Session session)
+    {
+        for (final FetchSession fetch : fetches)
+        {
+            if (session == fetch.session)
+            {
+                return fetch;
+            }
+        }
+        return null;
+    }
+
+    private int sendLog(final FetchSession fetch, final long durablePosition)
+    {
+        final long begin = fetch.sentPosition;
+        final long visiblePosition = quorum.visiblePosition(fetch);
+        final long inMemory = begin < log.windowPosition() ? fetch.loadedPosition : durablePosition;
+        final long end = Math.max(begin, Math.min(
+            Math.min(inMemory, fetch.limitPosition), (begin | segmentLength - 1) + 1));
+        final Session session = fetch.session;
+        final Link link = session.link();
+
+        long position = begin;
+        int frames = 0;
+        while (position < end && position - begin < BYTES_PER_TURN || visiblePosition != fetch.sentVisiblePosition)
+        {
+            final int length = (int)Math.min(end - position, link.maxFrameLengthBytes() - BYTES_HEADER_LENGTH);
+            if (!session.tryClaim(BYTES_HEADER_LENGTH + length))
+            {
+                break;
+            }
+
+            final MutableDirectBuffer buffer = link.claimedBuffer();
+            if (length > 0 && !reader.copy(position, length, buffer, link.claimedOffset() + BYTES_HEADER_LENGTH))
+            {
+                link.abort();
+                refuse(fetch, ErrorCode.OFFSET_TOO_SMALL);
+                break;
+            }
+            bytesEncoder.wrapAndApplyHeader(buffer, link.claimedOffset(), headerEncoder)
+                .sessionId(session.id)
+                .sequence(session.nextSendSequence++)
+                .position(position)
+                .durablePosition(durablePosition)
+                .visiblePosition(visiblePosition);
+            buffer.putInt(bytesEncoder.limit(), length, LITTLE_ENDIAN);
+            link.commit();
+            fetch.sentVisiblePosition = visiblePosition;
+            position += length;
+            frames++;
+        }
+
+        if (position > begin)
+        {
+            fetch.sentPosition = position;
+            shippedBytes.getAndAddRelease(position - begin);
+        }
+        return frames;
+    }
+
+    private int sendSnapshot(final FetchSession fetch)
+    {
+        final Session session = fetch.session;
+        final Link link = session.link();
+        final int length = Math.min(
+            fetch.snapshot.length - fetch.sentSnapshotLength, link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
+        if (!session.tryClaim(PART_HEADER_LENGTH + length))
+        {
+            return 0;
+        }
+
+        partEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence++)
+            .minPosition(log.minPosition())
+            .identityLengthBytes(fetch.identityLength)
+            .totalLengthBytes(fetch.snapshot.length)
+            .putBytes(fetch.snapshot, fetch.sentSnapshotLength, length);
+        link.commit();
+        fetch.sentSnapshotLength += length;
+        if (fetch.snapshot.length == fetch.sentSnapshotLength)
+        {
+            remove(session);
+        }
+        return 1;
+    }
+
+    private void refuse(final FetchSession fetch, final ErrorCode status)
+    {
+        final Session session = fetch.session;
+        final Link link = session.link();
+        if (session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + LogRefusalEncoder.BLOCK_LENGTH))
+        {
+            refusalEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+                .sessionId(session.id)
+                .sequence(session.nextSendSequence++)
+                .durablePosition(durable.get())
+                .status(status.status());
+            link.commit();
+            remove(session);
+        }
+    }
+}

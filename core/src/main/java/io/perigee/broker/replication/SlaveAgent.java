@@ -1,0 +1,165 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.ReplicaState;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.replica.StoredRole;
+import io.perigee.pipeline.Duty;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.TransportException;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
+/**
+ * Does for a running slave all that may wait: connects to the master, has damage repaired, and stores a change of the
+ * role before it ends the broker.
+ */
+public final class SlaveAgent implements Duty
+{
+    private static final int MAX_DAMAGES = 64;
+
+    private final ManyToOneConcurrentArrayQueue<Long> damages = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
+    private final BrokerContext ctx;
+    private final CommitLog log;
+    private final LogFetcher fetcher;
+    private final Fetch fetch;
+    private final ReplicaState replica;
+    private LogRepair repair;
+    private long repairPosition = -1;
+    private long nextRepairNs;
+    private boolean isFollowing;
+    private boolean isOver;
+
+    public SlaveAgent(final BrokerContext ctx, final CommitLog log, final LogFetcher fetcher)
+    {
+        this.ctx = ctx;
+        this.log = log;
+        this.fetcher = fetcher;
+        this.fetch = fetcher.fetch();
+        this.replica = ctx.replica();
+    }
+
+    /** Have the record at a position repaired. Any agent; with too many at once, the next reader reports it again. */
+    public void onDamage(final long position)
+    {
+        damages.offer(position);
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        if (isOver || ctx.positions().commit().get() < log.recoveredPosition())
+        {
+            return 0;
+        }
+        if (replica.isPromoted)
+        {
+            return change(StoredRole.State.PROMOTED, "promoted to master");
+        }
+
+        try
+        {
+            return fetcher.isFetching() ? follow(nowNs) : connect(nowNs);
+        }
+        catch (final TransportException refusal)
+        {
+            isOver = true;
+            ctx.errorHandler().onError(refusal);
+            ctx.terminationHook().accept(refusal.code());
+            return 1;
+        }
+    }
+
+    @Override
+    public void onClose()
+    {
+        CloseHelper.closeAll(fetch, repair);
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "slave";
+    }
+
+    private int connect(final long nowNs)
+    {
+        final MasterSession session = fetch.session();
+        // A NameServer may still name a master that was replaced.
+        final boolean isOldMaster = session.logId() != log.logId() && log.lastSharedTerm(session.logId()) > 0;
+        isFollowing = false;
+        replica.isMasterLost |= session.isUnreachable() || isOldMaster;
+        switch (isOldMaster ? ErrorCode.OK : session.endCode())
+        {
+            case LOG_BRANCHED:
+                return change(StoredRole.State.BRANCHED, session + " continues this log under a new identity");
+
+            case OFFSET_TOO_SMALL:
+                return change(StoredRole.State.OUTDATED, session + " has deleted the records that this slave needs");
+
+            case LOG_CHANGED:
+                throw fetch.otherLog();
+
+            case LOG_DIVERGED:
+                throw fetch.refusal(ErrorCode.LOG_DIVERGED, fetch.records().position() > fetch.masterPosition() ?
+                    "has its log up to position " + fetch.masterPosition() + ", and this slave is ahead at " +
+                        log.appendPosition() :
+                    "has no valid record that continues this slave's log at position " + log.appendPosition());
+
+            default:
+                fetch.reportEnd();
+                break;
+        }
+
+        final int workCount = session.connect(nowNs);
+        if (session.isOpen())
+        {
+            fetcher.start();
+        }
+        return workCount;
+    }
+
+    private int follow(final long nowNs)
+    {
+        if (!isFollowing && replica.peerCount > 0)
+        {
+            isFollowing = true;
+            replica.isMasterLost = false;
+            fetch.report("following " + fetch.session());
+        }
+        return isFollowing ? repair(nowNs) : 0;
+    }
+
+    private int repair(final long nowNs)
+    {
+        if (null == repair)
+        {
+            final Long position = damages.poll();
+            // Readers report the same damage again and again.
+            if (null == position || repairPosition == position && nowNs - nextRepairNs < 0)
+            {
+                return null == position ? 0 : 1;
+            }
+            repairPosition = position;
+            repair = new LogRepair(ctx, log.logId(), position, ctx.positions().durable().get());
+        }
+
+        final int workCount = repair.doWork(nowNs);
+        if (repair.isDone())
+        {
+            repair.close();
+            repair = null;
+            nextRepairNs = nowNs + ctx.get(BrokerContext.SLAVE_TIMEOUT);
+        }
+        return workCount;
+    }
+
+    private int change(final StoredRole.State state, final String reason)
+    {
+        isOver = true;
+        ctx.storeRole(state);
+        fetch.report(reason);
+        ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
+        return 1;
+    }
+}

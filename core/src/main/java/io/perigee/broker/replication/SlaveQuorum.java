@@ -1,0 +1,138 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.config.ReplicaState;
+import io.perigee.pipeline.Position;
+
+/**
+ * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
+ * takes readers. Part of the shipper.
+ */
+final class SlaveQuorum
+{
+    private final ReplicaState replica;
+    private final BrokerCounters counters;
+    private final Position commit;
+    private final long timeoutNs;
+    private int requiredSlaves;
+    /** A durable position that the required slaves are to reach, and since when. */
+    private long awaitedPosition;
+    private long awaitedNs;
+    /** The same for all slaves; -1 while they have everything. */
+    private long timedPosition = -1;
+    private long timedNs;
+
+    SlaveQuorum(final BrokerContext ctx)
+    {
+        replica = ctx.replica();
+        counters = ctx.counters();
+        commit = ctx.positions().commit();
+        timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
+        requiredSlaves = replica.requiredSlaves;
+    }
+
+    /** Whether nothing is to be updated while there are no fetches. */
+    boolean isAtRest()
+    {
+        return requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
+    }
+
+    void update(final FetchSession[] fetches, final long durablePosition, final long nowNs)
+    {
+        if (requiredSlaves != replica.requiredSlaves)
+        {
+            requiredSlaves = replica.requiredSlaves;
+            replica.visiblePosition =
+                0 == requiredSlaves ? Long.MAX_VALUE : Math.min(replica.visiblePosition, commit.get());
+        }
+
+        long visiblePosition = replica.visiblePosition;
+        long slowestPosition = durablePosition;
+        for (final FetchSession fetch : fetches)
+        {
+            if (fetch.isCounted())
+            {
+                final long position = fetch.acknowledgedPosition;
+                slowestPosition = Math.min(slowestPosition, position);
+                if (position > visiblePosition && countFrom(fetches, position) >= requiredSlaves)
+                {
+                    visiblePosition = position;
+                    replica.visiblePosition = position;
+                }
+            }
+        }
+
+        final int count = countFrom(fetches, 0);
+        if (count != replica.peerCount)
+        {
+            replica.peerCount = count;
+            counters.slaves().setRelease(count);
+            awaitedPosition = replica.lacksSlaves ? durablePosition : awaitedPosition;
+        }
+        checkTimeout(visiblePosition, durablePosition, nowNs);
+        measureLag(slowestPosition, durablePosition, nowNs);
+    }
+
+    /** Up to where a slave may deliver what it has. */
+    long visiblePosition(final FetchSession fetch)
+    {
+        return 1 == requiredSlaves && 0 != fetch.brokerId ? Long.MAX_VALUE : replica.visiblePosition;
+    }
+
+    /** One of the slaves that have the log up to a position, the same for the same choice; 0 if there is none. */
+    static int choose(final FetchSession[] fetches, final long position, final long choice)
+    {
+        int skipped = Math.floorMod(choice, Math.max(1, countFrom(fetches, position)));
+        for (final FetchSession fetch : fetches)
+        {
+            if (fetch.isCounted() && fetch.acknowledgedPosition >= position && 0 == skipped--)
+            {
+                return fetch.brokerId;
+            }
+        }
+        return 0;
+    }
+
+    private static int countFrom(final FetchSession[] fetches, final long position)
+    {
+        int count = 0;
+        for (final FetchSession fetch : fetches)
+        {
+            count += fetch.isCounted() && fetch.acknowledgedPosition >= position ? 1 : 0;
+        }
+        return count;
+    }
+
+    private void checkTimeout(final long visiblePosition, final long durablePosition, final long nowNs)
+    {
+        final boolean isReached = visiblePosition >= awaitedPosition;
+        final boolean lacksSlaves = replica.peerCount < requiredSlaves ||
+            !isReached && (replica.lacksSlaves || nowNs - awaitedNs > timeoutNs);
+        if (isReached)
+        {
+            awaitedPosition = durablePosition;
+            awaitedNs = nowNs;
+        }
+        if (lacksSlaves != replica.lacksSlaves)
+        {
+            replica.lacksSlaves = lacksSlaves;
+        }
+    }
+
+    private void measureLag(final long slowestPosition, final long durablePosition, final long nowNs)
+    {
+        if (timedPosition >= 0)
+        {
+            final boolean isReached = slowestPosition >= timedPosition;
+            counters.slaveLagBytes().setRelease(durablePosition - slowestPosition);
+            counters.slaveLagNs().setRelease(Math.max(nowNs - timedNs, isReached ? 0 : counters.slaveLagNs().get()));
+            timedPosition = isReached ? -1 : timedPosition;
+        }
+        if (timedPosition < 0 && slowestPosition < durablePosition)
+        {
+            timedPosition = durablePosition;
+            timedNs = nowNs;
+        }
+    }
+}

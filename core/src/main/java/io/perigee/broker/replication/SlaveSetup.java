@@ -1,0 +1,194 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.checkpoint.Checkpoint;
+import io.perigee.journal.checkpoint.Snapshot;
+import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.replica.LogCopy;
+import io.perigee.journal.replica.RecordStream;
+import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.StorageIo;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.TransportException;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.file.Path;
+
+import static io.perigee.journal.replica.StoredRole.State.BRANCHED;
+import static io.perigee.journal.replica.StoredRole.State.COPYING;
+import static io.perigee.journal.replica.StoredRole.State.NONE;
+import static io.perigee.journal.replica.StoredRole.State.OUTDATED;
+import static io.perigee.journal.replica.StoredRole.State.REPLACED;
+import static io.perigee.journal.replica.StoredRole.State.SLAVE;
+
+/**
+ * Makes a data directory that of a slave, before its broker is launched. Nothing is changed until the master has shown
+ * the identity of its log. Each step may be repeated after a crash:
+ * <pre>
+ *   REPLACED ──keep aside──► OUTDATED ──delete──► COPYING ──log up to a snapshot──► SLAVE ◄──new identity── BRANCHED
+ * </pre>
+ * An empty directory starts as OUTDATED, a backup of the master as SLAVE. The caller has locked the directory.
+ */
+public final class SlaveSetup implements AutoCloseable
+{
+    private final BrokerContext ctx;
+    private final StorageIo storageIo;
+    private final Path directory;
+    private final Fetch fetch;
+    private final LogCopy copy;
+    /** That the copy is to reach; null until the copy begins. */
+    private Snapshot snapshot;
+
+    public SlaveSetup(final BrokerContext ctx)
+    {
+        this.ctx = ctx;
+        storageIo = ctx.journal().storageIo();
+        directory = ctx.journal().get(JournalContext.DIRECTORY);
+        fetch = new Fetch(ctx);
+        copy = new LogCopy(ctx.journal());
+    }
+
+    /**
+     * Do a bounded part, until the stored role is SLAVE. Waits for the disk.
+     *
+     * @throws TransportException if the directory does not fit the master.
+     */
+    public int doWork(final long nowNs)
+    {
+        final MasterSession session = fetch.session();
+        if (!session.isOpen())
+        {
+            if (ErrorCode.LOG_DIVERGED == session.endCode())
+            {
+                throw fetch.otherLog();
+            }
+            fetch.reportEnd();
+            final int workCount = session.connect(nowNs);
+            if (session.isOpen())
+            {
+                snapshot = null;
+                fetch.requestBase();
+            }
+            return workCount;
+        }
+
+        final int workCount = fetch.poll(nowNs);
+        if (null != snapshot)
+        {
+            copyRecords();
+        }
+        else if (null != fetch.base())
+        {
+            onBase(fetch.base());
+        }
+        return workCount;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(fetch, copy);
+    }
+
+    private void onBase(final Fetch.Base base)
+    {
+        final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(base.identity()));
+        final LogIdentity own = LogIdentity.read(storageIo, directory);
+        final StoredRole.State state = ctx.storedRole();
+        if (null != own && (own.replaces(master) || REPLACED == state && !master.replaces(own)))
+        {
+            fetch.session().end(ErrorCode.MASTER_REPLACED);
+            return;
+        }
+        checkFit(own, master);
+
+        if (BRANCHED == state || NONE == state && null != own && !master.replaces(own))
+        {
+            (BRANCHED == state ? master : own.following()).write(storageIo, directory);
+            ctx.storeRole(SLAVE);
+        }
+        else
+        {
+            prepareCopy(own, master);
+            beginCopy(base, master);
+        }
+    }
+
+    private void checkFit(final LogIdentity own, final LogIdentity master)
+    {
+        if (copy.hasLog() && (null == own || 0 == master.lastSharedTerm(own.logId()) && !master.replaces(own)))
+        {
+            throw fetch.otherLog();
+        }
+        if (master.segmentLength() != ctx.journal().get(JournalContext.SEGMENT_LENGTH))
+        {
+            throw fetch.refusal(ErrorCode.CONFIGURATION_INVALID, "has segments of another length: set " +
+                JournalContext.SEGMENT_LENGTH + "=" + master.segmentLength());
+        }
+    }
+
+    private void prepareCopy(final LogIdentity own, final LogIdentity master)
+    {
+        if (null != own && (NONE == ctx.storedRole() || REPLACED == ctx.storedRole()))
+        {
+            ctx.storeRole(REPLACED);
+            final Path aside = copy.setAside(own);
+            final long position = master.promotedAt(own);
+            fetch.report("the old log is kept in " + aside + (position < 0 ? "" :
+                "; 'journal dump " + aside + " --from " + position + "' lists the records that only it has"));
+        }
+
+        if (COPYING != ctx.storedRole() || null == own || own.logId() != master.logId())
+        {
+            ctx.storeRole(OUTDATED);
+            copy.delete();
+            master.write(storageIo, directory);
+            ctx.storeRole(COPYING);
+        }
+    }
+
+    private void beginCopy(final Fetch.Base base, final LogIdentity master)
+    {
+        snapshot = 0 == base.snapshot().length ? null : SnapshotStore.decode(base.snapshot());
+        final long minPosition = base.minPosition();
+        final long endPosition = null == snapshot ? 0 : snapshot.position();
+        if (minPosition < 0 || minPosition > endPosition || 0 != minPosition % master.segmentLength())
+        {
+            // Retention has passed the snapshot on its way.
+            fetch.session().end(ErrorCode.OFFSET_TOO_SMALL);
+            return;
+        }
+
+        final Checkpoint start = copy.begin(minPosition, endPosition);
+        if (null == snapshot)
+        {
+            ctx.storeRole(SLAVE);
+        }
+        else
+        {
+            fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
+            fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(), 0);
+        }
+    }
+
+    private void copyRecords()
+    {
+        final RecordStream records = fetch.records();
+        while (records.position() < snapshot.position() && records.hasNext())
+        {
+            copy.append(records);
+            records.advance();
+        }
+
+        fetch.acknowledge(0);
+        ctx.positions().append().set(records.position());
+        if (fetch.isAccepted() && records.position() >= snapshot.position())
+        {
+            copy.complete(snapshot);
+            ctx.storeRole(SLAVE);
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.perigee.broker.simulation;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.history.LogComparison;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
+import io.perigee.sim.NetworkSettings;
+import io.perigee.sim.Simulation;
+import io.perigee.sim.TraceKind;
+import org.junit.jupiter.api.Test;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class ReplicationTest
+{
+    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int SEGMENT_LENGTH = 32 * 1024;
+    private static final BrokerSwarm CALM = new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, SEGMENT_LENGTH, 64,
+        16 * 1024, 32, 1, 2, 1, 1, false, 4096, 200, 0, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20, SECOND_NS / 10);
+
+    private final ReplicaSet set = new ReplicaSet(new Simulation(1), CALM, 0);
+    private final SimulatedReplica master = set.master;
+    private final SimulatedPublisher publisher = set.addPublisher(ErrorCode.OUTCOME_UNKNOWN);
+
+    ReplicationTest()
+    {
+        publisher.finish(0);
+    }
+
+    @Test
+    void shouldHideMessagesUntilASlaveHasThem()
+    {
+        set.requiredSlaves = 1;
+        set.add(ReplicaRole.MIRROR, (ctx) -> {});
+        final ReplicaReader reader = set.addReader(true);
+        publisher.allow(Set.of(ErrorCode.SLAVE_NOT_AVAILABLE));
+        send(10);
+        master.close();
+        set.pass(2 * SECOND_NS);
+        assertEquals(0, set.history.acknowledgedCount());
+        assertEquals(0, reader.readCount());
+        assertTrue(reader.subscriber().isConnected());
+
+        addSlave();
+        set.await(() -> 10 == reader.readCount(), "the messages stay hidden");
+        send(1);
+        assertEquals(1, set.history.acknowledgedCount());
+    }
+
+    @Test
+    void shouldBoundTheMessagesThatWaitForSlaves()
+    {
+        set.requiredSlaves = 1;
+        publisher.allow(Set.of(ErrorCode.SLAVE_NOT_AVAILABLE, ErrorCode.SLAVES_BEHIND));
+        send(1_000);
+
+        assertTrue(master.endPosition() < SEGMENT_LENGTH, master.toString());
+    }
+
+    @Test
+    void shouldStopWaitingForASlaveWhoseDiskIsFull()
+    {
+        set.requiredSlaves = 1;
+        final SimulatedReplica slave = addSlave();
+        slave.hasBadDisk = true;
+        slave.storage.capacityBytes(slave.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY));
+        publisher.allow(Set.of(ErrorCode.SLAVE_NOT_AVAILABLE, ErrorCode.SLAVES_BEHIND));
+        send(2_000);
+
+        assertTrue(slave.isFollowing());
+        assertTrue(set.history.acknowledgedCount() < 2_000);
+    }
+
+    @Test
+    void shouldSendAReaderThatIsFarBehindToASlaveAndBack()
+    {
+        addSlave();
+        send(3_000);
+        final ReplicaReader reader = set.addReader(true);
+        set.await(reader::isAtEnd, "the reader stops");
+        final long frames = set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER);
+        send(100);
+        set.await(reader::isAtEnd, "the reader stops");
+
+        assertTrue(frames > 200, frames + " frames");
+        assertEquals(frames, set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER));
+        assertEquals(3_100, reader.readCount());
+    }
+
+    @Test
+    void shouldReturnToTheMasterWhenTheSlaveDies()
+    {
+        final SimulatedReplica slave = addSlave();
+        send(3_000);
+        final ReplicaReader reader = set.addReader(false);
+        assertTrue(set.runUntil(() -> set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER) > 20, SECOND_NS));
+        slave.die(false, 60 * SECOND_NS);
+
+        set.await(reader::isAtEnd, "the reader stops");
+    }
+
+    @Test
+    void shouldHandOverOffsetsWhenTheMasterReturns()
+    {
+        addSlave();
+        final ReplicaReader member = set.addReader(true);
+        send(10);
+        set.await(member::isAtEnd, "the member stops");
+        member.process().actor().pause(2 * SECOND_NS);
+        send(1_000);
+        set.awaitEqualLogs();
+        master.isHeld = true;
+        master.die(false, 0);
+        set.await(member::isAtEnd, "the member does not read at the slave");
+        member.subscriber().flushCommits();
+        set.pass(SECOND_NS);
+        assertFalse(member.subscriber().areCommitsStored());
+
+        master.isHeld = false;
+        set.await(member.subscriber()::areCommitsStored, "the offsets are not stored");
+        member.process().crash();
+        set.pass(3 * SECOND_NS);
+        assertEquals(1_010, member.readCount());
+    }
+
+    @Test
+    void shouldContinueAnInterruptedCopy()
+    {
+        send(3_000);
+        set.pass(SECOND_NS);
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        set.runUntil(() -> null != slave.context() && slave.endPosition() > 10 * SEGMENT_LENGTH, SECOND_NS);
+        slave.die(true, 0);
+        set.awaitEqualLogs();
+
+        assertTrue(master.context().counters().shippedBytes().get() < master.endPosition() + 2 * SEGMENT_LENGTH);
+    }
+
+    @Test
+    void shouldRefuseASlaveThatIsAheadOfItsMaster()
+    {
+        final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
+
+        assertRefused(slave, ErrorCode.LOG_DIVERGED, "this slave is ahead");
+    }
+
+    @Test
+    void shouldRefuseASlaveWhoseMasterHasWrittenOtherRecords()
+    {
+        final SimulatedReplica slave = replaceDiskOfMaster(true, 500);
+
+        assertRefused(slave, ErrorCode.LOG_DIVERGED, "no valid record that continues");
+    }
+
+    @Test
+    void shouldRefuseASlaveOfAnotherLog()
+    {
+        final SimulatedReplica slave = replaceDiskOfMaster(false, 0);
+
+        assertRefused(slave, ErrorCode.LOG_DIVERGED, "has another log");
+    }
+
+    @Test
+    void shouldRefuseASlaveWithOtherSegments()
+    {
+        final SimulatedReplica slave =
+            set.add(ReplicaRole.SLAVE, (ctx) -> ctx.journal().set(JournalContext.SEGMENT_LENGTH, 16 * 1024));
+
+        assertRefused(slave, ErrorCode.CONFIGURATION_INVALID, "segment.length=" + SEGMENT_LENGTH);
+        assertEquals(List.of(), slave.storage.files());
+    }
+
+    @Test
+    void shouldRefuseASlaveOfAnotherHostWithoutTheToken()
+    {
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> ctx.set(BrokerContext.ADMIN_TOKEN, "guess"));
+
+        assertRefused(slave, ErrorCode.NOT_AUTHORIZED, "perigee.broker.admin.token");
+    }
+
+    /** Give the master an older copy of its disk, or an empty one, and start the slave when it has stored more. */
+    private SimulatedReplica replaceDiskOfMaster(final boolean isCopy, final int laterCount)
+    {
+        final SimulatedReplica slave = addSlave();
+        final SimulatedStorageIo disk = isCopy ? master.storage.copy() : new SimulatedStorageIo();
+        send(100);
+        set.awaitEqualLogs();
+        slave.isHeld = true;
+        slave.close();
+        master.close();
+        master.storage = disk;
+        IntStream.range(0, CALM.queueCount()).forEach((queue) -> set.history.queue(queue).cut(0));
+        publisher.process().crash();
+        send(laterCount);
+        slave.isHeld = false;
+        return slave;
+    }
+
+    private void assertRefused(final SimulatedReplica slave, final ErrorCode code, final String words)
+    {
+        final LogComparison before =
+            new LogComparison(slave.storage.copy(), SimulatedReplica.DIRECTORY, SEGMENT_LENGTH);
+        final long endPosition = slave.highestPosition();
+        set.await(() -> null != slave.refusal, "the slave is not refused");
+
+        assertEquals(code, slave.refusal.code());
+        assertTrue(slave.refusal.getMessage().contains(words), slave.refusal.getMessage());
+        assertEquals(endPosition, slave.endPosition());
+        assertEquals(endPosition, before.compare(slave.log(), endPosition));
+    }
+
+    private SimulatedReplica addSlave()
+    {
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        set.awaitEqualLogs();
+        return slave;
+    }
+
+    private void send(final int count)
+    {
+        publisher.finish(count);
+        set.await(publisher::isDone, "the publisher still waits");
+    }
+}

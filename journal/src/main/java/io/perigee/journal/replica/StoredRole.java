@@ -1,0 +1,89 @@
+package io.perigee.journal.replica;
+
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.StorageFile;
+import io.perigee.journal.storage.StorageIo;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * The content of {@code DIR/role}, one line of text. It outranks the settings, so that no restart with old options
+ * makes a second master of a log. Each change of the role is stored here first, and completed by the next launch.
+ *
+ * @param state    of the directory.
+ * @param brokerId that the broker has as a slave.
+ */
+public record StoredRole(State state, int brokerId)
+{
+    private static final int MAX_LENGTH = 64;
+    private static final int MAX_BROKER_ID = 999_999;
+
+    /** What the directory holds. */
+    public enum State
+    {
+        /** There is no file: the settings decide. */
+        NONE,
+        /** The log of a slave that was promoted. */
+        MASTER,
+        /** The log of a slave that is to branch off. */
+        PROMOTED,
+        /** A copy of the master's log. */
+        SLAVE,
+        /** The same, whose master has a new identity. */
+        BRANCHED,
+        /** The first segments of a copy. */
+        COPYING,
+        /** A log that ends before the start of the master's, to be deleted. */
+        OUTDATED,
+        /** The log of a master whose slave was promoted, to be kept aside. */
+        REPLACED
+    }
+
+    /** The role of a directory. Changes nothing. */
+    public static StoredRole read(final JournalContext context)
+    {
+        final Path path = context.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ROLE_FILE);
+        if (!context.storageIo().exists(path))
+        {
+            return new StoredRole(State.NONE, 1 + Math.floorMod(context.get(JournalContext.NEW_LOG_ID), MAX_BROKER_ID));
+        }
+
+        final ByteBuffer bytes = ByteBuffer.allocate(MAX_LENGTH);
+        try (StorageFile file = context.storageIo().openForReading(path))
+        {
+            file.read(0, bytes);
+        }
+        final String line = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).strip();
+        for (final State state : State.values())
+        {
+            if (State.NONE != state && line.matches(state + " [1-9][0-9]{0,5}"))
+            {
+                return new StoredRole(state, Integer.parseInt(line.substring(state.name().length() + 1)));
+            }
+        }
+        throw new JournalException(JournalException.Kind.INVALID,
+            path + " is damaged: delete it, and start the broker with the role that it had last");
+    }
+
+    /** Store another state, durably, and return the new role. */
+    public StoredRole change(final State newState, final JournalContext context)
+    {
+        final StorageIo storageIo = context.storageIo();
+        final Path directory = context.get(JournalContext.DIRECTORY);
+        final Path temporary = directory.resolve(DirectoryLayout.NEW_ROLE_FILE);
+        final byte[] line = (newState + " " + brokerId + "\n").getBytes(StandardCharsets.US_ASCII);
+        storageIo.delete(temporary);
+        try (StorageFile file = storageIo.create(temporary))
+        {
+            file.write(0, ByteBuffer.wrap(line));
+            file.force(0, line.length);
+        }
+        storageIo.rename(temporary, directory.resolve(DirectoryLayout.ROLE_FILE));
+        storageIo.forceDirectory(directory);
+        return new StoredRole(newState, brokerId);
+    }
+}

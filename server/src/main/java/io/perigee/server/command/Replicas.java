@@ -1,0 +1,161 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ReplicaRole;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Terminal;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Queries masters and slaves one by one, and promotes a slave.
+ */
+final class Replicas
+{
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    /** In which a slave with the default timeout has given its master up. */
+    private static final long LOSS_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final PerigeeClient perigee;
+    private final List<BrokerInfo> registered;
+
+    Replicas(final PerigeeClient perigee)
+    {
+        this.perigee = perigee;
+        try (Admin admin = perigee.admin())
+        {
+            registered = admin.replicas("");
+        }
+    }
+
+    /** The replicas of a name, the master first, each with its state; null for one that does not report any. */
+    Map<BrokerInfo, Admin.Replica> describe(final String name)
+    {
+        final Map<BrokerInfo, Admin.Replica> states = new LinkedHashMap<>();
+        for (final BrokerInfo replica : registered)
+        {
+            if (name.equals(replica.name()))
+            {
+                states.put(replica, describe(replica));
+            }
+        }
+        return states;
+    }
+
+    /**
+     * Promote a slave, and wait until it serves as the master.
+     *
+     * @param brokerId null for the slave with the longest log.
+     * @return what was done, and what could be missing.
+     */
+    String promote(final String name, final Integer brokerId, final boolean isJson)
+    {
+        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).toList());
+        final Map<BrokerInfo, Admin.Replica> states = describe(name);
+        final BrokerInfo slave = choose(name, brokerId, states);
+        final Admin.Replica state = request(slave);
+        final Admin.Replica master;
+        try (Admin admin = perigee.admin(new BrokerInfo(name, slave.cluster(), 0, 0, 0, 0, 0, slave.address())))
+        {
+            master = admin.timeout(START_TIMEOUT).describeReplica();
+        }
+
+        if (isJson)
+        {
+            return new JsonText().beginObject().field("broker", name).field("address", address(slave))
+                .field("position", state.appendPosition()).field("lastStoreTimestampMs", state.lastStoreTimestampMs())
+                .field("requiredSlaves", master.requiredSlaves()).endObject().toString();
+        }
+        final List<String> lines = new ArrayList<>(List.of(
+            "slave " + slave.brokerId() + " at " + address(slave) + " is the master of " + name + " now, with " +
+                master.requiredSlaves() + " required slaves",
+            "It has the log up to position " + state.appendPosition() + ", stored at " +
+                Instant.ofEpochMilli(state.lastStoreTimestampMs()) + ". Later messages are missing, if there were any.",
+            "To list them:  " + Terminal.COMMAND + " journal dump DIR_OF_THE_OLD_MASTER --from " +
+                state.appendPosition()));
+        states.forEach((other, ofOther) ->
+        {
+            if (!other.isMaster() && (null == ofOther || ofOther.appendPosition() > state.appendPosition()))
+            {
+                lines.add("Slave " + other.brokerId() + " at " + address(other) + " may have some of them.");
+            }
+        });
+        return String.join(System.lineSeparator(), lines);
+    }
+
+    static String address(final BrokerInfo broker)
+    {
+        return broker.address().host() + ":" + broker.address().requestPort();
+    }
+
+    private Admin.Replica describe(final BrokerInfo replica)
+    {
+        try (Admin admin = perigee.admin(replica).timeout(ANSWER_TIMEOUT))
+        {
+            return admin.describeReplica();
+        }
+        catch (final PerigeeException ignore)
+        {
+            // It is away, or of a version without slaves.
+            return null;
+        }
+    }
+
+    private static BrokerInfo choose(
+        final String name, final Integer brokerId, final Map<BrokerInfo, Admin.Replica> states)
+    {
+        final List<BrokerInfo> alive = states.keySet().stream().filter((other) -> null != states.get(other)).toList();
+        if (!alive.isEmpty() && alive.get(0).isMaster())
+        {
+            throw new CommandException(
+                ErrorCode.MASTER_ALIVE, "the master of " + name + " answers at " + address(alive.get(0)));
+        }
+
+        return alive.stream()
+            .filter((slave) -> null == brokerId || slave.brokerId() == brokerId)
+            .max(Comparator.comparingLong(BrokerInfo::term)
+                .thenComparingLong((slave) -> states.get(slave).appendPosition())
+                .thenComparing((slave) -> ReplicaRole.SLAVE == states.get(slave).role()))
+            .orElseThrow(() -> new CommandException(ErrorCode.BROKER_UNREACHABLE,
+                "no slave " + (null == brokerId ? "" : brokerId + " ") + "of " + name + " answers",
+                "Start it; '" + Terminal.COMMAND + " cluster' lists the slaves."));
+    }
+
+    private Admin.Replica request(final BrokerInfo slave)
+    {
+        final long startNs = System.nanoTime();
+        try (Admin admin = perigee.admin(slave))
+        {
+            while (true)
+            {
+                try
+                {
+                    return admin.promote();
+                }
+                catch (final PerigeeException ex)
+                {
+                    if (ErrorCode.MASTER_ALIVE != ex.code() || System.nanoTime() - startNs > LOSS_TIMEOUT_NS)
+                    {
+                        throw ex;
+                    }
+                    LockSupport.parkNanos(PAUSE_NS);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.perigee.server.command.print;
+
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.server.terminal.Table;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import static io.perigee.protocol.ReplicaRole.MASTER;
+import static io.perigee.protocol.ReplicaRole.SLAVE;
+
+/**
+ * The output of {@code perigee cluster}: a row for each master and slave. Text has their positions in a second table,
+ * and only if there are slaves or some are required.
+ */
+public final class ClusterTable
+{
+    private final Table brokers = new Table(
+        "BROKER", "CLUSTER", "ROLE", "ADDRESS", "VERSION", "TOPICS", "MESSAGES", "PER SECOND=perSecond", "LAG", "STATE",
+        "=id", "=term", "=append", "=durable", "=visible", "=behindBytes", "=behindMs", "=slaves", "=requiredSlaves");
+    private final Table positions = new Table(
+        "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "VISIBLE", "BEHIND BYTES", "BEHIND MS", "SLAVES",
+        "REQUIRED");
+    private final long nowMs = System.currentTimeMillis();
+    private boolean isReplicated;
+    private boolean isHealthy = true;
+
+    /**
+     * The messages of a broker.
+     *
+     * @param version   of its protocol.
+     * @param topics    number of its topics.
+     * @param messages  that were ever stored in them.
+     * @param perSecond that are stored now.
+     * @param lag       of all groups.
+     * @param state     whether it accepts messages.
+     */
+    public record Content(String version, Integer topics, Long messages, Long perSecond, Long lag, String state)
+    {
+        private static final Content NONE = new Content(null, null, null, null, null, "silent");
+    }
+
+    /**
+     * Add the replicas of one name.
+     *
+     * @param states  of each, the master first; null for one that did not report any.
+     * @param source  of the content.
+     * @param content null if the source did not answer.
+     */
+    public void add(final Map<BrokerInfo, Admin.Replica> states, final BrokerInfo source, final Content content)
+    {
+        final Admin.Replica master = source.isMaster() ? states.get(source) : null;
+        states.forEach((broker, replica) ->
+        {
+            final boolean isSource = null != content && broker.brokerId() == source.brokerId();
+            add(broker, replica, master, isSource ? content : Content.NONE);
+        });
+    }
+
+    /** Whether all slaves follow their masters, and all masters have the slaves that they require. */
+    public boolean isHealthy()
+    {
+        return isHealthy;
+    }
+
+    public String text(final boolean isJson)
+    {
+        return brokers.text(isJson) +
+            (isJson || !isReplicated ? "" : System.lineSeparator().repeat(2) + positions.text(false));
+    }
+
+    private void add(
+        final BrokerInfo broker, final Admin.Replica replica, final Admin.Replica master, final Content content)
+    {
+        final String role = (null != replica ? replica.role() : broker.isMaster() ? MASTER : SLAVE).name()
+            .toLowerCase(Locale.ROOT);
+        final String fault = fault(broker, replica);
+        final String state = null != fault ? fault : broker.isMaster() ? content.state : "following";
+        isHealthy &= null == fault;
+        isReplicated |= !broker.isMaster() || null != fault;
+
+        final List<Object> cells = positions(broker, replica, master);
+        positions.row(Stream.concat(Stream.of(broker.name(), role), cells.stream()).toArray());
+        brokers.row(Stream.concat(Stream.<Object>of(
+            broker.name(), broker.cluster(), role, broker.address().host() + ":" + broker.address().requestPort(),
+            content.version, content.topics, content.messages, content.perSecond, content.lag, state),
+            cells.stream()).toArray());
+    }
+
+    private static String fault(final BrokerInfo broker, final Admin.Replica replica)
+    {
+        if (broker.isMaster())
+        {
+            return null != replica && replica.peerCount() < replica.requiredSlaves() ? "lacks slaves" : null;
+        }
+        return null == replica ? "silent" : 0 == replica.peerCount() ? "no master" : null;
+    }
+
+    private List<Object> positions(final BrokerInfo broker, final Admin.Replica replica, final Admin.Replica master)
+    {
+        if (null == replica)
+        {
+            return Arrays.asList(broker.brokerId(), broker.term(), null, null, null, null, null, null, null);
+        }
+
+        // The master was queried first, so records that it has appended since do not count.
+        final Long behind = broker.isMaster() || null == master ?
+            null : Math.max(0, master.durablePosition() - replica.appendPosition());
+        return Arrays.asList(broker.brokerId(), broker.term(),
+            replica.appendPosition(), replica.durablePosition(), replica.dispatchPosition(), behind,
+            null == behind ? null : 0 == behind ? 0 : Math.max(0, nowMs - replica.lastStoreTimestampMs()),
+            broker.isMaster() ? replica.peerCount() : null, broker.isMaster() ? replica.requiredSlaves() : null);
+    }
+}

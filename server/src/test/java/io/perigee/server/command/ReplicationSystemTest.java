@@ -1,0 +1,173 @@
+package io.perigee.server.command;
+
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendStatus;
+import io.perigee.common.message.Message;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A master and a slave in processes of their own, and the commands of their operator.
+ */
+@Tag("system")
+@Timeout(180)
+class ReplicationSystemTest
+{
+    @TempDir
+    private Path directory;
+    private final NameServerProcess nameServer =
+        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final List<ChildCommand> brokers = new ArrayList<>();
+
+    @AfterEach
+    void close()
+    {
+        brokers.forEach(ChildCommand::close);
+        nameServer.close();
+    }
+
+    @Test
+    void shouldReplaceADeadMasterAndKeepWhatOnlyItHad() throws Exception
+    {
+        final ChildCommand master = startMaster();
+        final ChildCommand slave = startSlave();
+        assertEquals(ExitCode.OK, run("pub", "orders", "in both").exitCode());
+        assertTrue(run("broker", "promote", "b1").err().contains(ErrorCode.MASTER_ALIVE.label()));
+        slave.close();
+        assertTrue(run("pub", "orders", "in one").err().contains(ErrorCode.SLAVE_NOT_AVAILABLE.label()));
+        master.close();
+
+        start("second", "--of", "b1");
+        await(() -> run("cluster", "--interval", "1ms").out().contains("no master"));
+        final Commands.Result promotion = run("broker", "promote", "b1");
+        assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
+        assertEquals(ExitCode.OK, run("pub", "orders", "later").exitCode());
+        assertEquals(List.of("in both", "later"), messages());
+
+        final ChildCommand old = start("first", "--name", "b1");
+        await(() -> old.errors().contains("following"));
+        final String dump = Commands.run(old.errors().split("'")[1].split(" ")).out();
+        assertTrue(dump.contains("in one"), dump);
+        assertFalse(dump.contains("in both"), dump);
+    }
+
+    @Test
+    void shouldDeliverWaitingMessagesWhenFewerSlavesAreRequired() throws Exception
+    {
+        startMaster();
+        final DefaultMQProducer producer = new DefaultMQProducer("producers");
+        producer.setNamesrvAddr(nameServer.address());
+        producer.start();
+        try
+        {
+            assertEquals(SendStatus.SLAVE_NOT_AVAILABLE,
+                producer.send(new Message("orders", "waits".getBytes())).getSendStatus());
+        }
+        finally
+        {
+            producer.shutdown();
+        }
+        assertEquals(List.of(), messages());
+        assertEquals(ExitCode.PARTIAL, run("cluster", "--interval", "1ms").exitCode());
+
+        assertEquals(ExitCode.OK, run("broker", "require", "b1", "--slaves", "0").exitCode());
+        await(() -> List.of("waits").equals(messages()));
+    }
+
+    @Test
+    void shouldServeReadersWhileEachOfAPairIsRestarted() throws Exception
+    {
+        final ChildCommand master = startMaster();
+        stop(startSlave());
+        startSlave();
+        assertEquals(ExitCode.OK, run("pub", "orders", "one").exitCode());
+        stop(master);
+        assertEquals(List.of("one"), messages());
+
+        start("first", "--name", "b1", "--required-slaves", "1");
+        awaitFollowing();
+        assertEquals(ExitCode.OK, run("pub", "orders", "two").exitCode());
+        assertEquals(List.of("one", "two"), messages());
+    }
+
+    private ChildCommand startMaster() throws Exception
+    {
+        final ChildCommand master = start("first", "--name", "b1", "--required-slaves", "1");
+        await(() -> ExitCode.OK == run("topics", "create", "orders", "--queues", "1").exitCode());
+        return master;
+    }
+
+    private ChildCommand startSlave() throws Exception
+    {
+        final ChildCommand slave = start("second", "--role", "slave", "--of", "b1");
+        awaitFollowing();
+        return slave;
+    }
+
+    private void awaitFollowing() throws InterruptedException
+    {
+        await(() ->
+        {
+            final Commands.Result cluster = run("cluster", "--interval", "1ms");
+            return ExitCode.OK == cluster.exitCode() && cluster.out().contains("following");
+        });
+    }
+
+    private ChildCommand start(final String host, final String... options) throws IOException
+    {
+        final Path home = Files.createDirectories(directory.resolve(host));
+        final ChildCommand broker = ChildCommand.start(home, List.of("perigee.client.transport=udp"), Stream.concat(
+            Stream.of("broker", "-n", nameServer.address(), "--port", "0", "--idle", "backoff",
+                "--data", home.resolve("data").toString()),
+            Stream.of(options)).toArray(String[]::new));
+        brokers.add(broker);
+        return broker;
+    }
+
+    private static void stop(final ChildCommand broker) throws Exception
+    {
+        broker.signal("TERM");
+        await(() -> !broker.isAlive());
+    }
+
+    private List<String> messages()
+    {
+        final Commands.Result read = run("sub", "orders", "--until-end", "--raw");
+        assertEquals(ExitCode.OK, read.exitCode(), read.err());
+        return read.lines();
+    }
+
+    private Commands.Result run(final String... args)
+    {
+        return Commands.run(
+            Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
+    }
+
+    private static void await(final BooleanSupplier condition) throws InterruptedException
+    {
+        while (!condition.getAsBoolean())
+        {
+            Thread.sleep(20);
+        }
+    }
+}
