@@ -3,6 +3,7 @@ package io.perigee.faultlab;
 import io.perigee.faultlab.cluster.NameServerCommand;
 import io.perigee.faultlab.cluster.ProducersCommand;
 import io.perigee.faultlab.cluster.RebalanceCommand;
+import io.perigee.faultlab.cluster.ReplicationCommand;
 import io.perigee.faultlab.experiment.SkippedException;
 import io.perigee.faultlab.live.DeviceFullCommand;
 import io.perigee.faultlab.live.EnospcCommand;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Spec;
         ProducersCommand.class,
         RebalanceCommand.class,
         RecoveryCommand.class,
+        ReplicationCommand.class,
         CorruptionCommand.class,
         SimulationCommand.class},
     synopsisSubcommandLabel = "EXPERIMENT",

@@ -30,6 +30,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
 {
     private static final String TEST = "io.perigee.broker.simulation.BrokerSimulationTest";
     private static final String CLUSTER_TEST = "io.perigee.broker.simulation.ClusterSimulationTest";
+    private static final String REPLICATION_TEST = "io.perigee.broker.simulation.ReplicationSimulationTest";
     private static final String METHOD = "shouldKeepItsPromisesUnderFaults";
     /** Names the single seed that the simulation runs. */
     private static final String SEED_PROP_NAME = "perigee.sim.seed";
@@ -41,6 +42,9 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
     @Option(names = "--cluster",
         description = "simulate three brokers with ten producers, and no faults of their storage")
     private boolean isCluster;
+
+    @Option(names = "--replication", description = "simulate a master with slaves, promotions, full disks and rot")
+    private boolean isReplication;
 
     @Option(names = "--test", paramLabel = "CLASS", hidden = true,
         description = "unit test to run instead, for a planted bug that the simulation cannot find")
@@ -68,10 +72,11 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
     protected Experiment prepare(final long seed)
     {
         firstSeed = seed;
+        final String simulation = isReplication ? REPLICATION_TEST : isCluster ? CLUSTER_TEST : TEST;
         launcher = LauncherFactory.create();
         request = LauncherDiscoveryRequestBuilder.request()
             .selectors(null == test ?
-                DiscoverySelectors.selectMethod(isCluster ? CLUSTER_TEST : TEST, METHOD) :
+                DiscoverySelectors.selectMethod(simulation, METHOD) :
                 DiscoverySelectors.selectClass(test))
             .build();
         return this;

@@ -186,7 +186,7 @@ public final class LoadClient implements AutoCloseable
                 setup.counts().count("sends acknowledged");
                 history.onAcknowledged(id, queueOffset, position, era);
             }
-            case OUTCOME_UNKNOWN ->
+            case OUTCOME_UNKNOWN, SLAVE_NOT_AVAILABLE ->
             {
                 setup.counts().count("sends with unknown outcome");
                 history.sent().onOutcome(id, Outcome.UNKNOWN);

@@ -126,6 +126,24 @@ public final class BrokerCluster implements AutoCloseable
             settings.get(index), directory.resolve(brokerName(index)), List.of()));
     }
 
+    /** Start a slave of a broker, with the next index. It is not ready yet. */
+    public void addSlave(final int master, final Consumer<BrokerSettings> customizer)
+    {
+        final BrokerSettings ofSlave =
+            new BrokerSettings(directory.resolve(brokerName(brokers.size())).resolve("data"), FreePorts.find(HOST, 2))
+            .registerWith(nameServers(), brokerName(master)).option("--role", "slave");
+        customizer.accept(ofSlave);
+        settings.add(ofSlave);
+        brokers.add(null);
+        startBroker(brokers.size() - 1);
+    }
+
+    /** The data directory of a broker. */
+    public Path data(final int index)
+    {
+        return settings.get(index).directory();
+    }
+
     /** Kill the first NameServers. */
     public void killNameServers(final int count)
     {

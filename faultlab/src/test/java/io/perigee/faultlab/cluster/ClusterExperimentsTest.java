@@ -55,4 +55,13 @@ class ClusterExperimentsTest
         assertTrue(run.counts().get("processes with members stopped") > 0);
         assertTrue(run.counts().get("messages consumed") >= run.counts().get("messages acknowledged"));
     }
+
+    @Test
+    void shouldKeepAllMessagesWhenASlaveIsPromoted()
+    {
+        new ReplicationExperiment(3).run(run);
+
+        assertEquals(1, run.counts().get("masters killed and replaced"));
+        assertTrue(run.counts().get("bytes equal in both logs") > 0);
+    }
 }
