@@ -298,7 +298,7 @@ public final class PerigeeServer implements AutoCloseable
     {
         if (null == fault)
         {
-            final TransportException refusal = log.lastError(code);
+            final TransportException refusal = ErrorCode.DRIVER_LOST == code ? null : log.lastError(code);
             fault = new CommandException(
                 code, null == refusal ? sentence + log.lastErrorInBrackets() : refusal.getMessage());
             context.faultHandler().run();
