@@ -111,8 +111,8 @@ class LogChangeSystemTest
         {
             IoUtil.delete(data.toFile(), false);
             copy(copy, data);
-            // Terms are seconds of the clock, so that two starts need different seconds.
-            while (System.currentTimeMillis() - startedBeforeMs < 1_000)
+            // Terms are seconds of the clock, and the term of a second start within one second is ahead of it.
+            while (System.currentTimeMillis() - startedBeforeMs < 2_000)
             {
                 LockSupport.parkNanos(10_000_000);
             }
