@@ -234,7 +234,7 @@ public final class Broker implements AutoCloseable
         return new BrokerTopics(metadata.topics());
     }
 
-    /** What NameServers are told about this broker; the caller adds how to reach them. */
+    /** The registration of this broker; the caller adds the transport and the NameServers. */
     public RegistrationContext registration()
     {
         // With a token, a stranger cannot claim that a slave was promoted.

@@ -218,7 +218,7 @@ public final class NameServer implements Agent
         final IdentityCheck.Verdict verdict = checkIdentity(entry);
         if (lineage().replaces(entry.lineage()))
         {
-            // If the old master is alive, the query makes it register again, and so it is told.
+            // The query makes a live old master register again; the reply reports its replacement.
             return true;
         }
         if (IdentityCheck.Verdict.REFUSE == verdict)

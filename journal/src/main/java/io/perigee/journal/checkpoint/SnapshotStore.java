@@ -135,7 +135,7 @@ public final class SnapshotStore
         writer.complete();
     }
 
-    /** Read a snapshot while its owner runs; null if it is damaged, or was replaced by a newer one meanwhile. */
+    /** Read a snapshot of a running broker; null if it is damaged or a newer one has replaced it. */
     public Snapshot tryRead(final long position)
     {
         try
