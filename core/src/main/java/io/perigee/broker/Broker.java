@@ -26,7 +26,7 @@ import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.broker.replication.LogFetcher;
 import io.perigee.broker.replication.LogShipper;
-import io.perigee.broker.replication.SlaveAgent;
+import io.perigee.broker.replication.SlaveConductor;
 import io.perigee.broker.request.AckStage;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Ingress;
@@ -96,7 +96,7 @@ public final class Broker implements AutoCloseable
     /** Null on a slave. */
     private LogSequencer sequencer;
     /** Null on a master. */
-    private SlaveAgent slave;
+    private SlaveConductor slave;
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
@@ -455,7 +455,7 @@ public final class Broker implements AutoCloseable
         }
 
         final LogFetcher fetcher = new LogFetcher(ctx, commitLog, writer);
-        slave = new SlaveAgent(ctx, commitLog, fetcher);
+        slave = new SlaveConductor(ctx, commitLog, fetcher);
         consumeQueues.repairs(slave::onDamage);
         return new SlaveSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, fetcher);
     }

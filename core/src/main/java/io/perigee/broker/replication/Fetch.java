@@ -48,7 +48,7 @@ final class Fetch implements AutoCloseable
     private long visiblePosition;
     private ExpandableArrayBuffer parts;
     private int partsLength;
-    private Base base;
+    private Origin origin;
 
     Fetch(final BrokerContext ctx)
     {
@@ -69,20 +69,20 @@ final class Fetch implements AutoCloseable
         return records;
     }
 
-    /** Ask for the {@link #base()}, in a session that has just been opened. */
-    void requestBase()
+    /** Ask for the {@link #origin()}, in a session that has just been opened. */
+    void requestOrigin()
     {
         parts = new ExpandableArrayBuffer();
         partsLength = 0;
-        base = null;
+        origin = null;
         limitPosition = -1;
         request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder).limit();
     }
 
     /** Null until all of it has arrived. */
-    Base base()
+    Origin origin()
     {
-        return base;
+        return origin;
     }
 
     /**
@@ -253,7 +253,7 @@ final class Fetch implements AutoCloseable
         }
         else if (partsLength == frame.totalLengthBytes())
         {
-            base = new Base(frame.minPosition(), Arrays.copyOf(parts.byteArray(), identityLength),
+            origin = new Origin(frame.minPosition(), Arrays.copyOf(parts.byteArray(), identityLength),
                 Arrays.copyOfRange(parts.byteArray(), identityLength, partsLength));
             parts = null;
         }
@@ -266,7 +266,7 @@ final class Fetch implements AutoCloseable
      * @param identity    of the log.
      * @param snapshot    the newest; empty if there is none.
      */
-    record Base(long minPosition, byte[] identity, byte[] snapshot)
+    record Origin(long minPosition, byte[] identity, byte[] snapshot)
     {
     }
 }

@@ -17,7 +17,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * Appends the records of the master to the log of a slave. Part of the slave's sequencer, which stays the only writer
- * of the log. It borrows the fetch from the {@link SlaveAgent} for as long as a session lasts.
+ * of the log. It borrows the fetch from the {@link SlaveConductor} for as long as a session lasts.
  */
 public final class LogFetcher
 {
@@ -105,7 +105,7 @@ public final class LogFetcher
         return isFetching;
     }
 
-    /** Go on at the end of the log, in a session that has just been opened. For the slave's agent. */
+    /** Go on at the end of the log, in a session that has just been opened. For the slave's conductor. */
     void start()
     {
         fetch.requestLog(logId, append.get(), lastTerm, appender.lastCrc(),

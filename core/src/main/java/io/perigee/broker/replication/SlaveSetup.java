@@ -70,7 +70,7 @@ public final class SlaveSetup implements AutoCloseable
             if (session.isOpen())
             {
                 snapshot = null;
-                fetch.requestBase();
+                fetch.requestOrigin();
             }
             return workCount;
         }
@@ -80,9 +80,9 @@ public final class SlaveSetup implements AutoCloseable
         {
             copyRecords();
         }
-        else if (null != fetch.base())
+        else if (null != fetch.origin())
         {
-            onBase(fetch.base());
+            onOrigin(fetch.origin());
         }
         return workCount;
     }
@@ -93,9 +93,9 @@ public final class SlaveSetup implements AutoCloseable
         CloseHelper.closeAll(fetch, copy);
     }
 
-    private void onBase(final Fetch.Base base)
+    private void onOrigin(final Fetch.Origin origin)
     {
-        final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(base.identity()));
+        final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(origin.identity()));
         final LogIdentity own = LogIdentity.read(storageIo, directory);
         final StoredRole.State state = ctx.storedRole();
         if (null != own && (own.replaces(master) || REPLACED == state && !master.replaces(own)))
@@ -113,7 +113,7 @@ public final class SlaveSetup implements AutoCloseable
         else
         {
             prepareCopy(own, master);
-            beginCopy(base, master);
+            beginCopy(origin, master);
         }
     }
 
@@ -150,10 +150,10 @@ public final class SlaveSetup implements AutoCloseable
         }
     }
 
-    private void beginCopy(final Fetch.Base base, final LogIdentity master)
+    private void beginCopy(final Fetch.Origin origin, final LogIdentity master)
     {
-        snapshot = 0 == base.snapshot().length ? null : SnapshotStore.decode(base.snapshot());
-        final long minPosition = base.minPosition();
+        snapshot = 0 == origin.snapshot().length ? null : SnapshotStore.decode(origin.snapshot());
+        final long minPosition = origin.minPosition();
         final long endPosition = null == snapshot ? 0 : snapshot.position();
         if (minPosition < 0 || minPosition > endPosition || 0 != minPosition % master.segmentLength())
         {

@@ -14,7 +14,7 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  * Does for a running slave all that may wait: connects to the master, has damage repaired, and stores a change of the
  * role before it ends the broker.
  */
-public final class SlaveAgent implements Duty
+public final class SlaveConductor implements Duty
 {
     private static final int MAX_DAMAGES = 64;
 
@@ -30,7 +30,7 @@ public final class SlaveAgent implements Duty
     private boolean isFollowing;
     private boolean isOver;
 
-    public SlaveAgent(final BrokerContext ctx, final CommitLog log, final LogFetcher fetcher)
+    public SlaveConductor(final BrokerContext ctx, final CommitLog log, final LogFetcher fetcher)
     {
         this.ctx = ctx;
         this.log = log;
