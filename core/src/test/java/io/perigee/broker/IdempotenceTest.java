@@ -59,6 +59,17 @@ class IdempotenceTest
     }
 
     @Test
+    void shouldNotStoreRefusedSendThatIsRepeatedAfterNextOnes()
+    {
+        assertEquals(0, send(0, "first"));
+        assertEquals(1, send(2, "stored after the second was refused"));
+        final TestClient client = producer(~1);
+        client.send(1, 0, "second");
+        assertEquals(ErrorCode.SESSION_EXPIRED, ErrorCode.of(client.ackStatus()));
+        assertEquals(1, send(~2, "stored after the second was refused"));
+    }
+
+    @Test
     void shouldRememberSendsOverRestarts()
     {
         assertEquals(0, send(0, "first"));

@@ -94,10 +94,10 @@ public final class Producer
         return sequence > forgottenSequence ? NOT_STORED : FORGOTTEN;
     }
 
-    /** Whether this send or a later one was stored. */
+    /** Whether this send or a later one is stored. */
     public boolean hasPassed(final long sequence)
     {
-        return sequence <= highestSequence;
+        return count > 0 && sequence <= sequence(count - 1);
     }
 
     /** Sequence of the first message of a send; sends are numbered from the oldest, 0. */

@@ -219,8 +219,8 @@ public final class MessageAppender
                 event.endPosition = producer.endPosition(send);
                 return true;
             }
-            // A first attempt after later sends comes from a lost session, and its producer has given it up.
-            final boolean isLate = !event.isRepeated && producer.hasPassed(event.producerSequence);
+            // A send that a lost session has delayed, or whose refusal it has lost, would be out of order now.
+            final boolean isLate = producer.hasPassed(event.producerSequence);
             event.status = (Producer.FORGOTTEN == send ? ErrorCode.OUTCOME_UNKNOWN :
                 isLate ? ErrorCode.SESSION_EXPIRED : ErrorCode.OK).status();
         }

@@ -51,7 +51,7 @@ final class ReplicationRun implements SeedRunner.Run
         for (int i = 0; i < 2; i++)
         {
             set.addPublisher(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.SLAVE_NOT_AVAILABLE, ErrorCode.SLAVES_BEHIND,
-                ErrorCode.STORAGE_FULL);
+                ErrorCode.STORAGE_FULL, ErrorCode.SESSION_EXPIRED);
             set.addReader(false);
             set.addReader(true);
         }
