@@ -18,6 +18,8 @@ final class ParkingIdleStrategy implements IdleStrategy
 {
     /** Silence after which to park: long enough for a hundred messages a second. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The same after a short burst, such as a slave gets for each force of its master. */
+    static final long MIN_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** With the 50 us and more that Linux adds, the first message after a silence waits for 80 us at the median. */
     static final long PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     /** Silence after which a server without clients need not react as fast. */
@@ -33,6 +35,8 @@ final class ParkingIdleStrategy implements IdleStrategy
     private final NanoClock clock;
     private long lastPosition;
     private long lastMessageNs;
+    /** Of the first message after the last silence. */
+    private long firstMessageNs;
     private int idles;
 
     /**
@@ -48,7 +52,8 @@ final class ParkingIdleStrategy implements IdleStrategy
         this.sessions = sessions;
         this.clock = clock;
         this.lastPosition = position.getAsLong();
-        this.lastMessageNs = clock.nanoTime() - SILENCE_NS;
+        this.lastMessageNs = clock.nanoTime() - 2 * SILENCE_NS;
+        this.firstMessageNs = lastMessageNs;
     }
 
     @Override
@@ -66,7 +71,7 @@ final class ParkingIdleStrategy implements IdleStrategy
         else
         {
             final long silenceNs = silenceNs();
-            if (silenceNs >= SILENCE_NS)
+            if (silenceNs >= Math.max(MIN_SILENCE_NS, Math.min(lastMessageNs - firstMessageNs, SILENCE_NS)))
             {
                 LockSupport.parkNanos(parkNs(silenceNs));
             }
@@ -96,6 +101,7 @@ final class ParkingIdleStrategy implements IdleStrategy
         if (newPosition != lastPosition)
         {
             lastPosition = newPosition;
+            firstMessageNs = nowNs - lastMessageNs > 3 * SILENCE_NS / 2 ? nowNs : firstMessageNs;
             lastMessageNs = nowNs;
         }
 

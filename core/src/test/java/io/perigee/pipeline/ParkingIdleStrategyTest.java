@@ -23,9 +23,7 @@ class ParkingIdleStrategyTest
     @Test
     void shouldYieldWhileMessagesFlow()
     {
-        idle(ParkingIdleStrategy.YIELDS_AFTER_WORK);
-        position += 100;
-        strategy.idle(0);
+        flow(20);
         nowNs += ParkingIdleStrategy.SILENCE_NS - 1;
 
         assertTrue(shortestIdleNs() < ParkingIdleStrategy.PARK_NS);
@@ -34,9 +32,19 @@ class ParkingIdleStrategyTest
     @Test
     void shouldParkAfterAShortSilence()
     {
-        position += 100;
-        idle(ParkingIdleStrategy.YIELDS_AFTER_WORK + 1 + ParkingIdleStrategy.YIELDS_PER_CLOCK_READING);
+        flow(20);
         nowNs += ParkingIdleStrategy.SILENCE_NS;
+        idle(ParkingIdleStrategy.YIELDS_PER_CLOCK_READING);
+
+        assertTrue(shortestIdleNs() >= ParkingIdleStrategy.PARK_NS);
+    }
+
+    @Test
+    void shouldParkSoonAfterAShortBurst()
+    {
+        flow(2);
+        nowNs += ParkingIdleStrategy.MIN_SILENCE_NS;
+        idle(ParkingIdleStrategy.YIELDS_PER_CLOCK_READING);
 
         assertTrue(shortestIdleNs() >= ParkingIdleStrategy.PARK_NS);
     }
@@ -65,6 +73,16 @@ class ParkingIdleStrategyTest
         strategy.idle(1);
 
         assertTrue(shortestIdleNs() < ParkingIdleStrategy.PARK_NS);
+    }
+
+    private void flow(final int messageCount)
+    {
+        for (int i = 0; i < messageCount; i++)
+        {
+            nowNs += ParkingIdleStrategy.MIN_SILENCE_NS;
+            position += 100;
+            idle(ParkingIdleStrategy.YIELDS_AFTER_WORK + 1);
+        }
     }
 
     private void idle(final int count)
