@@ -248,7 +248,7 @@ final class Rig
 
             final LoadResult result = runLoad(settings, broker);
             slaves.forEach(ChildProcess::checkAlive);
-            return isCopy && slaves.get(0).hasLine("ready ") ?
+            return isCopy && slaves.get(0).hasLine("copied ") ?
                 result.judge("the copy was over before the measurement: raise --replay-bytes") : result;
         }
         finally

@@ -16,6 +16,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 import static io.perigee.journal.replica.StoredRole.State.BRANCHED;
 import static io.perigee.journal.replica.StoredRole.State.COPYING;
@@ -34,6 +35,8 @@ import static io.perigee.journal.replica.StoredRole.State.SLAVE;
  */
 public final class SlaveSetup implements AutoCloseable
 {
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
     private final BrokerContext ctx;
     private final StorageIo storageIo;
     private final Path directory;
@@ -41,6 +44,7 @@ public final class SlaveSetup implements AutoCloseable
     private final LogCopy copy;
     /** That the copy is to reach; null until the copy begins. */
     private Snapshot snapshot;
+    private long nextReportNs;
 
     public SlaveSetup(final BrokerContext ctx)
     {
@@ -78,11 +82,12 @@ public final class SlaveSetup implements AutoCloseable
         final int workCount = fetch.poll(nowNs);
         if (null != snapshot)
         {
-            copyRecords();
+            copyRecords(nowNs);
         }
         else if (null != fetch.origin())
         {
             onOrigin(fetch.origin());
+            nextReportNs = nowNs + REPORT_INTERVAL_NS;
         }
         return workCount;
     }
@@ -174,7 +179,7 @@ public final class SlaveSetup implements AutoCloseable
         }
     }
 
-    private void copyRecords()
+    private void copyRecords(final long nowNs)
     {
         final RecordStream records = fetch.records();
         while (records.position() < snapshot.position() && records.hasNext())
@@ -189,6 +194,12 @@ public final class SlaveSetup implements AutoCloseable
         {
             copy.complete(snapshot);
             ctx.storeRole(SLAVE);
+            fetch.report("copied the log: building its consume queues");
+        }
+        else if (nowNs - nextReportNs >= 0)
+        {
+            nextReportNs = nowNs + REPORT_INTERVAL_NS;
+            fetch.report((snapshot.position() - records.position()) + " bytes left to copy");
         }
     }
 }
