@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -34,7 +35,7 @@ final class LoadRun
     private static final long BROKER_COUNTERS_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Threads that open files of segments and touch no message. */
     private static final Pattern HOUSEKEEPING = Pattern.compile("housekeeping|preparer|slave");
-    private static final long LAG_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long LAG_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final double NANOS_PER_MICRO = 1_000.0;
 
     private final LoadSettings settings;
@@ -216,14 +217,15 @@ final class LoadRun
     {
         final long intervalNs = Math.max(MIN_INTERVAL_NS, settings.durationNs() / MAX_INTERVALS);
         long nextIntervalNs = System.nanoTime() + intervalNs;
+        final LongSupplier lagNs = settings.slaves() > 0 ? target.slaveLagNs() : null;
         long nextLagNs = System.nanoTime();
         while (phase != control.publisherDone() && null == control.failure())
         {
             hostPause.sleep();
-            if (settings.slaves() > 0 && System.nanoTime() - nextLagNs >= 0)
+            if (null != lagNs && System.nanoTime() - nextLagNs >= 0)
             {
                 nextLagNs += LAG_INTERVAL_NS;
-                slaveLags.recordValue(Math.min(target.slaveLagNs(), LatencyRecorder.HIGHEST_NS));
+                slaveLags.recordValue(Math.min(lagNs.getAsLong(), LatencyRecorder.HIGHEST_NS));
             }
             if (System.nanoTime() - nextIntervalNs >= 0)
             {

@@ -3,6 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.scenario.AllocationSnapshot;
 
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * Takes messages and returns them: Perigee, its peer, or an echo of raw Aeron. These methods return when they are
@@ -36,9 +37,9 @@ interface LoadTarget extends AutoCloseable
     }
 
     /** Time from a recent force of the broker until its slaves had the bytes. */
-    default long slaveLagNs()
+    default LongSupplier slaveLagNs()
     {
-        return 0;
+        return () -> 0;
     }
 
     @Override

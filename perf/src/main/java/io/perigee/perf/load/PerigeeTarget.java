@@ -21,12 +21,12 @@ import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.MutableLong;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY;
@@ -123,12 +123,9 @@ final class PerigeeTarget implements LoadTarget
     }
 
     @Override
-    public long slaveLagNs()
+    public LongSupplier slaveLagNs()
     {
-        final MutableLong lagNs = new MutableLong();
-        AeronCounters.forEach(brokerDriverDirectory,
-            (typeId, label, value) -> lagNs.addAndGet(BrokerCounters.TYPE_SLAVE_LAG_TIME == typeId ? value : 0));
-        return lagNs.get();
+        return AeronCounters.watch(brokerDriverDirectory, BrokerCounters.TYPE_SLAVE_LAG_TIME);
     }
 
     private static AllocationSnapshot allocation(final String driverDirectory)

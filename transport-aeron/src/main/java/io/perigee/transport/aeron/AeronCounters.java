@@ -8,12 +8,14 @@ import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.CncHeader;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import org.agrona.IoUtil;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersReader;
 
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
 
 /**
  * Reads the counters of Aeron and Perigee from the files of a media driver, without an Aeron client.
@@ -33,21 +35,30 @@ public final class AeronCounters
      */
     public static void forEach(final String driverDirectory, final CounterVisitor visitor)
     {
-        if (null == CncHeader.read(driverDirectory))
-        {
-            throw new TransportException(ErrorCode.DRIVER_LOST, "there is no media driver in " + driverDirectory);
-        }
-
-        final MappedByteBuffer bytes = IoUtil.mapExistingFile(
-            CommonContext.newCncFile(driverDirectory), FileChannel.MapMode.READ_ONLY, CncFileDescriptor.CNC_FILE);
+        final MappedByteBuffer bytes = map(driverDirectory);
         try
         {
-            forEach(bytes, driverDirectory, visitor);
+            final CountersReader reader = reader(bytes, driverDirectory);
+            reader.forEach((counterId, typeId, keyBuffer, label) ->
+                visitor.onCounter(typeId, label, reader.getCounterValue(counterId)));
         }
         finally
         {
             IoUtil.unmap(bytes);
         }
+    }
+
+    /**
+     * The value of the counter of a type, to be read often. The file stays mapped while the result is in use.
+     *
+     * @throws TransportException if there is no media driver.
+     */
+    public static LongSupplier watch(final String driverDirectory, final int typeId)
+    {
+        final CountersReader reader = reader(map(driverDirectory), driverDirectory);
+        final MutableInteger id = new MutableInteger(CountersReader.NULL_COUNTER_ID);
+        reader.forEach((counterId, type, keyBuffer, label) -> id.set(typeId == type ? counterId : id.get()));
+        return () -> reader.getCounterValue(id.get());
     }
 
     /**
@@ -61,8 +72,18 @@ public final class AeronCounters
         return DriverDirectories.isLive(driverDirectory);
     }
 
-    private static void forEach(
-        final MappedByteBuffer bytes, final String driverDirectory, final CounterVisitor visitor)
+    private static MappedByteBuffer map(final String driverDirectory)
+    {
+        if (null == CncHeader.read(driverDirectory))
+        {
+            throw new TransportException(ErrorCode.DRIVER_LOST, "there is no media driver in " + driverDirectory);
+        }
+
+        return IoUtil.mapExistingFile(
+            CommonContext.newCncFile(driverDirectory), FileChannel.MapMode.READ_ONLY, CncFileDescriptor.CNC_FILE);
+    }
+
+    private static CountersReader reader(final MappedByteBuffer bytes, final String driverDirectory)
     {
         final UnsafeBuffer metaData = CncFileDescriptor.createMetaDataBuffer(bytes);
         if (!CncHeader.isValid(metaData, bytes.capacity()))
@@ -71,11 +92,9 @@ public final class AeronCounters
                 ErrorCode.DRIVER_LOST, "the media driver in " + driverDirectory + " has not started yet");
         }
 
-        final CountersReader reader = new CountersReader(
+        return new CountersReader(
             CncFileDescriptor.createCountersMetaDataBuffer(bytes, metaData),
             CncFileDescriptor.createCountersValuesBuffer(bytes, metaData),
             StandardCharsets.US_ASCII);
-        reader.forEach((counterId, typeId, keyBuffer, label) ->
-            visitor.onCounter(typeId, label, reader.getCounterValue(counterId)));
     }
 }
