@@ -1,5 +1,6 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
@@ -75,14 +76,18 @@ final class RunCommand extends RigCommand
             return;
         }
         say(List.of(title(settings)));
-        final LoadSettings limit = settings.copy().workload(Workload.E2E == workload ? Workload.ECHO : Workload.FORCE);
-        final List<RunSeries> all =
-            rig.runAlternately(loads(options, settings, limit), options.runsOr(DEFAULT_RUNS));
+        final LoadSettings limit =
+            settings.copy().slaves(0, 0).workload(Workload.E2E == workload ? Workload.ECHO : Workload.FORCE);
+        final LoadSettings[] limits = Workload.ACK == workload && settings.requiredSlaves() > 0 ?
+            new LoadSettings[]{ limit, limit.copy().workload(Workload.ECHO).carrier(Carrier.UDP) } :
+            new LoadSettings[]{ limit };
+        final List<RunSeries> all = rig.runAlternately(loads(options, settings, limits), options.runsOr(DEFAULT_RUNS));
         final RunSeries series = all.get(all.size() - 1);
         addRuns(report, all);
         if (options.isWithLimits())
         {
             compare(report, series, all.get(0));
+            all.subList(1, limits.length).forEach((echo) -> MachineLimits.addAeron(report, echo, null));
         }
     }
 
