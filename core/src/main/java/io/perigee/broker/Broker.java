@@ -57,7 +57,6 @@ import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.pipeline.RingStage;
-import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
@@ -391,8 +390,8 @@ public final class Broker implements AutoCloseable
         final WakeQueue wakeQueue = new WakeQueue(ctx.get(BrokerContext.MAX_QUEUES), topics);
         final AppendBudget space = new AppendBudget();
         final SearchRequestPool searchRequests = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
-        final SignalledIdleStrategy flusherIdle = new SignalledIdleStrategy();
-        final FlushGate flushGate = new FlushGate(flusherIdle);
+        final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
+        final FlushGate flushGate = new FlushGate(threads.flusherIdle());
         final Duty flusher = new Flusher(ctx, commitLog.flusher(), flushGate);
         final Duty ingress = new Ingress(
             ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
@@ -423,10 +422,9 @@ public final class Broker implements AutoCloseable
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
-        final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(ingress, logWriter, dispatcher, delivery, ack);
-        threads.startFlusher(flusher, flusherIdle);
+        threads.startFlusher(flusher);
         keyIndex = new KeyIndex(commitLog);
         final Duty searcher = new Searcher(ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
         threads.startBackground(housekeeping, checkpointer, searcher, delayed);

@@ -9,7 +9,6 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.RestingIdleStrategy;
-import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.LinkedHashMap;
@@ -29,15 +28,25 @@ final class BrokerThreads
     private static final long HOUSEKEEPING_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long HOUSEKEEPING_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int HOUSEKEEPING_IDLES = 500;
-    private static final long ASYNC_FLUSHER_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
+    private final SignalledIdleStrategy flusherIdle;
+    private final boolean isSync;
 
     BrokerThreads(final BrokerContext ctx, final AgentScheduler scheduler)
     {
         this.ctx = ctx;
         this.scheduler = scheduler;
+        isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
+        flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS);
+    }
+
+    SignalledIdleStrategy flusherIdle()
+    {
+        return flusherIdle;
     }
 
     void startHot(final Duty... duties)
@@ -62,9 +71,10 @@ final class BrokerThreads
             0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS));
     }
 
-    void startFlusher(final Duty flusher, final SignalledIdleStrategy signalled)
+    void startFlusher(final Duty flusher)
     {
-        scheduler.start(agent(flusher.roleName(), flusher), flusherIdleStrategy(signalled));
+        scheduler.start(agent(flusher.roleName(), flusher),
+            isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
     }
 
     Map<String, Thread> byName()
@@ -85,15 +95,5 @@ final class BrokerThreads
     {
         return ctx.get(IDLE_STRATEGY).newStrategy(ctx.positions().append()::get,
             () -> ctx.counters().sessions().get() + ctx.replica().peerCount, ctx.nanoClock());
-    }
-
-    private IdleStrategy flusherIdleStrategy(final SignalledIdleStrategy signalled)
-    {
-        if (FlushMode.SYNC == ctx.get(FLUSH_MODE))
-        {
-            return IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : signalled;
-        }
-
-        return new BackoffIdleStrategy(1, 1, ASYNC_FLUSHER_MAX_PARK_NS / 2, ASYNC_FLUSHER_MAX_PARK_NS);
     }
 }

@@ -4,11 +4,10 @@ import org.agrona.concurrent.IdleStrategy;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An idle strategy whose thread sleeps until another one signals, or for {@link #MAX_PARK_NS}. For an agent that waits
+ * An idle strategy whose thread sleeps until another one signals, or for a given time. For an agent that waits
  * for the disk: one that yields is scheduled after all others by Linux (each {@code sched_yield} gives up a slice), and
  * takes a core from the kernel threads that complete its force.
  * <p>
@@ -18,8 +17,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class SignalledIdleStrategy implements IdleStrategy
 {
-    /** Longest sleep, for duties that have something to do now and then without being asked. */
-    static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final VarHandle IS_ASLEEP;
 
     static
@@ -34,9 +31,18 @@ public final class SignalledIdleStrategy implements IdleStrategy
         }
     }
 
+    private final long maxParkNs;
     private Thread sleeper;
     private boolean isAsleep;
     private boolean isAboutToSleep;
+
+    /**
+     * @param maxParkNs longest sleep, for duties that also have work without a signal.
+     */
+    public SignalledIdleStrategy(final long maxParkNs)
+    {
+        this.maxParkNs = maxParkNs;
+    }
 
     /**
      * Wake the agent if it sleeps. Call it after what the agent shall see was published. Any thread.
@@ -61,7 +67,7 @@ public final class SignalledIdleStrategy implements IdleStrategy
         }
         else if (isAboutToSleep)
         {
-            LockSupport.parkNanos(MAX_PARK_NS);
+            LockSupport.parkNanos(maxParkNs);
             reset();
         }
         else

@@ -3,6 +3,7 @@ package io.perigee.pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -12,13 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SignalledIdleStrategyTest
 {
     private static final int ROUNDS = 20_000;
-    private static final long SHORT_NS = SignalledIdleStrategy.MAX_PARK_NS / 2;
+    private static final long SHORT_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @Test
     @Timeout(60)
     void shouldMissNoSignal() throws Exception
     {
-        final SignalledIdleStrategy strategy = new SignalledIdleStrategy();
+        final SignalledIdleStrategy strategy = new SignalledIdleStrategy(2 * SHORT_NS);
         final AtomicLong asked = new AtomicLong();
         final AtomicLong answered = new AtomicLong();
         final AtomicLong longestWaitNs = new AtomicLong();
@@ -60,7 +61,7 @@ class SignalledIdleStrategyTest
     @Test
     void shouldSleepNoLongerThanItMay()
     {
-        final SignalledIdleStrategy strategy = new SignalledIdleStrategy();
+        final SignalledIdleStrategy strategy = new SignalledIdleStrategy(2 * SHORT_NS);
         strategy.idle(0);
         final long startNs = System.nanoTime();
         strategy.idle(0);
@@ -71,7 +72,7 @@ class SignalledIdleStrategyTest
     @Test
     void shouldNotSleepAfterASignal()
     {
-        final SignalledIdleStrategy strategy = new SignalledIdleStrategy();
+        final SignalledIdleStrategy strategy = new SignalledIdleStrategy(2 * SHORT_NS);
         strategy.idle(0);
         strategy.signal();
         final long startNs = System.nanoTime();
@@ -83,7 +84,7 @@ class SignalledIdleStrategyTest
     @Test
     void shouldBeginAnewAfterWork()
     {
-        final SignalledIdleStrategy strategy = new SignalledIdleStrategy();
+        final SignalledIdleStrategy strategy = new SignalledIdleStrategy(2 * SHORT_NS);
         strategy.idle(0);
         strategy.idle(1);
         final long startNs = System.nanoTime();

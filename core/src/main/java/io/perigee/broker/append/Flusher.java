@@ -3,6 +3,7 @@ package io.perigee.broker.append;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.journal.log.LogFlusher;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -25,6 +26,7 @@ public final class Flusher implements Duty
     private final LogFlusher logFlusher;
     private final FlushGate gate;
     private final BrokerPositions positions;
+    private final ReplicaState replica;
     private final Position append;
     private final Position durable;
     private final AtomicCounter forces;
@@ -39,6 +41,7 @@ public final class Flusher implements Duty
         this.gate = gate;
         this.logFlusher = logFlusher;
         this.positions = ctx.positions();
+        this.replica = ctx.replica();
         this.append = positions.append();
         this.durable = positions.durable();
         this.forces = ctx.counters().forces();
@@ -72,7 +75,8 @@ public final class Flusher implements Duty
         final long appendPosition = append.get();
         final long durablePosition = durable.get();
         // The first records of a term are forced at once: no term is used twice, so clients wait for them.
-        final boolean isDue = isSync || nowNs - nextFlushNs >= 0 ||
+        // Slaves get durable records only, so a send that waits for them waits for the force, too.
+        final boolean isDue = isSync || replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
             appendPosition - durablePosition >= urgentLength || durablePosition < positions.term().readyPosition();
         if (appendPosition <= durablePosition || !isDue)
         {

@@ -258,7 +258,7 @@ public final class LogSequencer implements Duty
         if (appendPosition != append.get())
         {
             append.set(appendPosition);
-            if (isSync)
+            if (isSync || replica.requiredSlaves > 0)
             {
                 flushGate.wakeFlusher();
             }

@@ -35,6 +35,8 @@ final class ReplicaSet
     final List<ReplicaReader> readers = new ArrayList<>();
     SimulatedReplica master;
     int requiredSlaves;
+    /** Of all replicas, from their next start on. */
+    Consumer<BrokerContext> settings = (ctx) -> {};
 
     private final BrokerSwarm swarm;
     private final long[] groupOffsets;
@@ -54,7 +56,7 @@ final class ReplicaSet
         master = add(ReplicaRole.MASTER, (ctx) -> {});
     }
 
-    SimulatedReplica add(final ReplicaRole role, final Consumer<BrokerContext> settings)
+    SimulatedReplica add(final ReplicaRole role, final Consumer<BrokerContext> ownSettings)
     {
         final SimulatedReplica replica = new SimulatedReplica(simulation, network, replicas.size() + 1, (ctx) ->
         {
@@ -65,7 +67,7 @@ final class ReplicaSet
                 .set(BrokerContext.FLUSH_MODE, swarm.flushMode())
                 .set(BrokerContext.REQUIRED_SLAVES, requiredSlaves)
                 .set(BrokerContext.SLAVE_READ_LAG, 2L * swarm.segmentLength());
-            settings.accept(ctx);
+            settings.andThen(ownSettings).accept(ctx);
         });
         replicas.add(replica);
         return replica;

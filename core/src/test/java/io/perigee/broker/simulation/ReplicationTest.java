@@ -58,6 +58,20 @@ class ReplicationTest
     }
 
     @Test
+    void shouldNotWaitForTheFlushIntervalWhenASlaveIsRequired()
+    {
+        set.requiredSlaves = 1;
+        set.settings = (ctx) ->
+            ctx.set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC).set(BrokerContext.FLUSH_INTERVAL, 10 * SECOND_NS);
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        set.await(slave::isFollowing, "the slave does not follow");
+        publisher.finish(3);
+        set.pass(SECOND_NS);
+
+        assertEquals(3, set.history.acknowledgedCount());
+    }
+
+    @Test
     void shouldBoundTheMessagesThatWaitForSlaves()
     {
         set.requiredSlaves = 1;
