@@ -5,16 +5,21 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -200,6 +205,56 @@ class ReplicationTest
         final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> ctx.set(BrokerContext.ADMIN_TOKEN, "guess"));
 
         assertRefused(slave, ErrorCode.NOT_AUTHORIZED, "perigee.broker.admin.token");
+    }
+
+    @Test
+    void shouldRefuseAMasterOfAVersionWithoutReplication()
+    {
+        rewriteFrames(master, (frame) -> new MessageHeaderEncoder().wrap(frame, 0).version(8));
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+
+        assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "a version of Perigee");
+        assertEquals(List.of(), slave.storage.files());
+    }
+
+    @Test
+    void shouldRefuseASlaveOfAnOlderProtocol()
+    {
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        rewriteFrames(slave, (frame) ->
+        {
+            if (ConnectEncoder.TEMPLATE_ID == FrameGuard.check(frame, 0, frame.capacity()))
+            {
+                new ConnectEncoder().wrap(frame, MessageHeaderEncoder.ENCODED_LENGTH).protocolVersion(9);
+            }
+        });
+
+        assertRefused(slave, ErrorCode.VERSION_UNSUPPORTED, "a version of Perigee");
+        assertEquals(List.of(), slave.storage.files());
+    }
+
+    @Test
+    void shouldReplicateWhileEitherSideHasANewerSchema()
+    {
+        for (final SimulatedReplica newer : List.of(addSlave(), master))
+        {
+            newer.close();
+            rewriteFrames(newer, (frame) ->
+                new MessageHeaderEncoder().wrap(frame, 0).version(MessageHeaderEncoder.SCHEMA_VERSION + 1));
+            send(100);
+            set.awaitEqualLogs();
+        }
+    }
+
+    private void rewriteFrames(final SimulatedReplica sender, final Consumer<UnsafeBuffer> change)
+    {
+        set.network.tap((senderId, receiverId, buffer, offset, length) ->
+        {
+            if (sender.actor().id() == senderId)
+            {
+                change.accept(new UnsafeBuffer(buffer, offset, length));
+            }
+        });
     }
 
     /** Give the master an older copy of its disk, or an empty one, and start the slave when it has stored more. */
