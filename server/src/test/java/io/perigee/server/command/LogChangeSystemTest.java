@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -114,7 +115,7 @@ class LogChangeSystemTest
             // Terms are seconds of the clock, and the term of a second start within one second is ahead of it.
             while (System.currentTimeMillis() - startedBeforeMs < 2_000)
             {
-                LockSupport.parkNanos(10_000_000);
+                pause();
             }
         });
         publish("new", 1_500);
@@ -204,7 +205,7 @@ class LogChangeSystemTest
         {
             while (new HashSet<>(received).stream().filter((body) -> body.startsWith(prefix)).count() < count)
             {
-                LockSupport.parkNanos(1_000_000);
+                pause();
             }
         }
     }
@@ -214,7 +215,7 @@ class LogChangeSystemTest
         while (!run("topics", "describe", TOPIC, "--group", GROUP, "-o", "json", "-n", server.nameServer())
             .out().contains("\"committedOffset\":" + queueOffset + ","))
         {
-            LockSupport.parkNanos(10_000_000);
+            pause();
         }
     }
 
@@ -257,5 +258,11 @@ class LogChangeSystemTest
         final Commands.Result result = Commands.run(args);
         assertEquals(ExitCode.OK, result.exitCode(), () -> String.join(" ", args) + "\n" + result.out() + result.err());
         return result;
+    }
+
+    private static void pause()
+    {
+        assertFalse(Thread.currentThread().isInterrupted(), "the test has timed out");
+        LockSupport.parkNanos(5_000_000);
     }
 }
