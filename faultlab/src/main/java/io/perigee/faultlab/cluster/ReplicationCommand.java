@@ -5,6 +5,8 @@ import io.perigee.faultlab.experiment.ExperimentCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
+import java.nio.file.Path;
+
 /**
  * The experiment {@code replication}: a master and its slave are killed and stopped under load.
  */
@@ -21,6 +23,10 @@ public final class ReplicationCommand extends ExperimentCommand
         description = "number of kills and stops (default: ${DEFAULT-VALUE})")
     private long cycles;
 
+    @Option(names = "--upgrade-from", paramLabel = "DIR",
+        description = "start each pair with this distribution; upgrade the slave, and four cycles later the master")
+    private Path oldDistribution;
+
     @Override
     protected long count()
     {
@@ -30,6 +36,6 @@ public final class ReplicationCommand extends ExperimentCommand
     @Override
     protected Experiment prepare(final long seed)
     {
-        return new ReplicationExperiment(cycles);
+        return new ReplicationExperiment(cycles, oldDistribution);
     }
 }

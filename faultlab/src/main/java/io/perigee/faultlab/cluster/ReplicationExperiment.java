@@ -18,6 +18,7 @@ import io.perigee.perf.process.Shutdown;
 import io.perigee.perf.process.TemporaryDirectory;
 import io.perigee.protocol.ErrorCode;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -39,14 +40,21 @@ final class ReplicationExperiment implements Experiment
     /** Some stops outlast the slave timeout, and a few the sessions of clients. */
     private static final int MAX_STOP_MS = 6_000;
     private static final int MAX_DOWN_MS = 1_000;
+    /** Cycles between the upgrades of slave and master. */
+    private static final int UPGRADE_CYCLES = 4;
     private static final int MASTER = 0;
     private static final int SLAVE = 1;
 
     private final long cycleCount;
+    private final Path oldDistribution;
 
-    ReplicationExperiment(final long cycleCount)
+    /**
+     * @param oldDistribution that the pair starts with; null for this one.
+     */
+    ReplicationExperiment(final long cycleCount, final Path oldDistribution)
     {
         this.cycleCount = cycleCount;
+        this.oldDistribution = oldDistribution;
     }
 
     @Override
@@ -55,6 +63,7 @@ final class ReplicationExperiment implements Experiment
         final int requiredSlaves = 0 == run.number() % 2 ? 1 : 0;
         final String transport = run.random().nextInt(4) > 0 ? "udp" : "auto";
         final Consumer<BrokerSettings> customizer = (settings) -> settings.option("--idle", "backoff")
+            .distribution(oldDistribution)
             .property("perigee.broker.required.slaves", requiredSlaves)
             .property("perigee.broker.slave.read.lag", SEGMENT_LENGTH)
             .property("perigee.journal.segment.length", SEGMENT_LENGTH)
@@ -74,7 +83,12 @@ final class ReplicationExperiment implements Experiment
                 awaitHealthy(cluster, load);
                 for (long left = Math.min(CYCLES, cycleCount - run.number() * CYCLES); left > 0; left--)
                 {
-                    if (1 == left && requiredSlaves > 0)
+                    if (null != oldDistribution && 0 == left % UPGRADE_CYCLES)
+                    {
+                        cluster.upgradeBroker(UPGRADE_CYCLES == left ? MASTER : SLAVE);
+                        run.counts().count("brokers upgraded");
+                    }
+                    else if (1 == left && requiredSlaves > 0)
                     {
                         promote(cluster, client, load);
                         run.counts().count("masters killed and replaced");

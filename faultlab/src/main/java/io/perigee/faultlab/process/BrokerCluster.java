@@ -126,6 +126,14 @@ public final class BrokerCluster implements AutoCloseable
             settings.get(index), directory.resolve(brokerName(index)), List.of()));
     }
 
+    /** Stop a broker of another distribution, and start that of this one. It is not ready yet. */
+    public void upgradeBroker(final int index)
+    {
+        brokers.get(index).terminate();
+        settings.get(index).distribution(null);
+        startBroker(index);
+    }
+
     /** Start a slave of a broker, with the next index. It is not ready yet. */
     public void addSlave(final int master, final Consumer<BrokerSettings> customizer)
     {

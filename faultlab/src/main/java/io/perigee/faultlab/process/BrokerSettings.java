@@ -26,6 +26,7 @@ public final class BrokerSettings
 
     private static final int MAX_ATTRIBUTES_LENGTH = 1024;
     private static final int MAX_IN_FLIGHT = 512;
+    private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
     static final String MAIN_CLASS = "io.perigee.server.command.PerigeeCommand";
 
     private final Map<String, String> properties = new TreeMap<>();
@@ -35,6 +36,7 @@ public final class BrokerSettings
     private final int port;
     private String verb = "dev";
     private String nameServer;
+    private String classPath = OWN_CLASS_PATH;
 
     /**
      * Settings of a broker on loopback.
@@ -73,6 +75,13 @@ public final class BrokerSettings
     public BrokerSettings option(final String... words)
     {
         options.addAll(List.of(words));
+        return this;
+    }
+
+    /** Run the broker of another distribution from the next start on; null for this one. */
+    public BrokerSettings distribution(final Path home)
+    {
+        classPath = null == home ? OWN_CLASS_PATH : home.resolve("lib") + "/*";
         return this;
     }
 
@@ -131,7 +140,8 @@ public final class BrokerSettings
             List.of(verb, "--data", directory.toString(), "--port", Integer.toString(port)));
         arguments.addAll(options);
 
-        return Stream.concat(prefix.stream(), JavaCommand.of(flags, MAIN_CLASS, arguments).stream()).toList();
+        return Stream.concat(prefix.stream(), JavaCommand.of(classPath, flags, MAIN_CLASS, arguments).stream())
+            .toList();
     }
 
     @Override
