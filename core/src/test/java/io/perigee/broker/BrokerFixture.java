@@ -205,6 +205,12 @@ public final class BrokerFixture implements AutoCloseable
         return broker;
     }
 
+    void requireSlaves(final int count)
+    {
+        context.replica().requiredSlaves = count;
+        runUntilIdle();
+    }
+
     BrokerPositions positions()
     {
         return context.positions();

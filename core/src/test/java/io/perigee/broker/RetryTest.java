@@ -73,6 +73,19 @@ class RetryTest
     }
 
     @Test
+    void shouldNotConfirmARetryThatNoRequiredSlaveHas()
+    {
+        final long position = send("one");
+        final int groupId = join();
+        fixture.requireSlaves(1);
+
+        assertEquals(ErrorCode.SLAVE_NOT_AVAILABLE, sendBack(groupId, TOPIC, position, NEXT_LEVEL, RETRIES));
+        assertEquals(ErrorCode.SLAVE_NOT_AVAILABLE, sendBack(groupId, TOPIC, position, NEXT_LEVEL, RETRIES));
+        fixture.requireSlaves(0);
+        assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, position, NEXT_LEVEL, RETRIES));
+    }
+
+    @Test
     void shouldStoreAMessageAsDeadLetterAfterItsLastRetry()
     {
         final long position = send("one");

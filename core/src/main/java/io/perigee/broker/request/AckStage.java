@@ -155,7 +155,7 @@ public final class AckStage implements Duty
         {
             return false;
         }
-        if (lacksSlaves && event.isSend())
+        if (lacksSlaves && (event.isSend() || EventKind.SEND_BACK == event.kind))
         {
             event.status = ErrorCode.SLAVE_NOT_AVAILABLE.status();
         }

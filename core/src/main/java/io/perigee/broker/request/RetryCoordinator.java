@@ -113,7 +113,10 @@ final class RetryCoordinator
         final ErrorCode status = status(event, group);
         event.status = status.status();
         // A member that has lost the answer, or the next owner of the queue, sends the same message again.
-        final boolean isDone = ErrorCode.OK != status || hasCopyOf(event.argument, group) || delay(event, group);
+        final boolean hasCopy = ErrorCode.OK == status && hasCopyOf(event.argument, group);
+        // Slaves may not have that copy yet.
+        event.endPosition = hasCopy ? writer.appendPosition() : 0;
+        final boolean isDone = ErrorCode.OK != status || hasCopy || delay(event, group);
         reader.release();
 
         return isDone;

@@ -264,8 +264,7 @@ class ReplicationTest
         final SimulatedStorageIo disk = isCopy ? master.storage.copy() : new SimulatedStorageIo();
         send(100);
         set.awaitEqualLogs();
-        slave.isHeld = true;
-        slave.close();
+        stop(slave);
         master.close();
         master.storage = disk;
         IntStream.range(0, CALM.queueCount()).forEach((queue) -> set.history.queue(queue).cut(0));
@@ -293,6 +292,21 @@ class ReplicationTest
         final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
         set.awaitEqualLogs();
         return slave;
+    }
+
+    private void promote(final SimulatedReplica slave)
+    {
+        slave.isHeld = false;
+        set.await(slave::isReady, "the slave does not start");
+        set.master = slave;
+        slave.context().replica().isPromoted = true;
+        set.await(() -> slave.isMaster() && slave.isReady(), "the promotion has failed");
+    }
+
+    private static void stop(final SimulatedReplica replica)
+    {
+        replica.isHeld = true;
+        replica.close();
     }
 
     private void send(final int count)
