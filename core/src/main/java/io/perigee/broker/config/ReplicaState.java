@@ -21,7 +21,7 @@ public final class ReplicaState
     public volatile boolean lacksSlaves;
     /** Slaves that count; on a slave 1 while it follows its master. The shipper or the fetcher. */
     public volatile int peerCount;
-    /** Whether the last attempt of a slave to connect to its master has failed. The slave's agent. */
+    /** Whether the last attempt of a slave to connect to its master has failed. The slave's conductor. */
     public volatile boolean isMasterLost;
     /** Store time of the last record of a slave. The fetcher. */
     public volatile long lastStoreTimestampMs;
@@ -33,8 +33,7 @@ public final class ReplicaState
         this.role = role;
         this.brokerId = isSlave() ? brokerId : 0;
         this.requiredSlaves = isSlave() ? 0 : requiredSlaves;
-        this.lacksSlaves = this.requiredSlaves > 0;
-        this.visiblePosition = isSlave() || lacksSlaves ? 0 : Long.MAX_VALUE;
+        this.visiblePosition = isSlave() || requiredSlaves > 0 ? 0 : Long.MAX_VALUE;
     }
 
     public ReplicaRole role()

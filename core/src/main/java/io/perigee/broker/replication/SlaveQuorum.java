@@ -2,8 +2,8 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
-import io.perigee.pipeline.Position;
 
 /**
  * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
@@ -13,9 +13,12 @@ final class SlaveQuorum
 {
     private final ReplicaState replica;
     private final BrokerCounters counters;
-    private final Position commit;
+    private final BrokerPositions positions;
     private final long timeoutNs;
     private int requiredSlaves;
+    /** After a start the required slaves get one timeout to connect, from the first commit of the term on. */
+    private boolean isStarting;
+    private long startNs;
     /** A durable position that the required slaves are to reach, and since when. */
     private long awaitedPosition;
     private long awaitedNs;
@@ -27,15 +30,17 @@ final class SlaveQuorum
     {
         replica = ctx.replica();
         counters = ctx.counters();
-        commit = ctx.positions().commit();
+        positions = ctx.positions();
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
+        isStarting = requiredSlaves > 0;
+        startNs = ctx.nanoClock().nanoTime();
     }
 
     /** Whether nothing is to be updated while there are no fetches. */
     boolean isAtRest()
     {
-        return requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
+        return !isStarting && requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
     }
 
     void update(final FetchSession[] fetches, final long durablePosition, final long nowNs)
@@ -44,7 +49,7 @@ final class SlaveQuorum
         {
             requiredSlaves = replica.requiredSlaves;
             replica.visiblePosition =
-                0 == requiredSlaves ? Long.MAX_VALUE : Math.min(replica.visiblePosition, commit.get());
+                0 == requiredSlaves ? Long.MAX_VALUE : Math.min(replica.visiblePosition, positions.commit().get());
         }
 
         long visiblePosition = replica.visiblePosition;
@@ -106,6 +111,16 @@ final class SlaveQuorum
 
     private void checkTimeout(final long visiblePosition, final long durablePosition, final long nowNs)
     {
+        if (isStarting)
+        {
+            startNs = positions.commit().get() < positions.term().readyPosition() ? nowNs : startNs;
+            isStarting = replica.peerCount < requiredSlaves && nowNs - startNs < timeoutNs;
+            if (isStarting)
+            {
+                return;
+            }
+        }
+
         final boolean isReached = visiblePosition >= awaitedPosition;
         final boolean lacksSlaves = replica.peerCount < requiredSlaves ||
             !isReached && (replica.lacksSlaves || nowNs - awaitedNs > timeoutNs);

@@ -166,6 +166,19 @@ class ReplicationTest
     }
 
     @Test
+    void shouldLetSendsWaitForTheSlaveAfterARestartOfTheMaster()
+    {
+        set.requiredSlaves = 1;
+        set.settings = (ctx) -> ctx.set(BrokerContext.SLAVE_TIMEOUT, 2 * SECOND_NS);
+        final SimulatedReplica slave = addSlave();
+        slave.actor().pause(SECOND_NS / 5);
+        master.close();
+        send(10);
+
+        assertEquals(10, set.history.acknowledgedCount());
+    }
+
+    @Test
     void shouldRefuseASlaveThatIsAheadOfItsMaster()
     {
         final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
