@@ -477,7 +477,7 @@
     <field name="logId" id="20" type="int64" sinceVersion="4" description="Identity of the broker's log"/>
     <field name="cluster" id="21" type="clusterName" sinceVersion="6" description="Letters, digits, '-' and '_'; empty for DefaultCluster"/>
     <field name="lineage" id="22" type="int64" sinceVersion="9" description="Equal for logs that promotions have made from one log"/>
-    <field name="promotions" id="23" type="int32" sinceVersion="9" description="How many promotions have led to this log"/>
+    <field name="epoch" id="23" type="int64" sinceVersion="9" description="Of the last promotion; higher for later ones"/>
     <group name="topics" id="11" dimensionType="groupSizeEncoding">
       <field name="topicId" id="12" type="int32"/>
       <field name="readQueueCount" id="13" type="int32"/>

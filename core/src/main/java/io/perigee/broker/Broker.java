@@ -245,7 +245,7 @@ public final class Broker implements AutoCloseable
             .address(ctx.transport().address())
             .term(() -> isReady() ? term() : 0)
             .logId(this::logId)
-            .lineage(new Lineage(lineage, commitLog.identity().promotions()))
+            .lineage(new Lineage(lineage, commitLog.identity().epoch()))
             .replacedHandler(this::onReplaced)
             .brokerName(ctx.get(BrokerContext.NAME))
             .brokerId(ctx.replica().brokerId());

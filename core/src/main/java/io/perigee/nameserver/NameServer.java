@@ -323,8 +323,8 @@ public final class NameServer implements Agent
     /** Frames before version 9 have none. */
     private Lineage lineage()
     {
-        return brokerRegister.promotions() < 0 ?
-            Lineage.NONE : new Lineage(brokerRegister.lineage(), brokerRegister.promotions());
+        return brokerRegister.epoch() < 0 ?
+            Lineage.NONE : new Lineage(brokerRegister.lineage(), brokerRegister.epoch());
     }
 
     private String cluster()

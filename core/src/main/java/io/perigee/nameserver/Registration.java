@@ -196,7 +196,7 @@ final class Registration implements AutoCloseable
             .topicCount(roundTopicCount)
             .logId(context.logId().getAsLong())
             .lineage(context.lineage().id())
-            .promotions(context.lineage().promotions())
+            .epoch(context.lineage().epoch())
             .cluster(context.get(CLUSTER));
         encodeTopics();
         register

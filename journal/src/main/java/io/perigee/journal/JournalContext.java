@@ -50,8 +50,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<String> BROKER_NAME = internal("");
     /** Identity of a log that is new or branches off in this start; 0 for the time in nanoseconds. */
     public static final Setting<Long> NEW_LOG_ID = internal(0L);
-    /** Whether a slave becomes the master in this start: its log branches off. */
-    public static final Setting<Boolean> IS_PROMOTED = internal(false);
+    /** Epoch of the promotion of a slave, or 0. The log branches off, unless it has this epoch already. */
+    public static final Setting<Long> PROMOTION_EPOCH = internal(0L);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */

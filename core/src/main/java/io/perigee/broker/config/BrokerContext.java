@@ -210,7 +210,7 @@ public final class BrokerContext extends Settings<BrokerContext>
             default -> ReplicaRole.MASTER == get(ROLE) ? ReplicaRole.SLAVE : get(ROLE);
         };
         replica = new ReplicaState(role, storedRole.brokerId(), get(REQUIRED_SLAVES));
-        journal.set(JournalContext.IS_PROMOTED, StoredRole.State.PROMOTED == storedRole.state());
+        journal.set(JournalContext.PROMOTION_EPOCH, storedRole.epoch());
         if (replica.isSlave())
         {
             require(null != masterAccess, "a slave needs the NameServers of its master: start it with the verb broker");
@@ -376,7 +376,13 @@ public final class BrokerContext extends Settings<BrokerContext>
     /** Change the state of the data directory. Waits for the disk; one thread at a time. */
     public void storeRole(final StoredRole.State state)
     {
-        storedRole = storedRole.change(state, journal);
+        storedRole = storedRole.change(state, 0, journal);
+    }
+
+    /** The same for a promotion. The time of day only orders two slaves that were promoted from the same log. */
+    public void storePromotion(final long lastEpoch)
+    {
+        storedRole = storedRole.change(StoredRole.State.PROMOTED, Math.max(lastEpoch + 1, epochClock.time()), journal);
     }
 
     /** Needed by a broker that is a slave, or may become one. */

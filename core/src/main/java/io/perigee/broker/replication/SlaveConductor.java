@@ -54,7 +54,8 @@ public final class SlaveConductor implements Duty
         }
         if (replica.isPromoted)
         {
-            return change(StoredRole.State.PROMOTED, "promoted to master");
+            ctx.storePromotion(log.identity().epoch());
+            return relaunch("promoted to master");
         }
 
         try
@@ -92,10 +93,12 @@ public final class SlaveConductor implements Duty
         switch (isOldMaster ? ErrorCode.OK : session.endCode())
         {
             case LOG_BRANCHED:
-                return change(StoredRole.State.BRANCHED, session + " continues this log under a new identity");
+                ctx.storeRole(StoredRole.State.BRANCHED);
+                return relaunch(session + " continues this log under a new identity");
 
             case OFFSET_TOO_SMALL:
-                return change(StoredRole.State.OUTDATED, session + " has deleted the records that this slave needs");
+                ctx.storeRole(StoredRole.State.OUTDATED);
+                return relaunch(session + " has deleted the records that this slave needs");
 
             case LOG_CHANGED:
                 throw fetch.otherLog();
@@ -154,10 +157,9 @@ public final class SlaveConductor implements Duty
         return workCount;
     }
 
-    private int change(final StoredRole.State state, final String reason)
+    private int relaunch(final String reason)
     {
         isOver = true;
-        ctx.storeRole(state);
         fetch.report(reason);
         ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
         return 1;

@@ -179,6 +179,24 @@ class ReplicationTest
     }
 
     @Test
+    void shouldPreferTheLaterOfTwoPromotions()
+    {
+        final SimulatedReplica first = addSlave();
+        final SimulatedReplica second = addSlave();
+        stop(master);
+        // The first promotion is stored, and completed only after the second one.
+        first.isHeld = true;
+        first.context().replica().isPromoted = true;
+        set.pass(SECOND_NS);
+        promote(second);
+        send(10);
+        first.isHeld = false;
+
+        set.await(() -> first.isFollowing() && first.logId() == second.logId(), "there are two masters");
+        assertTrue(second.isMaster());
+    }
+
+    @Test
     void shouldRefuseASlaveThatIsAheadOfItsMaster()
     {
         final SimulatedReplica slave = replaceDiskOfMaster(true, 0);

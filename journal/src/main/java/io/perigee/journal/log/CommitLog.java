@@ -317,9 +317,11 @@ public final class CommitLog implements AutoCloseable
         identity = null == stored ?
             new LogIdentity(context.get(SEGMENT_LENGTH), context.get(BROKER_NAME), context.get(NEW_LOG_ID)) :
             stored.named(context.get(BROKER_NAME));
-        if (context.get(JournalContext.IS_PROMOTED))
+        final long epoch = context.get(JournalContext.PROMOTION_EPOCH);
+        if (epoch > identity.epoch())
         {
-            identity = identity.promoted(context.get(NEW_LOG_ID), recovery.tail().term(), recovery.tail().position());
+            identity = identity.promoted(
+                context.get(NEW_LOG_ID), recovery.tail().term(), recovery.tail().position(), epoch);
         }
         else if (identity.isCopy() || recovery.isCut())
         {

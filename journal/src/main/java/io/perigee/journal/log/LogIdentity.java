@@ -28,7 +28,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *       isCopy         i32  1 in a backup until its first start
  *       ancestorCount  i32
  *       ancestors           the newest last; each: logId i64, lastTerm i64
- *       promotion           only after one: originId i64, parentId i64, position i64, count i32
+ *       promotion           only after one: originId i64, parentId i64, position i64, epoch i64
  * </pre>
  */
 public final class LogIdentity
@@ -44,7 +44,7 @@ public final class LogIdentity
     private static final int NAME_OFFSET = 8;
     private static final int BRANCH_HEADER_LENGTH = 16;
     private static final int ANCESTOR_LENGTH = 16;
-    private static final int PROMOTION_LENGTH = 28;
+    private static final int PROMOTION_LENGTH = 32;
 
     private final int segmentLength;
     private final String brokerName;
@@ -70,9 +70,9 @@ public final class LogIdentity
      * @param originId of the log before the first one.
      * @param parentId of the log before the last one.
      * @param position up to which the slave had that log.
-     * @param count    of all promotions.
+     * @param epoch    higher than that of the one before.
      */
-    private record Promotion(long originId, long parentId, long position, int count)
+    private record Promotion(long originId, long parentId, long position, long epoch)
     {
     }
 
@@ -181,10 +181,10 @@ public final class LogIdentity
     }
 
     /** The identity of the branch that a slave starts as the master, after a record of a term that ends there. */
-    LogIdentity promoted(final long newLogId, final long lastTerm, final long position)
+    LogIdentity promoted(final long newLogId, final long lastTerm, final long position, final long epoch)
     {
         return new LogIdentity(segmentLength, brokerName, newLogId, false, branch(newLogId, lastTerm).ancestors,
-            new Promotion(originId(), logId, position, promotions() + 1));
+            new Promotion(originId(), logId, position, epoch));
     }
 
     /** Id of the log before the first promotion. */
@@ -193,16 +193,16 @@ public final class LogIdentity
         return null == promotion ? logId : promotion.originId;
     }
 
-    /** How many promotions have led to this log. */
-    public int promotions()
+    /** Orders the promotions of one origin; 0 before the first. */
+    public long epoch()
     {
-        return null == promotion ? 0 : promotion.count;
+        return null == promotion ? 0 : promotion.epoch;
     }
 
     /** Whether a promotion has put this log in the place of another one. */
     public boolean replaces(final LogIdentity other)
     {
-        return originId() == other.originId() && promotions() > other.promotions();
+        return originId() == other.originId() && epoch() > other.epoch();
     }
 
     /** Position up to which this log has one that it replaces; -1 unless that was the last promotion. */
@@ -284,7 +284,7 @@ public final class LogIdentity
             buffer.putLong(offset, promotion.originId, LITTLE_ENDIAN);
             buffer.putLong(offset + 8, promotion.parentId, LITTLE_ENDIAN);
             buffer.putLong(offset + 16, promotion.position, LITTLE_ENDIAN);
-            buffer.putInt(offset + 24, promotion.count, LITTLE_ENDIAN);
+            buffer.putLong(offset + 24, promotion.epoch, LITTLE_ENDIAN);
         }
         return buffer;
     }
@@ -320,7 +320,7 @@ public final class LogIdentity
         }
         final Promotion promotion = offset + PROMOTION_LENGTH > payload.capacity() ? null : new Promotion(
             payload.getLong(offset, LITTLE_ENDIAN), payload.getLong(offset + 8, LITTLE_ENDIAN),
-            payload.getLong(offset + 16, LITTLE_ENDIAN), payload.getInt(offset + 24, LITTLE_ENDIAN));
+            payload.getLong(offset + 16, LITTLE_ENDIAN), payload.getLong(offset + 24, LITTLE_ENDIAN));
         return new LogIdentity(segmentLength, brokerName, payload.getLong(branchOffset, LITTLE_ENDIAN),
             0 != payload.getInt(branchOffset + 8, LITTLE_ENDIAN), List.copyOf(ancestors), promotion);
     }

@@ -16,8 +16,9 @@ import java.nio.file.Path;
  *
  * @param state    of the directory.
  * @param brokerId that the broker has as a slave.
+ * @param epoch    of the promotion in state PROMOTED; otherwise 0.
  */
-public record StoredRole(State state, int brokerId)
+public record StoredRole(State state, int brokerId, long epoch)
 {
     private static final int MAX_LENGTH = 64;
     private static final int MAX_BROKER_ID = 999_999;
@@ -49,7 +50,8 @@ public record StoredRole(State state, int brokerId)
         final Path path = context.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ROLE_FILE);
         if (!context.storageIo().exists(path))
         {
-            return new StoredRole(State.NONE, 1 + Math.floorMod(context.get(JournalContext.NEW_LOG_ID), MAX_BROKER_ID));
+            return new StoredRole(
+                State.NONE, 1 + Math.floorMod(context.get(JournalContext.NEW_LOG_ID), MAX_BROKER_ID), 0);
         }
 
         final ByteBuffer bytes = ByteBuffer.allocate(MAX_LENGTH);
@@ -60,9 +62,10 @@ public record StoredRole(State state, int brokerId)
         final String line = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).strip();
         for (final State state : State.values())
         {
-            if (State.NONE != state && line.matches(state + " [1-9][0-9]{0,5}"))
+            if (State.NONE != state && line.matches(state + " [1-9][0-9]{0,5} [0-9]{1,18}"))
             {
-                return new StoredRole(state, Integer.parseInt(line.substring(state.name().length() + 1)));
+                final String[] words = line.split(" ");
+                return new StoredRole(state, Integer.parseInt(words[1]), Long.parseLong(words[2]));
             }
         }
         throw new JournalException(JournalException.Kind.INVALID,
@@ -70,12 +73,12 @@ public record StoredRole(State state, int brokerId)
     }
 
     /** Store another state, durably, and return the new role. */
-    public StoredRole change(final State newState, final JournalContext context)
+    public StoredRole change(final State newState, final long newEpoch, final JournalContext context)
     {
         final StorageIo storageIo = context.storageIo();
         final Path directory = context.get(JournalContext.DIRECTORY);
         final Path temporary = directory.resolve(DirectoryLayout.NEW_ROLE_FILE);
-        final byte[] line = (newState + " " + brokerId + "\n").getBytes(StandardCharsets.US_ASCII);
+        final byte[] line = (newState + " " + brokerId + " " + newEpoch + "\n").getBytes(StandardCharsets.US_ASCII);
         storageIo.delete(temporary);
         try (StorageFile file = storageIo.create(temporary))
         {
@@ -84,6 +87,6 @@ public record StoredRole(State state, int brokerId)
         }
         storageIo.rename(temporary, directory.resolve(DirectoryLayout.ROLE_FILE));
         storageIo.forceDirectory(directory);
-        return new StoredRole(newState, brokerId);
+        return new StoredRole(newState, brokerId, newEpoch);
     }
 }
