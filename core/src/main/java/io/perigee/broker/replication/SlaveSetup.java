@@ -29,9 +29,10 @@ import static io.perigee.journal.replica.StoredRole.State.SLAVE;
  * Makes a data directory that of a slave, before its broker is launched. Nothing is changed until the master has shown
  * the identity of its log. Each step may be repeated after a crash:
  * <pre>
- *   REPLACED ──keep aside──► OUTDATED ──delete──► COPYING ──log up to a snapshot──► SLAVE ◄──new identity── BRANCHED
+ *   REPLACED ──keep aside──┬─► COPYING ──log up to a snapshot──► SLAVE ◄──new identity── BRANCHED
+ *   OUTDATED ──delete──────┘
  * </pre>
- * An empty directory starts as OUTDATED, a backup of the master as SLAVE. The caller has locked the directory.
+ * An empty directory starts as COPYING, a backup of the master as SLAVE. The caller has locked the directory.
  */
 public final class SlaveSetup implements AutoCloseable
 {
@@ -42,7 +43,7 @@ public final class SlaveSetup implements AutoCloseable
     private final Path directory;
     private final Fetch fetch;
     private final LogCopy copy;
-    /** That the copy is to reach; null until the copy begins. */
+    /** The snapshot at which the copy ends; null before the copy starts. */
     private Snapshot snapshot;
     private long nextReportNs;
 
@@ -68,6 +69,12 @@ public final class SlaveSetup implements AutoCloseable
             if (ErrorCode.LOG_DIVERGED == session.endCode())
             {
                 throw fetch.otherLog();
+            }
+            if (session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
+            {
+                // The log is still complete: it can be read, and promoted.
+                ctx.storeRole(SLAVE);
+                return 1;
             }
             fetch.reportEnd();
             final int workCount = session.connect(nowNs);
@@ -103,7 +110,7 @@ public final class SlaveSetup implements AutoCloseable
         final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(origin.identity()));
         final LogIdentity own = LogIdentity.read(storageIo, directory);
         final StoredRole.State state = ctx.storedRole();
-        if (null != own && (own.replaces(master) || REPLACED == state && !master.replaces(own)))
+        if (null != own && (own.replaces(master) || REPLACED == state && own.logId() == master.logId()))
         {
             fetch.session().end(ErrorCode.MASTER_REPLACED);
             return;
@@ -137,7 +144,8 @@ public final class SlaveSetup implements AutoCloseable
 
     private void prepareCopy(final LogIdentity own, final LogIdentity master)
     {
-        if (null != own && (NONE == ctx.storedRole() || REPLACED == ctx.storedRole()))
+        // The log of a slave may also have records that another branch lacks.
+        if (null != own && COPYING != ctx.storedRole() && own.logId() != master.logId())
         {
             ctx.storeRole(REPLACED);
             final Path aside = copy.setAside(own);
@@ -148,10 +156,9 @@ public final class SlaveSetup implements AutoCloseable
 
         if (COPYING != ctx.storedRole() || null == own || own.logId() != master.logId())
         {
-            ctx.storeRole(OUTDATED);
+            ctx.storeRole(COPYING);
             copy.delete();
             master.write(storageIo, directory);
-            ctx.storeRole(COPYING);
         }
     }
 

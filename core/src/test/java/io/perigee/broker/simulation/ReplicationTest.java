@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ErrorCode;
@@ -194,6 +195,40 @@ class ReplicationTest
 
         set.await(() -> first.isFollowing() && first.logId() == second.logId(), "there are two masters");
         assertTrue(second.isMaster());
+    }
+
+    @Test
+    void shouldKeepAnOutdatedLogThatWasAheadOfAPromotedOne()
+    {
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, 4L * SEGMENT_LENGTH)
+            .set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 100);
+        final SimulatedReplica ahead = addSlave();
+        final SimulatedReplica behind = addSlave();
+        stop(behind);
+        master.close();
+        set.pass(SECOND_NS);
+        stop(ahead);
+        stop(master);
+        promote(behind);
+        send(3_000);
+        set.pass(2 * SECOND_NS);
+        ahead.isHeld = false;
+
+        set.await(ahead::isFollowing, "the slave does not follow");
+        assertTrue(ahead.notices.toString().contains("is kept in"), ahead.notices.toString());
+    }
+
+    @Test
+    void shouldStartWithoutAMasterWhileItsLogIsComplete()
+    {
+        final SimulatedReplica slave = addSlave();
+        stop(master);
+        for (final StoredRole.State state : List.of(StoredRole.State.BRANCHED, StoredRole.State.OUTDATED))
+        {
+            slave.context().storeRole(state);
+            slave.close();
+            set.await(slave::isReady, "the slave waits for its master");
+        }
     }
 
     @Test
