@@ -182,7 +182,8 @@ public enum ErrorCode
     OFFSET_NOT_AVAILABLE(6004, "the replica cannot serve the offset now", "Pull again in a moment."),
     /** A slave and its master have different records. */
     LOG_DIVERGED(6005, "the log of the slave does not match that of its master",
-        "If the master is right, start the slave with an empty directory; else stop the master and promote the slave."),
+        "Keep both directories, and check them with 'journal verify'. If the master is right, start a slave with " +
+        "a new directory; else stop the master and promote the slave."),
     /** The master's log continues that of the slave under another id. */
     LOG_BRANCHED(6006, "the log of the master has a new identity", "The slave adopts it by itself."),
     /** A promotion would make two masters. */

@@ -45,6 +45,8 @@ final class Fetch implements AutoCloseable
     private long acknowledgedPosition;
     private long limitPosition;
     private long masterPosition;
+    /** Of the last record that arrived damaged. */
+    private long damagedPosition = -1;
     private long visiblePosition;
     private ExpandableArrayBuffer parts;
     private int partsLength;
@@ -120,6 +122,7 @@ final class Fetch implements AutoCloseable
         final long limit = records.endPosition() + creditLength;
         if (RecordDefect.NONE != records.defect())
         {
+            damagedPosition = records.position();
             session.end(ErrorCode.CORRUPT);
         }
         else if (session.isOpen() && (position > acknowledgedPosition || limit - limitPosition >= creditLength / 4))
@@ -175,7 +178,7 @@ final class Fetch implements AutoCloseable
             ctx.noticeHandler().accept("waiting for " + session + ": " + switch (code)
             {
                 case NO_BROKER -> "no NameServer has named it";
-                case CORRUPT -> "its record at position " + records.position() + " " + records.defect();
+                case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
                 default -> code.sentence();
             } + " (" + code.label() + ")");
         }
@@ -215,7 +218,10 @@ final class Fetch implements AutoCloseable
         {
             final LogRefusalDecoder refusal = new LogRefusalDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
             masterPosition = refusal.durablePosition();
-            session.end(ErrorCode.of(refusal.status()));
+            final ErrorCode status = ErrorCode.of(refusal.status());
+            // The master cannot compare the logs at a damaged record.
+            final boolean isDamaged = ErrorCode.LOG_DIVERGED == status && records.position() == damagedPosition;
+            session.end(isDamaged ? ErrorCode.CORRUPT : status);
         }
         else if (SnapshotPartDecoder.TEMPLATE_ID == templateId && null != parts)
         {

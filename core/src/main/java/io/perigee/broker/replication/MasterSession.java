@@ -166,7 +166,7 @@ final class MasterSession implements AutoCloseable
             isUnreachable = !isOpen();
             endCode = code;
             state = State.ENDED;
-            deadlineNs = nowNs + keepAliveNs;
+            deadlineNs = nowNs + (ErrorCode.CORRUPT == code ? timeoutNs : keepAliveNs);
         }
     }
 

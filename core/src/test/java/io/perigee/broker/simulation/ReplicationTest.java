@@ -232,6 +232,21 @@ class ReplicationTest
     }
 
     @Test
+    void shouldKeepRunningWhenARecordOfTheMasterIsDamaged()
+    {
+        final SimulatedReplica slave = addSlave();
+        stop(slave);
+        send(3_000);
+        master.rot(false);
+        master.close();
+        slave.isHeld = false;
+        set.pass(5 * SECOND_NS);
+
+        assertTrue(slave.isReady(), String.valueOf(slave.refusal));
+        assertTrue(slave.notices.toString().contains(ErrorCode.CORRUPT.label()), slave.notices.toString());
+    }
+
+    @Test
     void shouldRefuseASlaveThatIsAheadOfItsMaster()
     {
         final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
