@@ -52,6 +52,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Long> NEW_LOG_ID = internal(0L);
     /** Epoch of the promotion of a slave, or 0. The log branches off, unless it has this epoch already. */
     public static final Setting<Long> PROMOTION_EPOCH = internal(0L);
+    /** Whether the log only copies another one, so that it stays the same log when it loses its end. */
+    public static final Setting<Boolean> IS_SLAVE = internal(false);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */

@@ -210,7 +210,7 @@ public final class BrokerContext extends Settings<BrokerContext>
             default -> ReplicaRole.MASTER == get(ROLE) ? ReplicaRole.SLAVE : get(ROLE);
         };
         replica = new ReplicaState(role, storedRole.brokerId(), get(REQUIRED_SLAVES));
-        journal.set(JournalContext.PROMOTION_EPOCH, storedRole.epoch());
+        journal.set(JournalContext.PROMOTION_EPOCH, storedRole.epoch()).set(JournalContext.IS_SLAVE, replica.isSlave());
         if (replica.isSlave())
         {
             require(null != masterAccess, "a slave needs the NameServers of its master: start it with the verb broker");

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectEncoder;
@@ -244,6 +245,20 @@ class ReplicationTest
 
         assertTrue(slave.isReady(), String.valueOf(slave.refusal));
         assertTrue(slave.notices.toString().contains(ErrorCode.CORRUPT.label()), slave.notices.toString());
+    }
+
+    @Test
+    void shouldFollowAgainAfterAnAcceptedLoss()
+    {
+        final SimulatedReplica slave = addSlave();
+        send(1_000);
+        set.awaitEqualLogs();
+        slave.close();
+        slave.storage.flipBit(slave.log().segment(SEGMENT_LENGTH), RecordLayout.CRC_BEGIN_OFFSET + 8, 0);
+        slave.hasBadDisk = true;
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.ACCEPT_LOSS_FROM, (long)SEGMENT_LENGTH);
+
+        set.awaitEqualLogs();
     }
 
     @Test

@@ -323,7 +323,7 @@ public final class CommitLog implements AutoCloseable
             identity = identity.promoted(
                 context.get(NEW_LOG_ID), recovery.tail().term(), recovery.tail().position(), epoch);
         }
-        else if (identity.isCopy() || recovery.isCut())
+        else if (identity.isCopy() || recovery.isCut() && !context.get(JournalContext.IS_SLAVE))
         {
             identity = identity.branch(context.get(NEW_LOG_ID), recovery.tail().term());
         }
