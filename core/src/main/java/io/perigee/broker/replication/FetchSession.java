@@ -13,6 +13,8 @@ final class FetchSession
     final Start start;
     /** Of a slave that counts; otherwise 0. */
     int brokerId;
+    /** Whether a newer fetch has the same id: its slave has connected again, or is a clone. */
+    boolean isSuperseded;
     long limitPosition;
     long acknowledgedPosition;
     /** As of the last frame; -1 before the first. */
@@ -36,7 +38,7 @@ final class FetchSession
 
     boolean isCounted()
     {
-        return 0 != brokerId && sentVisiblePosition >= 0;
+        return 0 != brokerId && !isSuperseded && sentVisiblePosition >= 0;
     }
 
     /**

@@ -111,7 +111,7 @@ public final class LogShipper
     /** Forget the fetch of a session, if it has one. */
     public void remove(final Session session)
     {
-        fetches = ArrayUtil.remove(fetches, find(session));
+        fetches(ArrayUtil.remove(fetches, find(session)));
     }
 
     /** Send what is due, a bounded amount for each fetch. */
@@ -186,14 +186,22 @@ public final class LogShipper
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;
         if (ErrorCode.OK == status)
         {
-            for (final FetchSession older : fetches)
-            {
-                // A slave that has connected again must not count twice.
-                older.brokerId = older.brokerId == fetch.brokerId ? 0 : older.brokerId;
-            }
-            fetches = ArrayUtil.add(fetches, fetch);
+            fetches(ArrayUtil.add(fetches, fetch));
         }
         return status;
+    }
+
+    private void fetches(final FetchSession[] open)
+    {
+        for (int newer = 0; newer < open.length; newer++)
+        {
+            open[newer].isSuperseded = false;
+            for (int older = 0; older < newer; older++)
+            {
+                open[older].isSuperseded |= open[older].brokerId == open[newer].brokerId;
+            }
+        }
+        fetches = open;
     }
 
     private ErrorCode onAck(final FetchSession fetch, final LogAckDecoder ack)

@@ -262,6 +262,24 @@ class ReplicationTest
     }
 
     @Test
+    void shouldCountASlaveAgainWhenItsCloneHasStopped()
+    {
+        set.requiredSlaves = 1;
+        final SimulatedReplica slave = addSlave();
+        slave.close();
+        final SimulatedStorageIo disk = slave.storage.copy();
+        set.awaitEqualLogs();
+        final SimulatedReplica clone = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        clone.storage = disk;
+        set.awaitEqualLogs();
+        assertEquals(1, master.context().replica().peerCount);
+        stop(clone);
+        set.pass(SECOND_NS);
+
+        assertEquals(1, master.context().replica().peerCount);
+    }
+
+    @Test
     void shouldRefuseASlaveThatIsAheadOfItsMaster()
     {
         final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
