@@ -222,7 +222,6 @@ final class MasterSession implements AutoCloseable
             if (send(authorize.token(ctx.get(BrokerContext.ADMIN_TOKEN)).limit()))
             {
                 state = State.OPEN;
-                endCode = ErrorCode.OK;
             }
         }
     }
@@ -284,6 +283,7 @@ final class MasterSession implements AutoCloseable
 
         sessionId = reply.sessionId();
         logId = reply.logId();
+        endCode = ErrorCode.OK;
         state = State.AUTHORIZING;
     }
 }
