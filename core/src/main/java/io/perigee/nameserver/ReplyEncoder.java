@@ -158,7 +158,9 @@ final class ReplyEncoder
             return ErrorCode.OK;
         }
 
-        return 0 == table.brokerCount() ? ErrorCode.NO_BROKER : ErrorCode.TOPIC_NOT_FOUND;
+        final boolean isMasterMissing = topicName.isEmpty() || 0 == table.brokerCount() ||
+            table.brokers().stream().anyMatch((slave) -> null != slave.topic(topicName));
+        return isMasterMissing ? ErrorCode.NO_BROKER : ErrorCode.TOPIC_NOT_FOUND;
     }
 
     private static int routeLength(final BrokerEntry entry)

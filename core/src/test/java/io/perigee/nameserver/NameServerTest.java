@@ -23,6 +23,16 @@ class NameServerTest extends NameServerFixture
     }
 
     @Test
+    void shouldNotDenyATopicThatOnlyASlaveHas()
+    {
+        topics.add("orders");
+        step(new RegistrationAgent(registration("b0", 1, List.of(FIRST)).brokerId(7)));
+
+        assertEquals(List.of(ErrorCode.NO_BROKER, ErrorCode.NO_BROKER), List.of(ask("orders"), ask("")));
+        assertEquals(ErrorCode.TOPIC_NOT_FOUND, ask("ordrs"));
+    }
+
+    @Test
     void shouldRouteToRegisteredBroker()
     {
         final RegistrationAgent broker = broker("b0", 1);
