@@ -126,6 +126,18 @@ final class Replicas
                 ErrorCode.MASTER_ALIVE, "the master of " + name + " answers at " + address(alive.get(0)));
         }
 
+        final BrokerInfo silent = states.keySet().stream()
+            .filter((other) -> !other.isMaster() && null == states.get(other)).findFirst().orElse(null);
+        final boolean areMirrors = alive.stream().allMatch((other) -> ReplicaRole.MIRROR == states.get(other).role());
+        if (null == brokerId && !alive.isEmpty() && (null != silent || areMirrors))
+        {
+            throw new CommandException(ErrorCode.BROKER_UNREACHABLE, null == silent ?
+                "only mirrors of " + name + " answer, which may lack acknowledged messages" :
+                "slave " + silent.brokerId() + " at " + address(silent) + " does not answer, and may have a longer log",
+                "Start all slaves, or accept the loss and choose a replica with --id; '" + Terminal.COMMAND +
+                " cluster' lists them.");
+        }
+
         return alive.stream()
             .filter((slave) -> null == brokerId || slave.brokerId() == brokerId)
             .max(Comparator.comparingLong(BrokerInfo::term)

@@ -72,6 +72,21 @@ class ReplicationSystemTest
     }
 
     @Test
+    void shouldPromoteAMirrorOnlyIfItIsNamed() throws Exception
+    {
+        final ChildCommand master = startMaster();
+        final ChildCommand mirror = start("second", "--role", "mirror", "--of", "b1");
+        await(() -> mirror.errors().contains("following"));
+        await(() -> run("cluster", "--interval", "1ms").out().contains("mirror"));
+        stop(master);
+
+        assertTrue(run("broker", "promote", "b1").err().contains("only mirrors"));
+        final String id = Files.readString(directory.resolve("second/data/role")).split(" ")[1];
+        final Commands.Result promotion = run("broker", "promote", "b1", "--id", id);
+        assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
+    }
+
+    @Test
     void shouldDeliverWaitingMessagesWhenFewerSlavesAreRequired() throws Exception
     {
         startMaster();
