@@ -415,7 +415,7 @@
     <field name="maxQueueOffset" id="5" type="int64"/>
     <field name="recordLengthBytes" id="6" type="int32"/>
     <field name="recordOffset" id="7" type="int32" description="Where this part begins in the record"/>
-    <field name="reserved" id="8" type="int32"/>
+    <field name="suggestedBrokerId" id="8" type="int32" description="As in Records"/>
     <data name="slice" id="9" type="bytes"/>
   </sbe:message>
 

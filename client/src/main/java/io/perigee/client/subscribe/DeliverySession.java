@@ -297,6 +297,7 @@ final class DeliverySession implements SessionFrameHandler
         {
             pull.receivedLength(0);
             onReadTo(queue, partDecoder.nextQueueOffset(), partDecoder.maxQueueOffset());
+            pulls.onSuggestion(queue, partDecoder.suggestedBrokerId());
         }
 
         return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
@@ -364,7 +365,8 @@ final class DeliverySession implements SessionFrameHandler
         final long fromOffset = queue.position().nextOffset();
         final long toOffset = endDecoder.nextQueueOffset();
         pulls.onPullEnd(queue, status);
-        if (null == slave && ErrorCode.LONG_POLL_EXPIRED != status || ErrorCode.OFFSET_NOT_AVAILABLE == status)
+        final boolean isAtSlave = null == slave;
+        if (isAtSlave && ErrorCode.LONG_POLL_EXPIRED != status || ErrorCode.OFFSET_NOT_AVAILABLE == status)
         {
             // The next pull starts at the same offset.
             return;

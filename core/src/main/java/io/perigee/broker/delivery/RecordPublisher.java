@@ -173,7 +173,7 @@ final class RecordPublisher
             .nextQueueOffset(nextOffset)
             .maxQueueOffset(maxOffset)
             .recordCount(recordCount)
-            .suggestedBrokerId(nextOffset >= maxOffset ? 0 : shipper.suggestedBrokerId(slicePositions[0], session.id))
+            .suggestedBrokerId(suggestion(nextOffset, maxOffset))
             .reserved(0);
         int target = recordsEncoder.limit();
         buffer.putInt(target, totalLength, LITTLE_ENDIAN);
@@ -251,6 +251,11 @@ final class RecordPublisher
         };
     }
 
+    private int suggestion(final long nextOffset, final long maxOffset)
+    {
+        return nextOffset >= maxOffset ? 0 : shipper.suggestedBrokerId(slicePositions[0], pull.session().id);
+    }
+
     private boolean sendPart(final long maxOffset)
     {
         final DeliverySession session = pull.session();
@@ -273,7 +278,7 @@ final class RecordPublisher
             .maxQueueOffset(maxOffset)
             .recordLengthBytes(recordLength)
             .recordOffset(partOffset)
-            .reserved(0);
+            .suggestedBrokerId(suggestion(pull.nextOffset + 1, maxOffset));
         final int target = partEncoder.limit();
         buffer.putInt(target, length, LITTLE_ENDIAN);
         final int slice = target + RecordPartEncoder.sliceHeaderLength();

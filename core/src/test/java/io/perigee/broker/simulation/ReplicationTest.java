@@ -10,7 +10,9 @@ import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.Simulation;
@@ -18,6 +20,7 @@ import io.perigee.sim.TraceKind;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -32,8 +35,7 @@ class ReplicationTest
 {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int SEGMENT_LENGTH = 32 * 1024;
-    private static final BrokerSwarm CALM = new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, SEGMENT_LENGTH, 64,
-        16 * 1024, 32, 1, 2, 1, 1, false, 4096, 200, 0, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20, SECOND_NS / 10);
+    private static final BrokerSwarm CALM = swarm(0);
 
     private final ReplicaSet set = new ReplicaSet(new Simulation(1), CALM, 0);
     private final SimulatedReplica master = set.master;
@@ -116,6 +118,28 @@ class ReplicationTest
         assertTrue(frames > 200, frames + " frames");
         assertEquals(frames, set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER));
         assertEquals(3_100, reader.readCount());
+    }
+
+    @Test
+    void shouldSuggestASlaveWithPartsOfLargeMessages()
+    {
+        addSlave();
+        final SimulatedPublisher large =
+            new SimulatedPublisher(set.simulation, set.network, swarm(1), set.history, (actor) -> false, 99);
+        large.finish(500);
+        set.await(large::isDone, "the publisher still waits");
+        final Set<Integer> ids = new HashSet<>();
+        rewriteFrames(master, (frame) ->
+        {
+            if (RecordPartDecoder.TEMPLATE_ID == FrameGuard.check(frame, 0, frame.capacity()))
+            {
+                ids.add(new RecordPartDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder())
+                    .suggestedBrokerId());
+            }
+        });
+        set.await(set.addReader(false)::isAtEnd, "the reader stops");
+
+        assertTrue(ids.contains(set.slaves().get(0).context().replica().brokerId()), ids.toString());
     }
 
     @Test
@@ -427,5 +451,11 @@ class ReplicationTest
     {
         publisher.finish(count);
         set.await(publisher::isDone, "the publisher still waits");
+    }
+
+    private static BrokerSwarm swarm(final double largeProbability)
+    {
+        return new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, SEGMENT_LENGTH, 64, 16 * 1024, 32, 1, 2, 1, 1,
+            false, 4096, 200, largeProbability, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20, SECOND_NS / 10);
     }
 }
