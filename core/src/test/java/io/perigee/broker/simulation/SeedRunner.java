@@ -53,7 +53,10 @@ final class SeedRunner
             occurrences.add(run.trace());
         }
 
-        System.out.println(occurrences);
+        if (occurrences.runCount() > 1)
+        {
+            System.out.println(occurrences);
+        }
         assertEquals(List.of(), failedSeeds, "these seeds failed; see above");
         return occurrences;
     }
