@@ -65,7 +65,7 @@ public final class RecordWriter
     }
 
     /** Store no leases and offsets: the log is that of a slave. */
-    public void dropMetadata()
+    public void discardMetadataWrites()
     {
         dropsMetadata = true;
     }

@@ -1,8 +1,8 @@
 package io.perigee.broker.config;
 
 /**
- * A term of this broker or of its master. The sequencer starts and ends it; all agents read it. A request is of the
- * term in which its records were appended, because the commit position says nothing about records of earlier terms.
+ * A term of this broker or of its master. The sequencer starts and ends it; all agents read it. A request belongs to
+ * the term in which its records were appended, because the commit position does not cover records of earlier terms.
  */
 public final class Term
 {

@@ -11,8 +11,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * Does for a running slave all that may wait: connects to the master, has damage repaired, and stores a change of the
- * role before it ends the broker.
+ * Runs the blocking tasks of a slave: connecting, repairing, and storing changes of its role.
  */
 public final class SlaveConductor implements Duty
 {

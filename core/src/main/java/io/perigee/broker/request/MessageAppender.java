@@ -219,7 +219,7 @@ public final class MessageAppender
                 event.endPosition = producer.endPosition(send);
                 return true;
             }
-            // A send that a lost session has delayed, or whose refusal it has lost, would be out of order now.
+            // Reject a send if a later one is stored, to preserve their order.
             final boolean isLate = producer.hasPassed(event.producerSequence);
             event.status = (Producer.FORGOTTEN == send ? ErrorCode.OUTCOME_UNKNOWN :
                 isLate ? ErrorCode.SESSION_EXPIRED : ErrorCode.OK).status();

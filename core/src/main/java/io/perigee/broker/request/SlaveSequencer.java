@@ -54,7 +54,7 @@ public final class SlaveSequencer implements Duty
         this.positions = ctx.positions();
         this.replica = ctx.replica();
         this.windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        writer.dropMetadata();
+        writer.discardMetadataWrites();
         positions.commit().set(uncommitted.replayPosition());
     }
 
@@ -66,7 +66,7 @@ public final class SlaveSequencer implements Duty
             return 1;
         }
 
-        // The dispatcher is to read from memory, unless it waits for the word of the master.
+        // Keep undispatched records in the tail window, unless the visible position holds the dispatcher.
         final long dispatchPosition = positions.dispatch().get();
         final int workCount = fetcher.doWork(nowNs,
             dispatchPosition >= replica.visiblePosition ? Long.MAX_VALUE : dispatchPosition + windowLength / 2);
