@@ -2,6 +2,7 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.LogRepair;
+import io.perigee.broker.replication.NameCheck;
 import io.perigee.broker.replication.SlaveSetup;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
@@ -13,13 +14,14 @@ import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 
 /**
- * Launches a broker of any role, in steps. A master needs one. A slave may need its master first, to copy the log or to
- * repair it. For one thread.
+ * Launches a broker of any role, in steps. A master checks its name first. A slave may need its master to copy the log
+ * or to repair it. For one thread.
  */
 public final class BrokerLauncher implements AutoCloseable
 {
     private final BrokerContext ctx;
     private StorageLock lock;
+    private NameCheck nameCheck;
     private SlaveSetup setup;
     private LogRepair repair;
     private JournalException damage;
@@ -31,6 +33,10 @@ public final class BrokerLauncher implements AutoCloseable
     public BrokerLauncher(final BrokerContext ctx)
     {
         this.ctx = ctx.conclude();
+        if (!ctx.replica().isSlave() && null != ctx.masterAccess() && StoredRole.State.PROMOTED != ctx.storedRole())
+        {
+            nameCheck = new NameCheck(ctx);
+        }
     }
 
     /**
@@ -41,6 +47,10 @@ public final class BrokerLauncher implements AutoCloseable
      */
     public int doWork()
     {
+        if (null != nameCheck && !nameCheck.isPassed())
+        {
+            return nameCheck.doWork(ctx.nanoClock().nanoTime());
+        }
         if (ctx.replica().isSlave() && StoredRole.State.SLAVE != ctx.storedRole())
         {
             if (null == setup)
@@ -74,7 +84,8 @@ public final class BrokerLauncher implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(setup, repair, lock);
+        CloseHelper.closeAll(nameCheck, setup, repair, lock);
+        nameCheck = null;
         setup = null;
         repair = null;
         lock = null;

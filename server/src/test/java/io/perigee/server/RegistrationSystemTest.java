@@ -72,8 +72,9 @@ class RegistrationSystemTest
         try (PerigeeServer first = PerigeeServer.launch(context("first")))
         {
             assertTrue(first.awaitReady(TIMEOUT));
+            // The check of the name at the start queries the first NameServer only.
             try (PerigeeServer second = PerigeeServer.launch(context("second")
-                .set(NAMESERVERS, first.nameServer() + ",127.0.0.1:1").warningHandler(warnings::add)))
+                .set(NAMESERVERS, "127.0.0.1:1," + first.nameServer()).warningHandler(warnings::add)))
             {
                 assertTrue(second.awaitReady(TIMEOUT));
                 String all = "";

@@ -188,13 +188,16 @@ final class MasterSession implements AutoCloseable
 
     private void openLink()
     {
-        if (null == lookup.address())
+        final BrokerAddress master = lookup.address();
+        final BrokerAddress own = ctx.transport().address();
+        // NameServers may still name an earlier process at this address.
+        if (null == master || own.host().equals(master.host()) && own.requestPort() == master.requestPort())
         {
             end(ErrorCode.NO_BROKER);
             return;
         }
 
-        link = ctx.masterAccess().links().connect(lookup.address(), Lane.DELIVERY);
+        link = ctx.masterAccess().links().connect(master, Lane.DELIVERY);
         deadlineNs = ctx.nanoClock().nanoTime() + timeoutNs;
         sentSequence = 0;
         receivedSequence = 0;

@@ -304,6 +304,16 @@ class ReplicationTest
     }
 
     @Test
+    void shouldRefuseASecondMasterOfTheSameName()
+    {
+        send(1);
+        final SimulatedReplica second = set.add(ReplicaRole.MASTER, (ctx) -> {});
+
+        assertRefused(second, ErrorCode.BROKER_NAME_TAKEN, "is running");
+        assertEquals(List.of(), second.storage.files());
+    }
+
+    @Test
     void shouldRefuseASlaveThatIsAheadOfItsMaster()
     {
         final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
