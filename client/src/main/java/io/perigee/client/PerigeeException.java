@@ -20,7 +20,8 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail)
     {
-        super(null == detail || detail.isEmpty() ? code.sentence() : code.sentence() + ": " + detail);
+        super(null == detail || detail.isEmpty() ? code.sentence() :
+            detail.startsWith(code.sentence()) ? detail : code.sentence() + ": " + detail);
         this.code = code;
     }
 

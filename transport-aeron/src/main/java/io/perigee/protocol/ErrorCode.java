@@ -92,7 +92,7 @@ public enum ErrorCode
     /** A frame is invalid. */
     FRAME_INVALID(2002, "a frame was not valid", "Use a client of the broker's protocol."),
     /** Client and broker have different protocol versions. */
-    VERSION_UNSUPPORTED(2003, "the protocol version is not supported", "Use a client of the broker's version."),
+    VERSION_UNSUPPORTED(2003, "the protocol version is not supported", "Upgrade the older of the two programs."),
     /** The session does not exist, or not any more. */
     SESSION_UNKNOWN(2004, "the session is not known", "Connect again."),
     /** The session was silent for too long. */
@@ -172,7 +172,7 @@ public enum ErrorCode
     TERM_ENDED(5002, "the broker has started another term", "Connect again in a moment."),
 
     /** The request needs the master. */
-    NOT_MASTER(6001, "the broker is a slave", "Start its master, or promote a slave."),
+    NOT_MASTER(6001, "only a master can serve this request", "Start the master, or promote a slave."),
     /** The message is stored, and invisible until enough slaves have it. */
     SLAVE_NOT_AVAILABLE(6002, "the master has stored the message, but too few slaves have",
         "Do not send it again. Start a slave, or lower the required slaves; consumers get it then."),
@@ -184,7 +184,7 @@ public enum ErrorCode
     /** A slave and its master have different records. */
     LOG_DIVERGED(6005, "the log of the slave does not match that of its master",
         "Keep both directories, and check them with 'journal verify'. If the master is right, start a slave with " +
-        "a new directory; else stop the master and promote the slave."),
+        "a new directory; else stop the master, start the slave, and promote it."),
     /** The master's log continues that of the slave under another id. */
     LOG_BRANCHED(6006, "the log of the master has a new identity", "The slave adopts it by itself."),
     /** A promotion would make two masters. */

@@ -247,6 +247,7 @@ public final class Connection
         {
             // The route names a broker that has died, and another one has got its address; or its role has changed.
             session.leave(ErrorCode.BROKER_UNREACHABLE,
+                broker.name().equals(session.handshake().brokerName()) ? broker.name() + " has changed its role" :
                 session.handshake().brokerName() + " answers at the address of " + broker.name());
         }
         if (null != probe)

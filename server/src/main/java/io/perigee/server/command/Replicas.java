@@ -1,5 +1,6 @@
 package io.perigee.server.command;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
@@ -82,12 +83,14 @@ final class Replicas
                 .field("requiredSlaves", master.requiredSlaves()).endObject().toString();
         }
         final List<String> lines = new ArrayList<>(List.of(
-            "slave " + slave.brokerId() + " at " + address(slave) + " is the master of " + name + " now, with " +
-                master.requiredSlaves() + " required slaves",
+            BrokerContext.ROLE.format(state.role()) + " " + slave.brokerId() + " at " + address(slave) +
+            " is the master of " + name + " now, with " + master.requiredSlaves() + " required slaves",
+            "To change that:  " + Terminal.COMMAND + " broker require " + name + " --slaves K",
             "It has the log up to position " + state.appendPosition() + ", stored at " +
                 Instant.ofEpochMilli(state.lastStoreTimestampMs()) + ". Later messages are missing, if there were any.",
             "To list them:  " + Terminal.COMMAND + " journal dump DIR_OF_THE_OLD_MASTER --from " +
-                state.appendPosition()));
+            state.appendPosition(),
+            "When the old master has started again, that log is below its directory aside/."));
         states.forEach((other, ofOther) ->
         {
             if (!other.isMaster() && (null == ofOther || ofOther.appendPosition() > state.appendPosition()))
