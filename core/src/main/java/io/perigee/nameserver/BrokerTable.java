@@ -3,7 +3,9 @@ package io.perigee.nameserver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -18,6 +20,8 @@ final class BrokerTable
 
     private final TreeMap<Key, BrokerEntry> brokers =
         new TreeMap<>(Comparator.comparingInt(Key::brokerId).thenComparing(Key::brokerName));
+    /** Of promoted brokers that have left, by name; the oldest first. */
+    private final Map<String, Lineage> departed = new LinkedHashMap<>();
     private final int maxBrokers;
     private final int maxTopics;
     private int topicCount;
@@ -102,10 +106,11 @@ final class BrokerTable
         return null;
     }
 
-    /** Whether a master or slave of a name, which has answered a query, has a log that replaces another one. */
+    /** Whether a master or slave of a name, which has answered a query, has or had a log that replaces another one. */
     boolean isReplaced(final String brokerName, final Lineage lineage)
     {
-        return brokers.values().stream().anyMatch((entry) ->
+        return departed.getOrDefault(brokerName, Lineage.NONE).replaces(lineage) ||
+            brokers.values().stream().anyMatch((entry) ->
             entry.hasAnswered() && entry.brokerName().equals(brokerName) && entry.lineage().replaces(lineage));
     }
 
@@ -130,9 +135,8 @@ final class BrokerTable
         final BrokerEntry entry = brokers.get(key);
         if (null != entry && incarnation == entry.incarnation())
         {
-            topicCount -= entry.topicCount();
             brokers.remove(key);
-            version++;
+            onRemoved(entry);
         }
     }
 
@@ -145,13 +149,26 @@ final class BrokerTable
             final BrokerEntry entry = iterator.next();
             if (entry.isSilent(nowNs, timeoutNs))
             {
-                topicCount -= entry.topicCount();
                 iterator.remove();
+                onRemoved(entry);
                 removed++;
-                version++;
             }
         }
 
         return removed;
+    }
+
+    private void onRemoved(final BrokerEntry entry)
+    {
+        topicCount -= entry.topicCount();
+        version++;
+        if (entry.hasAnswered() && entry.lineage().epoch() > 0)
+        {
+            departed.merge(entry.brokerName(), entry.lineage(), (old, last) -> old.replaces(last) ? old : last);
+        }
+        if (departed.size() > maxBrokers)
+        {
+            departed.remove(departed.keySet().iterator().next());
+        }
     }
 }
