@@ -51,7 +51,8 @@ public final class BrokerLauncher implements AutoCloseable
         {
             return nameCheck.doWork(ctx.nanoClock().nanoTime());
         }
-        if (ctx.replica().isSlave() && StoredRole.State.SLAVE != ctx.storedRole())
+        if (ctx.replica().isSlave() && StoredRole.State.SLAVE != ctx.storedRole() &&
+            StoredRole.State.REFUSED != ctx.storedRole())
         {
             if (null == setup)
             {

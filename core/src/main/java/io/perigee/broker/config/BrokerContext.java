@@ -376,13 +376,26 @@ public final class BrokerContext extends Settings<BrokerContext>
     /** Change the state of the data directory. Waits for the disk; one thread at a time. */
     public void storeRole(final StoredRole.State state)
     {
-        storedRole = storedRole.change(state, 0, journal);
+        storedRole = new StoredRole(state, storedRole.brokerId(), 0, storedRole.master()).write(journal);
     }
 
-    /** The same for a promotion. The time of day only orders two slaves that were promoted from the same log. */
+    /** The same for a slave that follows a master; writes nothing if that is stored. */
+    public void storeMaster(final String address)
+    {
+        final StoredRole role = new StoredRole(StoredRole.State.SLAVE, storedRole.brokerId(), 0, address);
+        storedRole = role.equals(storedRole) ? role : role.write(journal);
+    }
+
+    public String storedMaster()
+    {
+        return storedRole.master();
+    }
+
+    /** Store a promotion. The time of day only orders two slaves that were promoted from the same log. */
     public void storePromotion(final long lastEpoch)
     {
-        storedRole = storedRole.change(StoredRole.State.PROMOTED, Math.max(lastEpoch + 1, epochClock.time()), journal);
+        final long epoch = Math.max(lastEpoch + 1, epochClock.time());
+        storedRole = new StoredRole(StoredRole.State.PROMOTED, storedRole.brokerId(), epoch, "").write(journal);
     }
 
     /** Needed by a broker that is a slave, or may become one. */

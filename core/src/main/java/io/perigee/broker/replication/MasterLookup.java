@@ -16,12 +16,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Queries one NameServer after the other for the address of the master. Without an answer the last address stays.
  */
 final class MasterLookup implements AutoCloseable
 {
+    private static final Pattern ADDRESS = Pattern.compile("([!-~]{1,255}) ([0-9]{1,5}) ([0-9]{1,5})");
+
     private final UnsafeBuffer query = new UnsafeBuffer(new byte[DatagramPort.MAX_DATAGRAM_LENGTH]);
     private final MasterAccess access;
     private final String brokerName;
@@ -37,6 +41,10 @@ final class MasterLookup implements AutoCloseable
         access = ctx.masterAccess();
         brokerName = ctx.get(BrokerContext.NAME);
         timeoutNs = ctx.get(BrokerContext.KEEP_ALIVE_INTERVAL);
+        // A restarted NameServer lacks a live master until its next heartbeat.
+        final Matcher stored = ADDRESS.matcher(ctx.storedMaster());
+        address = !stored.matches() ? null : new BrokerAddress(
+            0, 0, "", stored.group(1), Integer.parseInt(stored.group(2)), Integer.parseInt(stored.group(3)));
     }
 
     /** Start or continue a query; true when it is over. */
@@ -57,10 +65,17 @@ final class MasterLookup implements AutoCloseable
         return isOver;
     }
 
-    /** Null until a NameServer has named one. */
+    /** Null until a NameServer has named one, unless one is stored. */
     BrokerAddress address()
     {
         return address;
+    }
+
+    /** The address as it is stored. */
+    String addressText()
+    {
+        final String text = address.host() + ' ' + address.requestPort() + ' ' + address.controlPort();
+        return ADDRESS.matcher(text).matches() ? text : "";
     }
 
     @Override

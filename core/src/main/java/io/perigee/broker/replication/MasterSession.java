@@ -158,6 +158,12 @@ final class MasterSession implements AutoCloseable
         return logId;
     }
 
+    /** The address of the master, as it is stored. */
+    String addressText()
+    {
+        return lookup.addressText();
+    }
+
     /** End the session; the next {@link #connect} releases its link. */
     void end(final ErrorCode code)
     {

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
@@ -89,7 +90,9 @@ public final class SlaveConductor implements Duty
         final boolean isOldMaster = session.logId() != log.logId() && log.lastSharedTerm(session.logId()) > 0;
         isFollowing = false;
         replica.isMasterLost |= session.isUnreachable() || isOldMaster;
-        switch (isOldMaster ? ErrorCode.OK : session.endCode())
+        final boolean isKept =
+            ErrorCode.OFFSET_TOO_SMALL == session.endCode() && StoredRole.State.REFUSED == ctx.storedRole();
+        switch (isOldMaster ? ErrorCode.OK : isKept ? ErrorCode.LOG_DIVERGED : session.endCode())
         {
             case LOG_BRANCHED:
                 ctx.storeRole(StoredRole.State.BRANCHED);
@@ -103,6 +106,7 @@ public final class SlaveConductor implements Duty
                 throw fetch.otherLog();
 
             case LOG_DIVERGED:
+                ctx.storeRole(StoredRole.State.REFUSED);
                 throw fetch.refusal(ErrorCode.LOG_DIVERGED, fetch.records().position() > fetch.masterPosition() ?
                     "has its log up to position " + fetch.masterPosition() + ", and this slave is ahead at " +
                         log.appendPosition() :
@@ -127,9 +131,26 @@ public final class SlaveConductor implements Duty
         {
             isFollowing = true;
             replica.isMasterLost = false;
+            storeMaster();
             fetch.report("following " + fetch.session());
         }
         return isFollowing ? repair(nowNs) : 0;
+    }
+
+    private void storeMaster()
+    {
+        try
+        {
+            ctx.storeMaster(fetch.session().addressText());
+        }
+        catch (final JournalException ex)
+        {
+            if (JournalException.Kind.FULL != ex.kind())
+            {
+                throw ex;
+            }
+            ctx.errorHandler().onError(ex);
+        }
     }
 
     private int repair(final long nowNs)

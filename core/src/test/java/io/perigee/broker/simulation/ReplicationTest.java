@@ -5,7 +5,6 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ErrorCode;
@@ -14,8 +13,6 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.ReplicaRole;
-import io.perigee.sim.NetworkSettings;
-import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -23,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -31,21 +27,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class ReplicationTest
+class ReplicationTest extends ReplicationFixture
 {
-    private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final int SEGMENT_LENGTH = 32 * 1024;
-    private static final BrokerSwarm CALM = swarm(0);
-
-    private final ReplicaSet set = new ReplicaSet(new Simulation(1), CALM, 0);
-    private final SimulatedReplica master = set.master;
-    private final SimulatedPublisher publisher = set.addPublisher(ErrorCode.OUTCOME_UNKNOWN);
-
-    ReplicationTest()
-    {
-        publisher.finish(0);
-    }
-
     @Test
     void shouldHideMessagesUntilASlaveHasThem()
     {
@@ -205,58 +188,6 @@ class ReplicationTest
     }
 
     @Test
-    void shouldPreferTheLaterOfTwoPromotions()
-    {
-        final SimulatedReplica first = addSlave();
-        final SimulatedReplica second = addSlave();
-        stop(master);
-        // The first promotion is stored, and completed only after the second one.
-        first.isHeld = true;
-        first.context().replica().isPromoted = true;
-        set.pass(SECOND_NS);
-        promote(second);
-        send(10);
-        first.isHeld = false;
-
-        set.await(() -> first.isFollowing() && first.logId() == second.logId(), "there are two masters");
-        assertTrue(second.isMaster());
-    }
-
-    @Test
-    void shouldKeepAnOutdatedLogThatWasAheadOfAPromotedOne()
-    {
-        set.settings = (ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, 4L * SEGMENT_LENGTH)
-            .set(JournalContext.RETENTION_INTERVAL, SECOND_NS / 100);
-        final SimulatedReplica ahead = addSlave();
-        final SimulatedReplica behind = addSlave();
-        stop(behind);
-        master.close();
-        set.pass(SECOND_NS);
-        stop(ahead);
-        stop(master);
-        promote(behind);
-        send(3_000);
-        set.pass(2 * SECOND_NS);
-        ahead.isHeld = false;
-
-        set.await(ahead::isFollowing, "the slave does not follow");
-        assertTrue(ahead.notices.toString().contains("is kept in"), ahead.notices.toString());
-    }
-
-    @Test
-    void shouldStartWithoutAMasterWhileItsLogIsComplete()
-    {
-        final SimulatedReplica slave = addSlave();
-        stop(master);
-        for (final StoredRole.State state : List.of(StoredRole.State.BRANCHED, StoredRole.State.OUTDATED))
-        {
-            slave.context().storeRole(state);
-            slave.close();
-            set.await(slave::isReady, "the slave waits for its master");
-        }
-    }
-
-    @Test
     void shouldKeepRunningWhenARecordOfTheMasterIsDamaged()
     {
         final SimulatedReplica slave = addSlave();
@@ -301,6 +232,20 @@ class ReplicationTest
         set.pass(SECOND_NS);
 
         assertEquals(1, master.context().replica().peerCount);
+    }
+
+    @Test
+    void shouldNotDeleteARefusedLogWhenRetentionPassesIt()
+    {
+        final SimulatedReplica slave = replaceDiskOfMaster(true, 0);
+        assertRefused(slave, ErrorCode.LOG_DIVERGED, "this slave is ahead");
+        shortenRetention();
+        master.close();
+        send(3_000);
+        set.pass(2 * SECOND_NS);
+        slave.refusal = null;
+
+        assertRefused(slave, ErrorCode.LOG_DIVERGED, "no valid record that continues");
     }
 
     @Test
@@ -433,39 +378,5 @@ class ReplicationTest
         assertTrue(slave.refusal.getMessage().contains(words), slave.refusal.getMessage());
         assertEquals(endPosition, slave.endPosition());
         assertEquals(endPosition, before.compare(slave.log(), endPosition));
-    }
-
-    private SimulatedReplica addSlave()
-    {
-        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
-        set.awaitEqualLogs();
-        return slave;
-    }
-
-    private void promote(final SimulatedReplica slave)
-    {
-        slave.isHeld = false;
-        set.await(slave::isReady, "the slave does not start");
-        set.master = slave;
-        slave.context().replica().isPromoted = true;
-        set.await(() -> slave.isMaster() && slave.isReady(), "the promotion has failed");
-    }
-
-    private static void stop(final SimulatedReplica replica)
-    {
-        replica.isHeld = true;
-        replica.close();
-    }
-
-    private void send(final int count)
-    {
-        publisher.finish(count);
-        set.await(publisher::isDone, "the publisher still waits");
-    }
-
-    private static BrokerSwarm swarm(final double largeProbability)
-    {
-        return new BrokerSwarm(NetworkSettings.calm(), FlushMode.SYNC, SEGMENT_LENGTH, 64, 16 * 1024, 32, 1, 2, 1, 1,
-            false, 4096, 200, largeProbability, 0, 0, 0, SECOND_NS / 10, 64 * 1024, 0, 1 << 20, SECOND_NS / 10);
     }
 }

@@ -58,6 +58,11 @@ final class SimulatedNameServer
         return List.of(SimulatedHost.socketAddress(HOST + 1, PORT), SimulatedHost.socketAddress(HOST + COUNT, PORT));
     }
 
+    SimulatedActor actor()
+    {
+        return actor;
+    }
+
     String address()
     {
         return address;

@@ -17,10 +17,11 @@ import java.nio.file.Path;
  * @param state    of the directory.
  * @param brokerId that the broker has as a slave.
  * @param epoch    of the promotion in state PROMOTED; otherwise 0.
+ * @param master   address that a slave has followed last, in printable ASCII; or empty.
  */
-public record StoredRole(State state, int brokerId, long epoch)
+public record StoredRole(State state, int brokerId, long epoch, String master)
 {
-    private static final int MAX_LENGTH = 64;
+    private static final int MAX_LENGTH = 512;
     private static final int MAX_BROKER_ID = 999_999;
 
     /** What the directory holds. */
@@ -36,6 +37,8 @@ public record StoredRole(State state, int brokerId, long epoch)
         SLAVE,
         /** The same, whose master has a new identity. */
         BRANCHED,
+        /** The same, which the master has refused. It may be the only copy of some records, and is never deleted. */
+        REFUSED,
         /** The first segments of a copy. */
         COPYING,
         /** A log that ends before the start of the master's, to be deleted. */
@@ -51,7 +54,7 @@ public record StoredRole(State state, int brokerId, long epoch)
         if (!context.storageIo().exists(path))
         {
             return new StoredRole(
-                State.NONE, 1 + Math.floorMod(context.get(JournalContext.NEW_LOG_ID), MAX_BROKER_ID), 0);
+                State.NONE, 1 + Math.floorMod(context.get(JournalContext.NEW_LOG_ID), MAX_BROKER_ID), 0, "");
         }
 
         final ByteBuffer bytes = ByteBuffer.allocate(MAX_LENGTH);
@@ -62,23 +65,25 @@ public record StoredRole(State state, int brokerId, long epoch)
         final String line = new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII).strip();
         for (final State state : State.values())
         {
-            if (State.NONE != state && line.matches(state + " [1-9][0-9]{0,5} [0-9]{1,18}"))
+            if (State.NONE != state && line.matches(state + " [1-9][0-9]{0,5} [0-9]{1,18}( [ -~]+)?"))
             {
-                final String[] words = line.split(" ");
-                return new StoredRole(state, Integer.parseInt(words[1]), Long.parseLong(words[2]));
+                final String[] words = line.split(" ", 4);
+                return new StoredRole(
+                    state, Integer.parseInt(words[1]), Long.parseLong(words[2]), words.length > 3 ? words[3] : "");
             }
         }
         throw new JournalException(JournalException.Kind.INVALID,
-            path + " is damaged: delete it, and start the broker with the role that it had last");
+            path + " is damaged: delete it, and start the broker with --role slave unless it was the master last");
     }
 
-    /** Store another state, durably, and return the new role. */
-    public StoredRole change(final State newState, final long newEpoch, final JournalContext context)
+    /** Store this role durably, and return it. */
+    public StoredRole write(final JournalContext context)
     {
         final StorageIo storageIo = context.storageIo();
         final Path directory = context.get(JournalContext.DIRECTORY);
         final Path temporary = directory.resolve(DirectoryLayout.NEW_ROLE_FILE);
-        final byte[] line = (newState + " " + brokerId + " " + newEpoch + "\n").getBytes(StandardCharsets.US_ASCII);
+        final byte[] line = (state + " " + brokerId + " " + epoch + " " + master + "\n")
+            .getBytes(StandardCharsets.US_ASCII);
         storageIo.delete(temporary);
         try (StorageFile file = storageIo.create(temporary))
         {
@@ -87,6 +92,6 @@ public record StoredRole(State state, int brokerId, long epoch)
         }
         storageIo.rename(temporary, directory.resolve(DirectoryLayout.ROLE_FILE));
         storageIo.forceDirectory(directory);
-        return new StoredRole(newState, brokerId, newEpoch);
+        return this;
     }
 }
