@@ -55,6 +55,7 @@ public final class PerigeeCommand implements Runnable
      */
     public static void main(final String[] args)
     {
+        System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%5$s%6$s%n");
         final ShutdownSignal shutdownSignal = new ShutdownSignal();
         final ShutdownHook hook = ShutdownHook.install(shutdownSignal);
         final Terminal terminal = new Terminal(
