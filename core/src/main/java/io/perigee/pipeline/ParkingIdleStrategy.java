@@ -29,6 +29,8 @@ final class ParkingIdleStrategy implements IdleStrategy
     static final int YIELDS_AFTER_WORK = 50;
     /** Reading the clock takes longer than a look for frames. */
     static final int YIELDS_PER_CLOCK_READING = 16;
+    /** A subscriber on the same core would otherwise run once in a time slice, and its buffer holds less than that. */
+    private static final int BUSY_CYCLES_PER_YIELD = 2;
 
     private final LongSupplier position;
     private final LongSupplier sessions;
@@ -38,6 +40,7 @@ final class ParkingIdleStrategy implements IdleStrategy
     /** Of the first message after the last silence. */
     private long firstMessageNs;
     private int idles;
+    private int busyCycles;
 
     /**
      * Create for one agent.
@@ -61,7 +64,12 @@ final class ParkingIdleStrategy implements IdleStrategy
     {
         if (workCount > 0)
         {
+            busyCycles = 0 == idles ? busyCycles + 1 : 1;
             reset();
+            if (0 == busyCycles % BUSY_CYCLES_PER_YIELD)
+            {
+                YieldingIdleStrategy.INSTANCE.idle();
+            }
         }
         else if (idles < YIELDS_AFTER_WORK)
         {
