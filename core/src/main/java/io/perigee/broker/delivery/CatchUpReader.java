@@ -40,7 +40,7 @@ final class CatchUpReader implements PullReader
             endRemoved(pull);
             return false;
         }
-        if (offset >= maxOffset || records.isHot(pull.queue(), offset, pull.prefetchedOffset))
+        if (offset >= maxOffset || isAtTail(pull))
         {
             pull.isCatchingUp = false;
             return false;
@@ -85,6 +85,13 @@ final class CatchUpReader implements PullReader
     void release()
     {
         records.release();
+    }
+
+    /** A stretch is read to its end: the start of the hot tail moves on before the tail reader has its turn. */
+    private boolean isAtTail(final PullSession pull)
+    {
+        return pull.nextOffset + 1 >= pull.prefetchedOffset &&
+            records.isHot(pull.queue(), pull.nextOffset, pull.prefetchedOffset);
     }
 
     private int read(final PullSession pull, final long queueOffset)

@@ -25,4 +25,10 @@ final class HotTail
     {
         return Math.max(log.windowPosition(), log.appendPosition() - lengthBytes);
     }
+
+    /** Log position where a stretch of prefetched records ends. */
+    long prefetchLimit()
+    {
+        return Math.max(log.prefetchLimit(), startPosition());
+    }
 }

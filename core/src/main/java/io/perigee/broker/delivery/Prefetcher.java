@@ -17,7 +17,7 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 final class Prefetcher implements Duty
 {
     /** Bytes of pages and entries for one reader before the next has its turn; less where segments are short. */
-    private static final int STRETCH_LENGTH = 256 * 1024;
+    private static final int STRETCH_LENGTH = 1024 * 1024;
     private static final int STRETCHES_IN_SEGMENT = 4;
 
     private final PrefetchQueue single;
@@ -97,13 +97,13 @@ final class Prefetcher implements Duty
      */
     private void prefetchStretch(final PullSession behind)
     {
-        final long hotPosition = hotTail.startPosition();
+        final long limitPosition = hotTail.prefetchLimit();
         long queueOffset = behind.prefetchOffset;
         long length = 0;
         boolean isMore = true;
         while (isMore)
         {
-            isMore = isFound(behind, queueOffset) && entry.position() < hotPosition;
+            isMore = isFound(behind, queueOffset) && entry.position() < limitPosition;
             if (isMore && behind.wants(entry.tagHash()))
             {
                 length += reader.prefetch(entry.position(), entry.length());

@@ -3,6 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -25,6 +26,9 @@ final class PullScheduler
     private static final int CATCH_UP_FRAMES_PER_CYCLE = 16;
     private static final int CATCH_UP_TURNS_PER_CYCLE = 64;
     private static final int TIMEOUTS_PER_CYCLE = 64;
+    /** A turn is longer by a multiple of the growth of the log, so that a reader gains on producers at full load. */
+    private static final int GROWTH_FACTOR = 4;
+    private static final int MAX_GROWTH_LENGTH = 256 * 1024;
 
     private final TailReader tailReader;
     private final CatchUpReader catchUpReader;
@@ -33,6 +37,7 @@ final class PullScheduler
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue singlePrefetches;
     private final PrefetchQueue prefetches;
+    private final Position dispatch;
     private final AtomicCounter pullCount;
     private final AtomicCounter longPollsWoken;
     private final ArrayDeque<PullSession> tail = new ArrayDeque<>();
@@ -43,6 +48,9 @@ final class PullScheduler
     private final ArrayList<PullSession> pulls = new ArrayList<>();
     /** Pulls whose timeout is still to be checked in this round. */
     private int uncheckedCount;
+    private long dispatchPosition;
+    /** Of the log since the last cycle. */
+    private int growthLength;
     private long seenReadiness;
     private long nextTickNs;
 
@@ -63,6 +71,7 @@ final class PullScheduler
         this.consumeQueues = consumeQueues;
         this.singlePrefetches = singlePrefetches;
         this.prefetches = prefetches;
+        this.dispatch = ctx.positions().dispatch();
         this.pullCount = ctx.counters().pulls();
         this.longPollsWoken = ctx.counters().longPollsWoken();
     }
@@ -76,6 +85,9 @@ final class PullScheduler
     {
         int workCount = wake() + resume(singlePrefetches, nowNs) + resume(prefetches, nowNs) + retryUnreadable();
         publisher.beginCycle(nowNs);
+        final long lastPosition = dispatchPosition;
+        dispatchPosition = dispatch.get();
+        growthLength = (int)Math.min(dispatchPosition - lastPosition, MAX_GROWTH_LENGTH);
 
         int frames = 0;
         for (int turns = Math.min(tail.size(), FRAMES_PER_CYCLE); turns > 0 && frames < FRAMES_PER_CYCLE; turns--)
@@ -182,7 +194,9 @@ final class PullScheduler
         }
         final boolean wasCatchingUp = pull.isCatchingUp;
         int sent = 0;
-        while (sent < frames && reader.send(pull, nowNs))
+        final int limit = 0 == frames ?
+            0 : frames + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
+        while (sent < limit && reader.send(pull, nowNs))
         {
             sent++;
         }
@@ -195,7 +209,7 @@ final class PullScheduler
 
         // To pass messages that the client does not want takes the time of a turn.
         final boolean hasMore = PullSession.State.READY == pull.state() && wasCatchingUp == pull.isCatchingUp;
-        return hasMore && !publisher.isBlocked(pull.session()) ? frames : sent;
+        return hasMore && !publisher.isBlocked(pull.session()) ? limit : sent;
     }
 
     private int sendEnd(final PullSession pull, final long nowNs)

@@ -151,6 +151,15 @@ public final class CommitLog implements AutoCloseable
         return segments.minPosition();
     }
 
+    /**
+     * Position up to which readers are prefetched for. It lies within the tail window: a reader that stopped at the
+     * moving start of the window would never enter it. Any agent.
+     */
+    public long prefetchLimit()
+    {
+        return window.prefetchLimit();
+    }
+
     /** Position from which the log is in memory: readers of anything before it may wait for the disk. */
     public long windowPosition()
     {

@@ -240,7 +240,7 @@ public final class LogReader implements AutoCloseable
      */
     public int prefetch(final long position, final int lengthBytes)
     {
-        if (position >= window.firstPosition() || isGone(position) || !wrap(position))
+        if (position >= window.prefetchLimit() || isGone(position) || !wrap(position))
         {
             return 0;
         }

@@ -258,6 +258,13 @@ public final class TailWindow implements AutoCloseable
         return Math.max(startPosition, reservedPosition.getAcquire() - length + length / MARGIN_DIVISOR);
     }
 
+    /** End of the records that are not here, or leave soon and are in the segments. */
+    long prefetchLimit()
+    {
+        final long leavingPosition = reservedPosition.getAcquire() - length + 3L * length / MARGIN_DIVISOR;
+        return Math.max(firstPosition(), Math.min(leavingPosition, StoragePages.alignDown(writtenPosition())));
+    }
+
     /** Bring pages of the first lap into memory, so that the appender meets no page fault. They must be free. */
     void touch(final long fromPosition, final long toPosition)
     {
