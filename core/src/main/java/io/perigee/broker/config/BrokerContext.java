@@ -106,6 +106,9 @@ public final class BrokerContext extends Settings<BrokerContext>
         "Slaves that must have a message before the master acknowledges and delivers it.");
     public static final Setting<Long> SLAVE_TIMEOUT = duration("perigee.broker.slave.timeout", "2s", "1ms", "1h",
         "How long a master waits for its slaves, and a slave for a sign of its master.");
+    public static final Setting<Long> SLAVE_COPY_RATE = longSize(
+        "perigee.broker.slave.copy.rate", "0", "0", "1000g",
+        "Bytes per second that a master reads from its disk for each slave that is far behind; 0 for no limit.");
     public static final Setting<Long> SLAVE_READ_LAG = longSize(
         "perigee.broker.slave.read.lag", "256m", "0", "1000000g",
         "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");

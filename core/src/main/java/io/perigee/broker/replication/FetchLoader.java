@@ -13,6 +13,7 @@ import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -30,11 +31,13 @@ final class FetchLoader implements Duty
     private final SnapshotStore snapshots;
     private final Position durable;
     private final int segmentLength;
+    private final long copyRate;
 
     FetchLoader(final BrokerContext ctx, final CommitLog log, final Supplier<FetchSession[]> fetches)
     {
         this.fetches = fetches;
         this.log = log;
+        this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
         this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
         this.durable = ctx.positions().durable();
@@ -49,12 +52,13 @@ final class FetchLoader implements Duty
         {
             if (null == fetch.status)
             {
+                fetch.nextLoadNs = nowNs;
                 fetch.status = null == fetch.start ? loadSnapshot(fetch) : compare(fetch.start, fetch.session.term);
                 workCount++;
             }
             else if (ErrorCode.OK == fetch.status && null != fetch.start)
             {
-                workCount += prefetch(fetch);
+                workCount += prefetch(fetch, nowNs);
             }
         }
         reader.release();
@@ -113,19 +117,20 @@ final class FetchLoader implements Duty
         return ErrorCode.OK;
     }
 
-    private int prefetch(final FetchSession fetch)
+    private int prefetch(final FetchSession fetch, final long nowNs)
     {
         final long sentPosition = fetch.sentPosition;
         final long from = Math.max(sentPosition, fetch.loadedPosition);
         final long to = Math.min(Math.min(from + STRETCH_LENGTH, (from | segmentLength - 1) + 1),
-            Math.min(log.windowPosition(), durable.get()));
-        if (from >= to || from - sentPosition >= AHEAD_LENGTH)
+            Math.min(log.prefetchLimit(), durable.get()));
+        if (from >= to || from - sentPosition >= AHEAD_LENGTH || nowNs - fetch.nextLoadNs < 0)
         {
             return 0;
         }
 
         reader.prefetch(from, (int)(to - from));
         fetch.loadedPosition = to;
+        fetch.nextLoadNs = 0 == copyRate ? nowNs : nowNs + TimeUnit.SECONDS.toNanos(to - from) / copyRate;
         return 1;
     }
 }

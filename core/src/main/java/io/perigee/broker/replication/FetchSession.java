@@ -26,6 +26,8 @@ final class FetchSession
     volatile ErrorCode status;
     /** Loader: up to here the log before the tail window is in memory. */
     volatile long loadedPosition;
+    /** Loader: when the copy rate allows the next read. */
+    long nextLoadNs;
     /** Loader, before the status: the identity of the log, and the snapshot after it. */
     byte[] snapshot;
     int identityLength;

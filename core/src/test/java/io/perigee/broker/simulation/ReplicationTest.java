@@ -162,6 +162,18 @@ class ReplicationTest extends ReplicationFixture
     }
 
     @Test
+    void shouldCopyNoFasterThanTheCopyRate()
+    {
+        set.settings = (ctx) -> ctx.set(BrokerContext.SLAVE_COPY_RATE, 4L * SEGMENT_LENGTH);
+        send(3_000);
+        set.add(ReplicaRole.MIRROR, (ctx) -> {});
+        set.pass(2 * SECOND_NS);
+
+        assertEquals(8, master.context().counters().shippedBytes().get() / (double)SEGMENT_LENGTH, 1);
+        set.awaitEqualLogs();
+    }
+
+    @Test
     void shouldContinueAnInterruptedCopy()
     {
         send(3_000);
