@@ -342,6 +342,13 @@ public final class Searcher implements Duty
             beginIn(queue);
             return false;
         }
+        if (ConsumeQueue.FOUND == readResult && !entry.isLost() && reader.isRemoved(entry.position()))
+        {
+            // The queue is not trimmed yet.
+            beginIn(queue);
+            low = queueOffset + 1;
+            return false;
+        }
         if (ConsumeQueue.NOT_READY == readResult)
         {
             return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
