@@ -1,0 +1,412 @@
+package io.perigee.raft;
+
+import io.perigee.raft.RaftMessage.Type;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/**
+ * The elections of one member. Events and time come in, {@link Effects} go out. Messages may be lost, and none leaves
+ * before the {@link Vote} is stored. One owner; allocates only in elections.
+ * <pre>
+ * FOLLOWER ──timeout──► PRE_CANDIDATE ──quorum──► CANDIDATE ──quorum──► LEADER
+ *    ▲ └───────────────────transfer──────────────────┘                    │
+ *    └────────────── newer term, or no answer of a quorum ────────────────┘
+ * </pre>
+ */
+public final class RaftNode
+{
+    /** No campaign lasts longer, whatever the settings are. */
+    static final long MAX_CAMPAIGN_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_HELD = 64;
+    /** Campaigns that fail last up to this many timeouts, so that slow disks can store their votes. */
+    private static final int MAX_BACKOFF = 4;
+
+    /**
+     * The constants of a member.
+     *
+     * @param id        of the member.
+     * @param isDurable whether records count when they are forced, or already when they are received.
+     * @param timeoutNs least silence of the leader before an election.
+     */
+    public record Config(int id, boolean isDurable, long timeoutNs)
+    {
+    }
+
+    /** Carries out the decisions. No method may call the node's events. */
+    public interface Effects
+    {
+        /** Send a message, or drop it. */
+        void send(int memberId, RaftMessage message);
+
+        /** Start to force a vote, and call {@link RaftNode#onStored} afterwards. */
+        void store(Vote vote);
+
+        /** Role, term or leader have changed. */
+        void onTransition(String reason);
+    }
+
+    private record Held(int memberId, RaftMessage message)
+    {
+    }
+
+    private final RaftMessage outgoing = new RaftMessage();
+    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final Config config;
+    private final RaftLog log;
+    private final RandomGenerator random;
+    private final Effects effects;
+    private final long recoveryId;
+    private RaftRole role = RaftRole.FOLLOWER;
+    private Vote vote;
+    private boolean isStored = true;
+    private int leaderId;
+    private Leadership leadership;
+    private Quorum grants;
+    private long campaign;
+    private int failedCampaigns;
+    private long nowNs;
+    private long lastBeatNs;
+    private long deadlineNs;
+
+    /** A follower whose vote is stored. */
+    public RaftNode(
+        final Config config,
+        final RaftLog log,
+        final Vote vote,
+        final RandomGenerator random,
+        final Effects effects,
+        final long nowNs)
+    {
+        this.config = config;
+        this.log = log;
+        this.vote = vote;
+        this.random = random;
+        this.effects = effects;
+        this.nowNs = nowNs;
+        recoveryId = random.nextLong() | 1;
+        // Grants for the last start of this member may still arrive.
+        campaign = random.nextLong(Long.MAX_VALUE / 2);
+        restartTimer();
+    }
+
+    public RaftRole role()
+    {
+        return role;
+    }
+
+    public long term()
+    {
+        return vote.term();
+    }
+
+    /** Of this term; 0 if none is known or it is silent. */
+    public int leaderId()
+    {
+        return leaderId;
+    }
+
+    /** The leader whose log may be fetched and acknowledged now; otherwise 0. */
+    public int followedId()
+    {
+        return RaftRole.FOLLOWER == role && isStored ? leaderId : 0;
+    }
+
+    /** Null unless this member leads. */
+    public Leadership leadership()
+    {
+        return leadership;
+    }
+
+    public boolean isRecovering()
+    {
+        return vote.isRecovering();
+    }
+
+    /** Time has passed, or the log or the progress of a follower has changed. */
+    public void onTick(final long newNowNs)
+    {
+        advance(newNowNs);
+        if (RaftRole.LEADER == role)
+        {
+            lead();
+        }
+        else if (isStored && nowNs - deadlineNs >= 0)
+        {
+            if (log.members().isVoter(config.id()))
+            {
+                campaign(RaftRole.PRE_CANDIDATE, Type.PRE_VOTE, "no leader has sent heartbeats");
+            }
+            else
+            {
+                transition(RaftRole.FOLLOWER, 0, "no leader has sent heartbeats");
+            }
+        }
+    }
+
+    /** A vote of {@link Effects#store} is on the disk; older ones may be left out. */
+    public void onStored(final Vote stored, final long newNowNs)
+    {
+        if (stored == vote && !isStored)
+        {
+            advance(newNowNs);
+            isStored = true;
+            for (Held next = held.poll(); null != next; next = held.poll())
+            {
+                effects.send(next.memberId, next.message);
+            }
+            if (RaftRole.CANDIDATE == role)
+            {
+                restartTimer();
+                onGrant(config.id(), campaign, ownRecoveryId());
+            }
+        }
+    }
+
+    /** A message of another member has arrived. */
+    public void onMessage(final int senderId, final RaftMessage message, final long newNowNs)
+    {
+        advance(newNowNs);
+        if (!acceptTerm(senderId, message))
+        {
+            return;
+        }
+
+        switch (message.type)
+        {
+            case PRE_VOTE -> onPreVote(senderId, message);
+            case VOTE, TRANSFER_VOTE -> onVote(senderId, message);
+            case PRE_VOTE_GRANT, VOTE_GRANT -> onGrant(senderId, message.round, message.recoveryId);
+            case BEAT -> onBeat(senderId, message);
+            case BEAT_REPLY -> onBeatReply(senderId, message.round, message.recoveryId);
+            case TRANSFER -> onTransfer(senderId);
+            default ->
+            {
+                // Only its term matters.
+            }
+        }
+    }
+
+    /** Stop leading, and let the other members campaign first. */
+    public void resign(final String reason)
+    {
+        transition(RaftRole.FOLLOWER, 0, reason);
+        deadlineNs += config.timeoutNs();
+    }
+
+    /** After a pause of this process the silence of the others proves nothing. */
+    private void advance(final long newNowNs)
+    {
+        if (newNowNs - nowNs > config.timeoutNs() / 2 && 0 != leaderId)
+        {
+            deadlineNs += newNowNs - nowNs - config.timeoutNs() / 2;
+        }
+        nowNs = newNowNs;
+    }
+
+    /** Adopt a newer term; returns whether the message is to be handled. */
+    private boolean acceptTerm(final int senderId, final RaftMessage message)
+    {
+        final boolean hasLeader = RaftRole.LEADER == role || 0 != leaderId && nowNs - lastBeatNs < config.timeoutNs();
+        if (hasLeader && (Type.PRE_VOTE == message.type || Type.VOTE == message.type))
+        {
+            return false;
+        }
+        if (message.term < term() && Type.PRE_VOTE_GRANT != message.type)
+        {
+            send(senderId, Type.NEWER_TERM, 0, 0);
+            return false;
+        }
+        if (message.term > term() && Type.PRE_VOTE != message.type)
+        {
+            store(new Vote(message.term, 0, isRecovering()));
+            transition(RaftRole.FOLLOWER, 0, "another member has a newer term");
+        }
+
+        return true;
+    }
+
+    private void onPreVote(final int senderId, final RaftMessage request)
+    {
+        if (log.isCoveredBy(request.lastTerm, request.position))
+        {
+            send(senderId, Type.PRE_VOTE_GRANT, request.round, ownRecoveryId());
+        }
+    }
+
+    private void onVote(final int senderId, final RaftMessage request)
+    {
+        if (0 == vote.candidateId() && log.isCoveredBy(request.lastTerm, request.position))
+        {
+            store(new Vote(term(), senderId, isRecovering()));
+            transition(RaftRole.FOLLOWER, 0, "it has voted for another member");
+            send(senderId, Type.VOTE_GRANT, request.round, ownRecoveryId());
+        }
+    }
+
+    private void onGrant(final int senderId, final long round, final long senderRecoveryId)
+    {
+        if (null == grants || round != campaign || nowNs - deadlineNs >= 0)
+        {
+            return;
+        }
+
+        grants.of(senderId).round = round;
+        grants.of(senderId).isCounted = 0 == senderRecoveryId;
+        if (grants.reached(log.members(), Quorum.ROUND) == round)
+        {
+            if (RaftRole.PRE_CANDIDATE == role)
+            {
+                campaign(RaftRole.CANDIDATE, Type.VOTE, "a quorum has no leader");
+            }
+            else
+            {
+                transition(RaftRole.LEADER, config.id(), "a quorum has voted for it");
+            }
+        }
+    }
+
+    private void onBeat(final int senderId, final RaftMessage beat)
+    {
+        if (leaderId != senderId)
+        {
+            transition(RaftRole.FOLLOWER, senderId, "the leader sends heartbeats");
+        }
+        lastBeatNs = nowNs;
+        restartTimer();
+        endRecovery(beat.recoveryId);
+        send(senderId, Type.BEAT_REPLY, beat.round, ownRecoveryId());
+    }
+
+    private void onBeatReply(final int senderId, final long round, final long senderRecoveryId)
+    {
+        if (null != leadership && leadership.onBeatReply(senderId, round, senderRecoveryId, nowNs))
+        {
+            restartTimer();
+        }
+    }
+
+    private void onTransfer(final int senderId)
+    {
+        if (leaderId == senderId && !isRecovering() && log.members().isVoter(config.id()))
+        {
+            campaign(RaftRole.CANDIDATE, Type.TRANSFER_VOTE, "the leader hands over");
+        }
+    }
+
+    private void endRecovery(final long completedId)
+    {
+        if (isRecovering() && recoveryId == completedId)
+        {
+            // A lost vote of this term must not be given again.
+            store(new Vote(term(), 0 == vote.candidateId() ? leaderId : vote.candidateId(), false));
+        }
+    }
+
+    private void lead()
+    {
+        final long round = leadership.pollRound(nowNs);
+        if (round > 0)
+        {
+            final List<Member> members = log.members().all();
+            for (int i = 0; i < members.size(); i++)
+            {
+                send(members.get(i).id(), Type.BEAT, round, leadership.completedRecovery(members.get(i).id()));
+            }
+            endRecovery(leadership.completedRecovery(config.id()));
+            onBeatReply(config.id(), round, ownRecoveryId());
+        }
+        leadership.commit();
+
+        final int successorId = leadership.pollSuccessor(nowNs);
+        if (0 != successorId)
+        {
+            send(successorId, Type.TRANSFER, 0, 0);
+        }
+        if (nowNs - deadlineNs >= 0)
+        {
+            transition(RaftRole.FOLLOWER, 0, "no quorum has answered its heartbeats");
+        }
+    }
+
+    private void campaign(final RaftRole newRole, final Type request, final String reason)
+    {
+        if (RaftRole.CANDIDATE == newRole)
+        {
+            store(new Vote(term() + 1, config.id(), isRecovering()));
+        }
+        transition(newRole, 0, reason);
+        campaign++;
+        for (final Member member : log.members().all())
+        {
+            if (member.isVoter())
+            {
+                send(member.id(), request, campaign, 0);
+            }
+        }
+        if (RaftRole.PRE_CANDIDATE == newRole)
+        {
+            onGrant(config.id(), campaign, ownRecoveryId());
+        }
+    }
+
+    private void transition(final RaftRole newRole, final int newLeaderId, final String reason)
+    {
+        failedCampaigns = 0 != newLeaderId ? 0 : failedCampaigns + (RaftRole.CANDIDATE == role ? 1 : 0);
+        role = newRole;
+        leaderId = newLeaderId;
+        leadership = RaftRole.LEADER == role ? new Leadership(config, log, nowNs) : null;
+        grants = RaftRole.PRE_CANDIDATE == role || RaftRole.CANDIDATE == role ? new Quorum() : null;
+        restartTimer();
+        effects.onTransition(reason);
+    }
+
+    private void restartTimer()
+    {
+        final int timeouts = switch (role)
+        {
+            case LEADER -> 2;
+            case CANDIDATE -> Math.min(1 + failedCampaigns, MAX_BACKOFF);
+            default -> 1;
+        };
+        final long durationNs = timeouts * config.timeoutNs() + random.nextLong(config.timeoutNs() / 2);
+        deadlineNs = nowNs + (RaftRole.CANDIDATE == role ? Math.min(durationNs, MAX_CAMPAIGN_NS) : durationNs);
+    }
+
+    private long ownRecoveryId()
+    {
+        return isRecovering() ? recoveryId : 0;
+    }
+
+    private void store(final Vote newVote)
+    {
+        vote = newVote;
+        isStored = false;
+        effects.store(newVote);
+    }
+
+    private void send(final int memberId, final Type type, final long round, final long namedRecoveryId)
+    {
+        if (config.id() == memberId)
+        {
+            return;
+        }
+
+        outgoing.type = type;
+        outgoing.term = term();
+        outgoing.lastTerm = log.lastTerm();
+        outgoing.position = log.endPosition();
+        outgoing.round = round;
+        outgoing.recoveryId = namedRecoveryId;
+        if (isStored)
+        {
+            effects.send(memberId, outgoing);
+        }
+        else if (held.size() < MAX_HELD)
+        {
+            held.add(new Held(memberId, outgoing.copy()));
+        }
+    }
+}

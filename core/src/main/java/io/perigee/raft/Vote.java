@@ -1,0 +1,20 @@
+package io.perigee.raft;
+
+/**
+ * The state that a member forces to its disk before it sends any message.
+ *
+ * @param term         highest that the member has seen.
+ * @param candidateId  that has its vote in that term; 0 for none.
+ * @param isRecovering whether it may have lost votes or acknowledged records, and so counts for no majority.
+ */
+public record Vote(long term, int candidateId, boolean isRecovering)
+{
+    /** Of a member with an empty disk. */
+    public static final Vote NONE = new Vote(0, 0, true);
+
+    /** The same vote after a loss of data. */
+    public Vote recovering()
+    {
+        return new Vote(term, candidateId, true);
+    }
+}
