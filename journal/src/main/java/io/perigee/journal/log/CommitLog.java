@@ -1,6 +1,7 @@
 package io.perigee.journal.log;
 
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
@@ -237,6 +238,39 @@ public final class CommitLog implements AutoCloseable
     public long usablePosition()
     {
         return usablePosition.getAcquire();
+    }
+
+    /**
+     * Cut off all records from a position on, durable ones too. A crash leaves all of them or none. For the
+     * housekeeping agent, while appender and flusher are not used; readers stay before the position.
+     *
+     * @param position start of a record after the checkpoint, and not inside a batch.
+     */
+    public void cut(final long position)
+    {
+        final long endPosition = appendPosition.get();
+        flusher.force(position);
+        try (LogReader reader = newReader())
+        {
+            if (reader.verifiedAt(position) <= 0)
+            {
+                throw new JournalException(JournalException.Kind.CORRUPT,
+                    reader.fileName(position) + " has no valid record at position " + position + ", where it is cut");
+            }
+            appender.rewind(position, reader.buffer(), reader.offset());
+        }
+
+        final Checkpoint last = checkpoints.current();
+        final Checkpoint lowered = new Checkpoint(position, last.minPosition(), last.checkpointPosition(), last.crc(),
+            last.term(), last.storeTimestampMs(), Checkpoint.NO_TRUNCATION, false);
+        checkpoints.rewrite(lowered.truncatingAt(position));
+        new LogTruncation().truncate(segments.segments(), position, flusher.forcedPosition());
+        window.restart(position, endPosition, segments.segmentAt(position));
+        appender.forgetReservation();
+        flusher.rewind(position);
+        // Into both slots: if one is damaged later, the other one must not repeat the cut.
+        checkpoints.rewrite(lowered);
+        checkpoints.rewrite(lowered);
     }
 
     /**

@@ -211,6 +211,7 @@ public final class LogAppender
         header.moveTo(offset, 0, lastCrc);
         buffer.putBytes(offset + begin, source, sourceOffset + begin, length - begin);
         lastCrc = RecordLayout.crc(source, sourceOffset);
+        lastOffset = offset;
         header.publish(length, lastCrc, DurableMark.encode(durablePosition, lastCrc));
         moveTo(position + length);
         return true;
@@ -255,15 +256,25 @@ public final class LogAppender
         }
 
         final int offset = window.offset(firstPosition);
-        lastCrc = RecordLayout.prevCrc(buffer, offset);
-        lastStoreTimestampMs = RecordLayout.storeTimestampMs(buffer, offset);
-        final int length = (int)(position - firstPosition);
-        final int lengthToEnd = Math.min(length, segmentLength - offset);
-        buffer.setMemory(offset, lengthToEnd, (byte)0);
-        buffer.setMemory(0, length - lengthToEnd, (byte)0);
+        final long oldPosition = position;
+        rewind(firstPosition, buffer, offset);
+        window.erase(firstPosition, oldPosition);
+    }
+
+    /** Continue in the place of a record. */
+    void rewind(final long recordPosition, final DirectBuffer record, final int offset)
+    {
+        lastCrc = RecordLayout.prevCrc(record, offset);
+        lastStoreTimestampMs = RecordLayout.storeTimestampMs(record, offset);
         lastOffset = NOT_READY;
-        segmentEnd = (firstPosition & -segmentLength) + segmentLength;
-        moveTo(firstPosition);
+        segmentEnd = (recordPosition & -segmentLength) + segmentLength;
+        moveTo(recordPosition);
+    }
+
+    /** The window has started again. */
+    void forgetReservation()
+    {
+        reserved = 0;
     }
 
     /** Fill the rest of the segment and go to the next one. */

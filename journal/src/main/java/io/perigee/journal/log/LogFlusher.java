@@ -100,6 +100,13 @@ public final class LogFlusher implements AutoCloseable
         }
     }
 
+    /** Continue at the position of a cut. */
+    void rewind(final long position)
+    {
+        forcedPosition = position;
+        segment = null;
+    }
+
     private void open(final long position)
     {
         if (null == segment || position >= segment.endPosition())

@@ -159,7 +159,7 @@ final class LogRecovery
         {
             // Recorded first, as an incomplete truncation looks like rot.
             checkpoints.replace(newCheckpoint.truncatingAt(tail.position()));
-            new LogTruncation().truncate(files.segments(), tail.position());
+            new LogTruncation().truncate(files.segments(), tail.position(), NO_LIMIT);
         }
         map();
         rewriteTail();
@@ -317,7 +317,7 @@ final class LogRecovery
     {
         final long position = RecordLayout.nextPosition(tail.position(), segmentLength);
         final long acceptLossFrom = context.get(ACCEPT_LOSS_FROM);
-        if (isTruncating() && tail.position() == known.truncatePosition())
+        if (isTruncating() && position == RecordLayout.nextPosition(known.truncatePosition(), segmentLength))
         {
             return false;
         }

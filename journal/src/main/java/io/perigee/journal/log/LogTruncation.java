@@ -20,25 +20,25 @@ final class LogTruncation
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(StoragePages.PAGE_LENGTH);
 
     /**
-     * Fill everything after a position with zeros, and force it. Pages that are zero already are not written.
+     * Fill a range of the log with zeros, and force it. Pages that are zero already are not written.
      *
      * @param files    of the log, in order.
      * @param position new end of the log.
      */
-    void truncate(final LogSegment[] files, final long position)
+    void truncate(final LogSegment[] files, final long position, final long endPosition)
     {
         for (final LogSegment segment : files)
         {
             if (segment.endPosition() > position)
             {
-                truncate(segment.file(), Math.max(0, position - segment.startPosition()));
+                truncate(segment.file(), Math.max(0, position - segment.startPosition()),
+                    Math.min(segment.file().lengthBytes(), endPosition - segment.startPosition()));
             }
         }
     }
 
-    private void truncate(final StorageFile file, final long from)
+    private void truncate(final StorageFile file, final long from, final long length)
     {
-        final long length = file.lengthBytes();
         long begin = from;
         while (begin < length)
         {

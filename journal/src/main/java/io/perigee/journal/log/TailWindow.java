@@ -38,7 +38,8 @@ public final class TailWindow implements AutoCloseable
     private final MappedRegion region;
     private final UnsafeBuffer buffer;
     private final int length;
-    private final long startPosition;
+    /** Of this process, or of the last cut. */
+    private volatile long startPosition;
     /** The appender may write up to here. Set before it does, so that readers notice what they have lost. */
     private final AtomicLong reservedPosition = new AtomicLong();
     /** End of the records that are in the segments. The flusher writes the page there again. */
@@ -174,6 +175,26 @@ public final class TailWindow implements AutoCloseable
         }
     }
 
+    /** Start again at a position, and erase the records from there on durably. The segments hold all before it. */
+    void restart(final long position, final long endPosition, final LogSegment segment)
+    {
+        startPosition = position;
+        reservedPosition.set(position);
+        writtenPosition.set(position);
+        erase(position, endPosition);
+        copyPage(segment);
+        force();
+    }
+
+    /** Fill a range with zeros. */
+    void erase(final long position, final long endPosition)
+    {
+        final int erasedLength = (int)Math.min(length, endPosition - position);
+        final int lengthToEnd = Math.min(erasedLength, length - offset(position));
+        buffer.setMemory(offset(position), lengthToEnd, (byte)0);
+        buffer.setMemory(0, erasedLength - lengthToEnd, (byte)0);
+    }
+
     StorageFile file()
     {
         return file;
@@ -265,13 +286,14 @@ public final class TailWindow implements AutoCloseable
         return Math.max(firstPosition(), Math.min(leavingPosition, StoragePages.alignDown(writtenPosition())));
     }
 
-    /** Bring pages of the first lap into memory, so that the appender meets no page fault. They must be free. */
+    /** Bring pages of the first lap into memory, so that the appender meets no page fault. */
     void touch(final long fromPosition, final long toPosition)
     {
         final long end = Math.min(toPosition, StoragePages.alignDown(startPosition) + length);
         for (long page = fromPosition; page < end; page += StoragePages.PAGE_LENGTH)
         {
-            buffer.putByte(offset(page), (byte)0);
+            // Changes nothing: after a cut the page may be in use.
+            buffer.getAndAddInt(offset(page), 0);
         }
     }
 
