@@ -2,8 +2,8 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="9"
-                   semanticVersion="0.9"
+                   version="10"
+                   semanticVersion="0.10"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
   <types>
@@ -32,10 +32,11 @@
   <sbe:message name="Connect" id="1" description="Client opens a session on a lane">
     <field name="incarnation" id="1" type="int64" description="Chosen by the client, new at every connect"/>
     <field name="protocolVersion" id="2" type="int32" description="major &lt;&lt; 16 | minor"/>
-    <field name="lane" id="3" type="int32" description="1 request, 2 delivery"/>
+    <field name="lane" id="3" type="int32" description="1 request, 2 delivery, 3 peer"/>
     <field name="maxInFlight" id="4" type="int32" description="Requests the client wishes to have unanswered"/>
     <field name="sessionTimeoutMs" id="5" type="int32" description="Silence after which either side ends the session"/>
     <field name="previousSessionId" id="8" type="int64" sinceVersion="2" description="Session that the client had on this lane before, 0 if none"/>
+    <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
     <data name="clientId" id="6" type="text"/>
     <data name="clientVersion" id="7" type="text"/>
   </sbe:message>
@@ -53,6 +54,8 @@
     <field name="maxAttributesLengthBytes" id="12" type="int32" sinceVersion="2" description="Longest keys and properties of a message together"/>
     <field name="logId" id="13" type="int64" sinceVersion="4" description="Identity of the broker's log: positions, offsets and terms mean something only in it"/>
     <field name="brokerId" id="20" type="int32" sinceVersion="9" description="0 for a master"/>
+    <field name="memberCount" id="30" type="int32" sinceVersion="10" description="Of the Raft group; 0 without one"/>
+    <field name="leaderId" id="31" type="int32" sinceVersion="10" description="Member that leads it; 0 if none is known"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
   </sbe:message>
@@ -111,6 +114,8 @@
   <sbe:message name="SendAck" id="13" description="Results of sends; a run of equal strides takes one row">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
+    <field name="level" id="30" type="int32" sinceVersion="10" description="What an acknowledgement means: 0 durable, 1 replicated, 2 leader"/>
+    <field name="reserved" id="31" type="int32" sinceVersion="10"/>
     <group name="results" id="3" dimensionType="groupSizeEncoding">
       <field name="requestSequence" id="4" type="int64" description="Sequence of the first Send (or SendBatch) of the run"/>
       <field name="position" id="5" type="int64" description="Log position of the first record"/>
@@ -457,6 +462,7 @@
       <field name="requestPort" id="11" type="int32"/>
       <field name="controlPort" id="12" type="int32"/>
       <field name="cluster" id="19" type="clusterName" sinceVersion="6" description="Of the broker"/>
+      <field name="memberId" id="30" type="int32" sinceVersion="10" description="In its Raft group; 0 without one"/>
       <data name="brokerName" id="13" type="text"/>
       <data name="host" id="14" type="text"/>
       <data name="driverDirectory" id="15" type="text"/>
@@ -478,6 +484,7 @@
     <field name="cluster" id="21" type="clusterName" sinceVersion="6" description="Letters, digits, '-' and '_'; empty for DefaultCluster"/>
     <field name="lineage" id="22" type="int64" sinceVersion="9" description="Equal for logs that promotions have made from one log"/>
     <field name="epoch" id="23" type="int64" sinceVersion="9" description="Of the last promotion; higher for later ones"/>
+    <field name="leaderTerm" id="30" type="int64" sinceVersion="10" description="Last term in which this member of a Raft group has led, or 0; -1 for other brokers"/>
     <group name="topics" id="11" dimensionType="groupSizeEncoding">
       <field name="topicId" id="12" type="int32"/>
       <field name="readQueueCount" id="13" type="int32"/>
@@ -532,6 +539,10 @@
     <field name="limitPosition" id="6" type="int64" description="Credit: up to where the master may send"/>
     <field name="lastCrc" id="7" type="int32" description="Of the record before"/>
     <field name="brokerId" id="8" type="int32" description="Of a slave that counts for acknowledgements and takes readers; otherwise 0"/>
+    <field name="fetchId" id="30" type="int64" sinceVersion="10" description="On the peer lane, where a fetch replaces the one before; otherwise 0"/>
+    <field name="term" id="31" type="int64" sinceVersion="10" description="In which the receiver must lead, on the peer lane"/>
+    <field name="damagedPosition" id="32" type="int64" sinceVersion="10" description="Of a record that has arrived damaged; otherwise -1"/>
+    <field name="checksum" id="33" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
   </sbe:message>
 
   <sbe:message name="LogBytes" id="81" sinceVersion="9" description="The next bytes of the log, which may end inside a record; the first frame accepts the fetch">
@@ -540,6 +551,8 @@
     <field name="position" id="3" type="int64" description="Of the first byte"/>
     <field name="durablePosition" id="4" type="int64" description="Of the master"/>
     <field name="visiblePosition" id="5" type="int64" description="Up to where the slave may deliver messages"/>
+    <field name="fetchId" id="30" type="int64" sinceVersion="10" description="As in LogFetch"/>
+    <field name="checksum" id="31" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
     <data name="bytes" id="6" type="bytes" description="Within one segment; may be empty"/>
   </sbe:message>
 
@@ -548,6 +561,9 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="position" id="3" type="int64" description="End of the batches that it has appended"/>
     <field name="limitPosition" id="4" type="int64" description="Up to where the master may send"/>
+    <field name="fetchId" id="30" type="int64" sinceVersion="10" description="As in LogFetch"/>
+    <field name="durablePosition" id="31" type="int64" sinceVersion="10" description="Of a follower"/>
+    <field name="checksum" id="32" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
   </sbe:message>
 
   <sbe:message name="LogRefusal" id="83" sinceVersion="9" description="The master does not serve a fetch, or not any more">
@@ -555,6 +571,10 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="durablePosition" id="3" type="int64" description="Of the master"/>
     <field name="status" id="4" type="int32"/>
+    <field name="fetchId" id="30" type="int64" sinceVersion="10" description="As in LogFetch"/>
+    <field name="conflictTerm" id="31" type="int64" sinceVersion="10" description="Highest of the leader that is not above the last of the follower; -1 if unknown"/>
+    <field name="conflictEndPosition" id="32" type="int64" sinceVersion="10" description="End of that term"/>
+    <field name="checksum" id="33" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
   </sbe:message>
 
   <sbe:message name="SnapshotFetch" id="84" sinceVersion="9" description="A slave asks for the identity of the log and its newest snapshot; answered by SnapshotPart or LogRefusal">
@@ -590,5 +610,68 @@
     <field name="role" id="9" type="int32" description="0 master, 1 slave, 2 mirror"/>
     <field name="requiredSlaves" id="10" type="int32" description="Of a master"/>
     <field name="peerCount" id="11" type="int32" description="Slaves that a master counts; 1 for a slave that follows its master"/>
+  </sbe:message>
+
+  <!-- Raft. -->
+  <sbe:message name="PeerHello" id="90" sinceVersion="10" description="A member identifies itself on the peer lane">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="receiverId" id="3" type="int32" description="Member that it expects at this address"/>
+    <field name="level" id="4" type="int32" description="As in SendAck"/>
+    <field name="segmentLengthBytes" id="5" type="int32"/>
+    <field name="formatVersion" id="6" type="int32" description="Highest version of the records that it supports"/>
+    <data name="sender" id="7" type="text" description="ID=HOST:PORT"/>
+    <data name="members" id="8" type="text" description="As configured"/>
+  </sbe:message>
+
+  <sbe:message name="PeerMessage" id="91" sinceVersion="10" description="Votes and heartbeats; a reply travels in the session that its sender has opened">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="logId" id="3" type="int64" description="0 while the log is empty"/>
+    <field name="term" id="4" type="int64"/>
+    <field name="lastTerm" id="5" type="int64" description="Of the last record"/>
+    <field name="position" id="6" type="int64" description="End of the log"/>
+    <field name="round" id="7" type="int64" description="Number of a heartbeat or campaign"/>
+    <field name="recoveryId" id="8" type="int64" description="Not 0 from a recovering member, and in the heartbeat that ends its recovery"/>
+    <field name="kind" id="9" type="int32" description="0 pre-vote, 1 its grant, 2 vote, 3 vote after a transfer, 4 their grant, 5 heartbeat, 6 its reply, 7 transfer, 8 newer term"/>
+    <field name="checksum" id="10" type="int64" description="Of the fields between the sequence and this one"/>
+  </sbe:message>
+
+  <sbe:message name="LeaderNotice" id="92" sinceVersion="10" description="The broker leads now, and a standby session has become an ordinary one">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="term" id="3" type="int64"/>
+    <field name="memberCount" id="4" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="MemberRequest" id="93" sinceVersion="10" description="Queries or changes a Raft group, on the request lane; answered by MemberReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="action" id="3" type="int32" description="0 query, 1 promote a learner, 3 add a learner, 4 remove, 5 transfer the leadership"/>
+    <field name="memberId" id="4" type="int32"/>
+    <data name="address" id="5" type="text" description="HOST:PORT of a new member"/>
+  </sbe:message>
+
+  <sbe:message name="MemberReply" id="94" sinceVersion="10" description="The state of a member">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="term" id="4" type="int64"/>
+    <field name="appendPosition" id="5" type="int64"/>
+    <field name="durablePosition" id="6" type="int64"/>
+    <field name="commitPosition" id="7" type="int64"/>
+    <field name="status" id="8" type="int32"/>
+    <field name="memberId" id="9" type="int32"/>
+    <field name="leaderId" id="10" type="int32" description="0 if none is known"/>
+    <field name="recovering" id="11" type="int32" description="1 if it counts for no majority"/>
+    <field name="level" id="12" type="int32" description="As in SendAck"/>
+    <field name="formatVersion" id="13" type="int32" description="That the group uses"/>
+    <group name="elections" id="20" dimensionType="groupSizeEncoding">
+      <field name="term" id="21" type="int64"/>
+      <field name="timestampMs" id="22" type="int64"/>
+      <field name="leaderId" id="23" type="int32"/>
+    </group>
+    <data name="members" id="15" type="text" description="ID=HOST:PORT, with /learner if it is one, separated by commas"/>
+    <data name="explanation" id="16" type="text" description="Of a refusal"/>
   </sbe:message>
 </sbe:messageSchema>

@@ -140,7 +140,8 @@ final class ProductionCode
             "storage.StorageFile",
             "storage.StorageIo",
             "storage.StorageLock",
-            "storage.StoragePages")))
+            "storage.StoragePages",
+            "storage.TwoSlotFile")))
         .as("the journal's API");
 
     private ProductionCode()

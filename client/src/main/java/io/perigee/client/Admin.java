@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaRole;
 
@@ -241,6 +242,17 @@ public interface Admin extends AutoCloseable
      * Describe the master or slave that this admin is connected to.
      */
     Replica describeReplica();
+
+    /**
+     * Query a member of a Raft group, or change the group at its leader. A transfer returns when it has started,
+     * the other changes when they are committed.
+     *
+     * @param action   of {@link ReplicaAction}: QUERY, ADD_MEMBER, PROMOTE, REMOVE_MEMBER or TRANSFER_LEADER.
+     * @param memberId that the change concerns.
+     * @param address  HOST:PORT of a member that is added; otherwise empty.
+     * @return the state of the member that has answered.
+     */
+    MemberState members(int action, int memberId, String address);
 
     /**
      * Make the slave of {@link PerigeeClient#admin(BrokerInfo)} the master. It refuses while it reaches its master.

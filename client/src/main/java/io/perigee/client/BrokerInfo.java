@@ -11,12 +11,13 @@ import java.util.Map;
  *
  * @param name            of the broker's group.
  * @param cluster         of the broker.
- * @param brokerId        0 is the master; slaves have others.
+ * @param brokerId        0 is the master or leader; slaves have others.
  * @param term            of the master.
  * @param readQueueCount  readable queues of the requested topic.
  * @param writeQueueCount writable queues of the requested topic.
  * @param permission      of the topic: 4 read, 2 write.
  * @param address         of its links.
+ * @param memberId        in its Raft group; 0 without one.
  */
 public record BrokerInfo(
     String name,
@@ -26,8 +27,36 @@ public record BrokerInfo(
     int readQueueCount,
     int writeQueueCount,
     int permission,
-    BrokerAddress address)
+    BrokerAddress address,
+    int memberId)
 {
+    /** A broker without a Raft group. */
+    public BrokerInfo(
+        final String name,
+        final String cluster,
+        final int brokerId,
+        final long term,
+        final int readQueueCount,
+        final int writeQueueCount,
+        final int permission,
+        final BrokerAddress address)
+    {
+        this(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address, 0);
+    }
+
+    /** The same member in another role and term. */
+    public BrokerInfo as(final int newBrokerId, final long newTerm)
+    {
+        return new BrokerInfo(
+            name, cluster, newBrokerId, newTerm, readQueueCount, writeQueueCount, permission, address, memberId);
+    }
+
+    /** The number that stays with this replica when a Raft group elects another leader. */
+    public int replicaId()
+    {
+        return 0 == memberId ? brokerId : memberId;
+    }
+
     /** Whether this replica is the master of its name, which accepts messages. */
     public boolean isMaster()
     {

@@ -158,7 +158,7 @@ public final class PerigeeClient implements AutoCloseable
      */
     public Admin admin(final BrokerInfo replica)
     {
-        return new BrokerAdmin(context, replica.name(), replica.brokerId(), this::addSubscriber);
+        return new BrokerAdmin(context, replica.name(), replica.replicaId(), this::addSubscriber);
     }
 
     /**

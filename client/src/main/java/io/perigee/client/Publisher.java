@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
@@ -179,6 +180,9 @@ public interface Publisher extends AutoCloseable
      * @return null as long as none was found.
      */
     BrokerInfo broker();
+
+    /** The level that the last answer has named; null before the first one, and with a broker before version 10. */
+    AckLevel ackLevel();
 
     /**
      * Number of sends that wait for an answer.

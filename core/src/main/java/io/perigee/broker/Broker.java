@@ -24,20 +24,17 @@ import io.perigee.broker.delivery.Dispatcher;
 import io.perigee.broker.delivery.WakeQueue;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.TopicTable;
-import io.perigee.broker.replication.LogFetcher;
 import io.perigee.broker.replication.LogShipper;
-import io.perigee.broker.replication.SlaveConductor;
+import io.perigee.broker.replication.RaftReplica;
 import io.perigee.broker.request.AckStage;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Ingress;
 import io.perigee.broker.request.LargePayloadPool;
-import io.perigee.broker.request.LogSequencer;
 import io.perigee.broker.request.MessageAppender;
 import io.perigee.broker.request.MetadataCoordinator;
 import io.perigee.broker.request.RequestAdapter;
 import io.perigee.broker.request.ResponsePublisher;
 import io.perigee.broker.request.SendAdapter;
-import io.perigee.broker.request.SlaveSequencer;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.session.SessionPublisher;
@@ -75,7 +72,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import static io.perigee.broker.config.BrokerContext.THREADING;
 
 /**
- * A master or slave: one log with its topics, groups and sessions. {@link #launch(BrokerContext)} recovers the log
+ * A master, slave or member of a Raft group:
+ * one log with its topics, groups and sessions. {@link #launch(BrokerContext)} recovers the log
  * and starts the agents; {@link #close()} stops them and forces what is left.
  * <p>
  * Thread-safe unless a method says otherwise.
@@ -92,10 +90,7 @@ public final class Broker implements AutoCloseable
     private final AgentScheduler scheduler;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
-    /** Null on a slave. */
-    private LogSequencer sequencer;
-    /** Null on a master. */
-    private SlaveConductor slave;
+    private final BrokerRole role;
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
@@ -118,6 +113,7 @@ public final class Broker implements AutoCloseable
         ctx.counters().snapshotPosition().setRelease(recovery.startPosition());
         recovery.restore(metadata, consumeQueues);
         consumeQueues.log(commitLog);
+        role = new BrokerRole(ctx, commitLog);
         startPosition = commitLog.recoveredPosition();
         ctx.positions().term(new Term(Math.max(commitLog.lastTerm() + 1, secondsSince2026(ctx.epochClock()))));
         try
@@ -191,7 +187,8 @@ public final class Broker implements AutoCloseable
      */
     public boolean isReady()
     {
-        return ctx.positions().commit().get() >= ctx.positions().term().readyPosition();
+        return ctx.positions().commit().get() >= ctx.positions().term().readyPosition() &&
+            (!ctx.replica().isMember() || ctx.positions().append().get() > 0);
     }
 
     /**
@@ -206,11 +203,12 @@ public final class Broker implements AutoCloseable
 
     /**
      * End the term and begin another one, as an election would. Records that are not committed are cut off, requests
-     * that wait for them are answered "outcome unknown", and clients connect again.
+     * that wait for them are answered "outcome unknown", and clients connect again. The leader of a Raft group hands over
+     * instead, now and after any further election.
      */
     public void endTerm()
     {
-        sequencer.endTerm();
+        role.endTerm();
     }
 
     /**
@@ -245,10 +243,17 @@ public final class Broker implements AutoCloseable
             .address(ctx.transport().address())
             .term(() -> isReady() ? term() : 0)
             .logId(this::logId)
+            .leaderTerm(() -> ctx.replica().isMember() ? ctx.replica().leaderTerm : -1)
             .lineage(new Lineage(lineage, commitLog.identity().epoch()))
             .replacedHandler(this::onReplaced)
             .brokerName(ctx.get(BrokerContext.NAME))
             .brokerId(ctx.replica().brokerId());
+    }
+
+    /** The leader of the broker's Raft group; 0 if none is known. */
+    public int leaderId()
+    {
+        return ctx.replica().leaderId;
     }
 
     public ReplicaRole role()
@@ -287,13 +292,24 @@ public final class Broker implements AutoCloseable
             isClosed = true;
             // An interrupted thread would not wait for the agents, and would close each file that it writes to.
             final boolean wasInterrupted = Thread.interrupted();
-            CloseHelper.closeAll(ctx.errorHandler(), scheduler, requestAcceptor, deliveryAcceptor,
+            CloseHelper.closeAll(ctx.errorHandler(), scheduler, requestAcceptor, deliveryAcceptor, role,
                 (AutoCloseable)this::makeLastCheckpoint, keyIndex, consumeQueues, commitLog);
             if (wasInterrupted)
             {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Null without a Raft group. */
+    RaftReplica raft()
+    {
+        return role.raft();
+    }
+
+    CommitLog log()
+    {
+        return commitLog;
     }
 
     private void onReplaced()
@@ -336,8 +352,9 @@ public final class Broker implements AutoCloseable
         }
 
         final BrokerPositions positions = ctx.positions();
-        final long end = positions.append().get();
-        if (null != checkpointer && isReady() && end == positions.durable().get())
+        // The end of a member's log may still be cut.
+        final long end = (ctx.replica().isMember() ? positions.commit() : positions.append()).get();
+        if (null != checkpointer && isReady() && end <= positions.durable().get())
         {
             positions.commit().set(end);
             while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition))
@@ -403,13 +420,14 @@ public final class Broker implements AutoCloseable
             commitLog.appender(), commitLog.preparer().preparedLengthBytes(), ctx.positions().durable(),
             ctx.epochClock(), space, uncommitted, commitLog.lastStoreTimestampMs());
         final DelayedMessageLoader delayed = new DelayedMessageLoader(commitLog.newReader(), ctx.errorHandler());
-        final Duty logWriter = newSequencer(stages[0], ring, writer,
+        final Duty logWriter = role.newSequencer(stages[0], ring, writer,
             new MessageAppender(writer, metadata, slab, largePayloads),
             new MetadataCoordinator(ctx, writer, metadata, uncommitted, commitLog, delayed), uncommitted, flushGate);
         dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(
-            ctx.counters().corruptRecords(), null == slave ? (position) -> {} : slave::onDamage);
-        final LogShipper shipper = new LogShipper(ctx, commitLog);
+            ctx.counters().corruptRecords(), null == role.repairs() ? (position) -> {} : role.repairs());
+        consumeQueues.repairs(role.repairs());
+        final LogShipper shipper = new LogShipper(ctx, commitLog, role.raft());
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
@@ -424,38 +442,12 @@ public final class Broker implements AutoCloseable
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(ingress, logWriter, dispatcher, delivery, ack);
-        threads.startFlusher(flusher);
         keyIndex = new KeyIndex(commitLog);
         final Duty searcher = new Searcher(ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
-        threads.startBackground(housekeeping, checkpointer, searcher, delayed);
+        role.start(threads, flusher, housekeeping, checkpointer, searcher, delayed);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
-        if (null != slave)
-        {
-            threads.startBackground(slave);
-        }
         allocations.watch(threads.byName());
-    }
-
-    private Duty newSequencer(
-        final RingStage stage,
-        final EventRing<BrokerEvent> ring,
-        final RecordWriter writer,
-        final MessageAppender messages,
-        final MetadataCoordinator coordinator,
-        final UncommittedMetadata uncommitted,
-        final FlushGate flushGate)
-    {
-        if (!ctx.replica().isSlave())
-        {
-            sequencer = new LogSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, flushGate);
-            return sequencer;
-        }
-
-        final LogFetcher fetcher = new LogFetcher(ctx, commitLog, writer);
-        slave = new SlaveConductor(ctx, commitLog, fetcher);
-        consumeQueues.repairs(slave::onDamage);
-        return new SlaveSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, fetcher);
     }
 
     private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.LogRepair;
 import io.perigee.broker.replication.NameCheck;
 import io.perigee.broker.replication.SlaveSetup;
+import io.perigee.broker.replication.VoteFile;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.log.LogIdentity;
@@ -33,7 +34,8 @@ public final class BrokerLauncher implements AutoCloseable
     public BrokerLauncher(final BrokerContext ctx)
     {
         this.ctx = ctx.conclude();
-        if (!ctx.replica().isSlave() && null != ctx.masterAccess() && StoredRole.State.PROMOTED != ctx.storedRole())
+        if (0 == ctx.replica().brokerId() && null != ctx.masterAccess() &&
+            StoredRole.State.PROMOTED != ctx.storedRole())
         {
             nameCheck = new NameCheck(ctx);
         }
@@ -51,12 +53,11 @@ public final class BrokerLauncher implements AutoCloseable
         {
             return nameCheck.doWork(ctx.nanoClock().nanoTime());
         }
-        if (ctx.replica().isSlave() && StoredRole.State.SLAVE != ctx.storedRole() &&
-            StoredRole.State.REFUSED != ctx.storedRole())
+        if (needsSetup())
         {
             if (null == setup)
             {
-                lockDirectory();
+                beginLoss();
                 setup = new SlaveSetup(ctx);
             }
             return setup.doWork(ctx.nanoClock().nanoTime());
@@ -67,10 +68,22 @@ public final class BrokerLauncher implements AutoCloseable
         }
         if (null != repair && !repair.hasRepaired())
         {
-            throw damage;
+            if (!ctx.replica().isMember())
+            {
+                throw damage;
+            }
+            // The leader has all committed records.
+            ctx.storeRole(StoredRole.State.OUTDATED);
+            close();
+            return 1;
         }
 
         close();
+        if (ctx.replica().isMember() && ctx.journal().get(JournalContext.ACCEPT_LOSS_FROM) >= 0)
+        {
+            beginLoss();
+            close();
+        }
         launch();
         return 1;
     }
@@ -101,7 +114,7 @@ public final class BrokerLauncher implements AutoCloseable
         catch (final JournalException ex)
         {
             final JournalContext journal = ctx.journal();
-            final LogIdentity identity = ctx.replica().isSlave() && ex.position() >= 0 ?
+            final LogIdentity identity = 0 != ctx.replica().brokerId() && ex.position() >= 0 ?
                 LogIdentity.read(journal.storageIo(), journal.get(JournalContext.DIRECTORY)) : null;
             if (null == identity)
             {
@@ -109,17 +122,32 @@ public final class BrokerLauncher implements AutoCloseable
             }
 
             ctx.noticeHandler().accept("the log is damaged at position " + ex.position() +
-                ": waiting for the records of the master");
-            lockDirectory();
+                ": waiting for the records of another replica");
+            beginLoss();
             damage = ex;
             repair = new LogRepair(ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength());
         }
     }
 
-    private void lockDirectory()
+    private boolean needsSetup()
+    {
+        return switch (ctx.storedRole())
+        {
+            case SLAVE, REFUSED -> false;
+            case COPYING, OUTDATED -> true;
+            default -> ctx.replica().isSlave();
+        };
+    }
+
+    /** Lock the directory for a change that may remove records. */
+    private void beginLoss()
     {
         final DataDirectoryCheck check = new DataDirectoryCheck(ctx.journal());
         lock = check.lock();
         check.checkContent();
+        if (ctx.replica().isMember())
+        {
+            new VoteFile(ctx).markRecovering();
+        }
     }
 }

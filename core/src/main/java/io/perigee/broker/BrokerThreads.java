@@ -71,9 +71,9 @@ final class BrokerThreads
             0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS));
     }
 
-    void startFlusher(final Duty flusher)
+    void startFlusher(final Duty... duties)
     {
-        scheduler.start(agent(flusher.roleName(), flusher),
+        scheduler.start(agent(duties[0].roleName(), duties),
             isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
     }
 

@@ -23,6 +23,7 @@ final class BrokerEntry
     private long logId;
     private Lineage lineage = Lineage.NONE;
     private long term;
+    private long leaderTerm = -1;
     private boolean hasAnswered;
     private boolean isChanged;
     private long lastBeatNs;
@@ -96,6 +97,18 @@ final class BrokerEntry
         lineage = newLineage;
     }
 
+    /** The last term in which a member of a Raft group has led, or 0; -1 for other brokers. */
+    long leaderTerm()
+    {
+        return leaderTerm;
+    }
+
+    void onLeaderTerm(final long registered)
+    {
+        isChanged |= registered > leaderTerm;
+        leaderTerm = Math.max(leaderTerm, registered);
+    }
+
     int topicCount()
     {
         return topics.size();
@@ -133,6 +146,7 @@ final class BrokerEntry
         {
             topics.clear();
             topicsVersion = 0;
+            leaderTerm = -1;
             hasAnswered = false;
             identityCheck.restart();
         }

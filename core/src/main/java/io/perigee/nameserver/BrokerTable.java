@@ -2,6 +2,7 @@ package io.perigee.nameserver;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,8 +66,31 @@ final class BrokerTable
     List<BrokerEntry> brokers()
     {
         final List<BrokerEntry> sorted = new ArrayList<>(brokers.values());
-        sorted.sort(Comparator.comparing((entry) -> !entry.hasAnswered()));
+        sorted.sort(Comparator.comparing((BrokerEntry entry) -> !entry.hasAnswered())
+            .thenComparingInt((entry) -> entry.leaderTerm() < 0 ? entry.brokerId() : 0)
+            .thenComparing(BrokerEntry::brokerName));
         return sorted;
+    }
+
+    /**
+     * By name, the brokers that routes show with the id 0: masters, and of Raft groups the last leaders. A leader
+     * must have the log of the replica with the lowest id, so a stranger cannot take a name with a high term.
+     */
+    Map<String, BrokerEntry> masters()
+    {
+        final Map<String, BrokerEntry> lowest = new HashMap<>();
+        final Map<String, BrokerEntry> masters = new HashMap<>();
+        for (final BrokerEntry entry : brokers.values())
+        {
+            final Lineage lineage = lowest.computeIfAbsent(entry.brokerName(), (name) -> entry).lineage();
+            if (0 == entry.brokerId() || entry.leaderTerm() > 0 && lineage.id() == entry.lineage().id())
+            {
+                masters.merge(entry.brokerName(), entry,
+                    (old, next) -> next.leaderTerm() > old.leaderTerm() ? next : old);
+            }
+        }
+
+        return masters;
     }
 
     /**

@@ -284,6 +284,7 @@ public final class NameServer implements Agent
         entry.onBeat(sender, incarnation, logId(), term, cluster(), address, nowNs);
 
         entry.lineage(lineage());
+        entry.onLeaderTerm(brokerRegister.leaderTerm());
         ErrorCode status = ErrorCode.OK;
         if (entry.onVersion(brokerRegister.topicsVersion()))
         {

@@ -61,6 +61,7 @@ final class Registration implements AutoCloseable
     private long acknowledgedVersion;
     private long roundVersion;
     private long roundTerm;
+    private long roundLeaderTerm;
     private int roundTopicCount;
     /** Topics that are sent in this round. */
     private List<RegisteredTopic> changes = List.of();
@@ -106,7 +107,8 @@ final class Registration implements AutoCloseable
             return workCount;
         }
         final boolean isPausing = !isAwaitingReply && nowNs - sendAtNs < 0;
-        if (term != roundTerm || version != roundVersion && (isPausing || changes.size() == acknowledgedChanges))
+        if (term != roundTerm || context.leaderTerm().getAsLong() != roundLeaderTerm ||
+            version != roundVersion && (isPausing || changes.size() == acknowledgedChanges))
         {
             beginRound(version, term, nowNs);
         }
@@ -160,6 +162,7 @@ final class Registration implements AutoCloseable
         isAwaitingReply = false;
         roundVersion = version;
         roundTerm = term;
+        roundLeaderTerm = context.leaderTerm().getAsLong();
         roundTopicCount = topics.count();
         changes = topics.changedSince(acknowledgedVersion);
         acknowledgedChanges = 0;
@@ -197,6 +200,7 @@ final class Registration implements AutoCloseable
             .logId(context.logId().getAsLong())
             .lineage(context.lineage().id())
             .epoch(context.lineage().epoch())
+            .leaderTerm(roundLeaderTerm)
             .cluster(context.get(CLUSTER));
         encodeTopics();
         register

@@ -42,6 +42,7 @@ public final class RegistrationContext extends Settings<RegistrationContext>
     private BrokerAddress address;
     private LongSupplier term = () -> 1;
     private LongSupplier logId = () -> 0;
+    private LongSupplier leaderTerm = () -> -1;
     private Lineage lineage = Lineage.NONE;
     private Runnable replacedHandler = () -> {};
     private String brokerName;
@@ -147,6 +148,18 @@ public final class RegistrationContext extends Settings<RegistrationContext>
     public RegistrationContext term(final LongSupplier supplier)
     {
         term = supplier;
+        return this;
+    }
+
+    /** The last term in which a member of a Raft group has led, or 0; -1 for other brokers. */
+    public LongSupplier leaderTerm()
+    {
+        return leaderTerm;
+    }
+
+    public RegistrationContext leaderTerm(final LongSupplier supplier)
+    {
+        leaderTerm = supplier;
         return this;
     }
 

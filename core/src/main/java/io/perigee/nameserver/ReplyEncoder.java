@@ -20,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -67,8 +68,10 @@ final class ReplyEncoder
         final long correlationId, final String name, final int scope, final int firstBroker, final BrokerTable table)
     {
         final String topicName = RouteScope.NAMED_MASTER == scope ? "" : name;
-        final Predicate<BrokerEntry> isInScope = (entry) -> RouteScope.REPLICAS == scope ||
-            0 == entry.brokerId() && (RouteScope.NAMED_MASTER != scope || name.equals(entry.brokerName()));
+        final Map<String, BrokerEntry> masters = table.masters();
+        final Predicate<BrokerEntry> isInScope = (entry) -> entry == masters.get(entry.brokerName()) ?
+            RouteScope.NAMED_MASTER != scope || name.equals(entry.brokerName()) :
+            RouteScope.REPLICAS == scope && 0 != entry.brokerId();
         final ErrorCode status = select(topicName, isInScope, firstBroker, table);
         routeReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
@@ -87,7 +90,8 @@ final class ReplyEncoder
                 .bootIdHigh(address.bootIdHigh())
                 .bootIdLow(address.bootIdLow())
                 .term(entry.term())
-                .brokerId(entry.brokerId())
+                .brokerId(entry == masters.get(entry.brokerName()) ? 0 : entry.brokerId())
+                .memberId(entry.leaderTerm() < 0 ? 0 : entry.brokerId())
                 .readQueueCount(route.readQueueCount())
                 .writeQueueCount(route.writeQueueCount())
                 .permission(route.permission())

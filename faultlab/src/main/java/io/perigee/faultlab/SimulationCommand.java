@@ -31,6 +31,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
     private static final String TEST = "io.perigee.broker.simulation.BrokerSimulationTest";
     private static final String CLUSTER_TEST = "io.perigee.broker.simulation.ClusterSimulationTest";
     private static final String REPLICATION_TEST = "io.perigee.broker.simulation.ReplicationSimulationTest";
+    private static final String RAFT_TEST = "io.perigee.broker.simulation.RaftSimulationTest";
     private static final String METHOD = "shouldKeepItsPromisesUnderFaults";
     /** Names the single seed that the simulation runs. */
     private static final String SEED_PROP_NAME = "perigee.sim.seed";
@@ -45,6 +46,9 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
 
     @Option(names = "--replication", description = "simulate a master with slaves, promotions, full disks and rot")
     private boolean isReplication;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "simulate a Raft group of 3 or 5 members")
+    private Integer nodes;
 
     @Option(names = "--test", paramLabel = "CLASS", hidden = true,
         description = "unit test to run instead, for a planted bug that the simulation cannot find")
@@ -72,7 +76,16 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
     protected Experiment prepare(final long seed)
     {
         firstSeed = seed;
-        final String simulation = isReplication ? REPLICATION_TEST : isCluster ? CLUSTER_TEST : TEST;
+        if (null != nodes)
+        {
+            if (3 != nodes && 5 != nodes)
+            {
+                throw new IllegalArgumentException("--nodes is 3 or 5, not " + nodes);
+            }
+            System.setProperty("perigee.sim.nodes", nodes.toString());
+        }
+        final String simulation =
+            null != nodes ? RAFT_TEST : isReplication ? REPLICATION_TEST : isCluster ? CLUSTER_TEST : TEST;
         launcher = LauncherFactory.create();
         request = LauncherDiscoveryRequestBuilder.request()
             .selectors(null == test ?

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 
 import static io.perigee.server.PerigeeServerContext.BROKER_PORT;
@@ -153,7 +154,12 @@ public final class PerigeeServer implements AutoCloseable
             new StartDeadline(timeout.toNanos(), System.nanoTime(), broker.dispatchPosition());
         while (!isReady())
         {
-            if (deadline.isOver(System.nanoTime(), broker.dispatchPosition()) ||
+            if (context.isCancelled() && null == fault)
+            {
+                throw new CancellationException("the start was interrupted");
+            }
+            // An empty member waits for the others, however long that takes.
+            if (!isMember() && deadline.isOver(System.nanoTime(), broker.dispatchPosition()) ||
                 Thread.currentThread().isInterrupted() || null != fault)
             {
                 return false;
@@ -162,6 +168,12 @@ public final class PerigeeServer implements AutoCloseable
         }
 
         return true;
+    }
+
+    /** Whether the broker belongs to a Raft group. */
+    public boolean isMember()
+    {
+        return 0 != context.get(BrokerContext.MEMBER_ID);
     }
 
     /** A broker serves also while none of the other NameServers answers. */
@@ -196,7 +208,8 @@ public final class PerigeeServer implements AutoCloseable
         final List<InetSocketAddress> nameServers = nameServers();
         if (!context.hasNameServer())
         {
-            brokerContext.masterAccess(new MasterAccess(masterLinks(), datagrams, nameServers));
+            brokerContext.masterAccess(new MasterAccess(
+                masterLinks(), datagrams, nameServers, new SplittableRandom(new SecureRandom().nextLong())));
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
@@ -216,7 +229,23 @@ public final class PerigeeServer implements AutoCloseable
         launched.add(NameServerProcess.start(log, null == port ? new CompositeAgent(registration, log.agent()) :
             new CompositeAgent(NameServerProcess.newNameServer(
                 context, port, new NameServerCounters(transport.counters()), log), registration, log.agent())));
+        launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
+    }
+
+    /** A leader that is stopped spares its group the election timeout. */
+    private void handOver()
+    {
+        final int id = context.get(BrokerContext.MEMBER_ID);
+        if (isMember() && id == broker.leaderId() && null == fault)
+        {
+            broker.endTerm();
+            final long endNs = System.nanoTime() + 2 * context.get(BrokerContext.ELECTION_TIMEOUT);
+            while ((id == broker.leaderId() || 0 == broker.leaderId()) && System.nanoTime() - endNs < 0)
+            {
+                pause();
+            }
+        }
     }
 
     private Broker launchBroker(final BrokerContext brokerContext)

@@ -5,6 +5,8 @@ import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.raft.Member;
+import io.perigee.raft.Members;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronServerContext;
@@ -58,6 +60,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     public PerigeeServerContext conclude()
     {
         checkSettings();
+        useMemberAddress();
         final String host = get(AeronServerContext.BIND_HOST);
         require(ThreadingMode.INVOKER != get(BrokerContext.THREADING), BrokerContext.THREADING, "shared or dedicated");
         require(!new InetSocketAddress(host, get(PORT)).isUnresolved(), AeronServerContext.BIND_HOST,
@@ -139,5 +142,26 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     Map<String, Integer> topics()
     {
         return topics;
+    }
+
+    /** The list has the address of a member, unless it is set. */
+    private void useMemberAddress()
+    {
+        final Member own = get(BrokerContext.MEMBERS).isEmpty() ?
+            null : Members.parse(get(BrokerContext.MEMBERS)).find(get(BrokerContext.MEMBER_ID));
+        if (null != own)
+        {
+            replaceDefault(BROKER_PORT, own.port());
+            replaceDefault(AeronServerContext.BIND_HOST, own.host());
+            replaceDefault(AeronServerContext.ADVERTISED_HOST, own.host());
+        }
+    }
+
+    private <T> void replaceDefault(final Setting<T> setting, final T value)
+    {
+        if (setting.defaultText().equals(setting.format(get(setting))))
+        {
+            set(setting, value);
+        }
     }
 }

@@ -192,9 +192,21 @@ public enum ErrorCode
     /** A NameServer has a newer branch of the log. */
     MASTER_REPLACED(6008, "a slave of this master was promoted", "The broker becomes a slave by itself."),
     /** The broker has to be launched again. */
-    ROLE_CHANGED(6009, "the role of the broker has changed", "Launch it again.");
+    ROLE_CHANGED(6009, "the role of the broker has changed", "Launch it again."),
+    /** A member of a Raft group refuses another one. */
+    MEMBERS_DISAGREE(6010, "the brokers disagree about their Raft group",
+        "Give all members the same list, level and segment length, and each its own id and directory."),
+    /** The leader's list lacks a broker. */
+    NOT_IN_GROUP(6011, "the broker is no member of the Raft group", "Add it with 'cluster add-member', or stop it."),
+    /** A change would stall the group. */
+    MEMBER_BEHIND(6012, "a member is not in sync with its leader", "Start it, and wait for 'cluster health'."),
+    /** A change is impossible. */
+    MEMBER_CHANGE_INVALID(6013, "the members cannot be changed in this way", "'cluster' lists them."),
+    /** A follower got a request for the leader. */
+    NOT_LEADER(6014, "only the leader of the Raft group can serve this request",
+        "Clients follow the leader by themselves. If there is none, start a majority of the members.");
 
-    private static final ErrorCode[] BY_STATUS = new ErrorCode[6010];
+    private static final ErrorCode[] BY_STATUS = new ErrorCode[values()[values().length - 1].status + 1];
 
     static
     {

@@ -104,6 +104,12 @@ public final class FrameGuard
         bytes(SnapshotPartDecoder.TEMPLATE_ID, SnapshotPartDecoder.BLOCK_LENGTH);
         texts(ReplicaRequestDecoder.TEMPLATE_ID, ReplicaRequestDecoder.BLOCK_LENGTH, 0);
         texts(ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.BLOCK_LENGTH, 0);
+        texts(PeerHelloDecoder.TEMPLATE_ID, PeerHelloDecoder.BLOCK_LENGTH, 2);
+        texts(PeerMessageDecoder.TEMPLATE_ID, PeerMessageDecoder.BLOCK_LENGTH, 0);
+        texts(LeaderNoticeDecoder.TEMPLATE_ID, LeaderNoticeDecoder.BLOCK_LENGTH, 0);
+        texts(MemberRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.BLOCK_LENGTH, 1);
+        texts(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.BLOCK_LENGTH, 2);
+        group(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.ElectionsDecoder.sbeBlockLength(), 0);
 
         texts(RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.BLOCK_LENGTH, 1);
         texts(RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BLOCK_LENGTH, 0);
@@ -116,6 +122,14 @@ public final class FrameGuard
         texts(IdentityReplyDecoder.TEMPLATE_ID, IdentityReplyDecoder.BLOCK_LENGTH, 0);
         texts(ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, 1);
 
+        grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());
+        grown(10, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.memberCountEncodingOffset());
+        grown(10, SendAckDecoder.TEMPLATE_ID, SendAckDecoder.levelEncodingOffset());
+        grown(10, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.leaderTermEncodingOffset());
+        grown(10, LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.fetchIdEncodingOffset());
+        grown(10, LogBytesDecoder.TEMPLATE_ID, LogBytesDecoder.fetchIdEncodingOffset());
+        grown(10, LogAckDecoder.TEMPLATE_ID, LogAckDecoder.fetchIdEncodingOffset());
+        grown(10, LogRefusalDecoder.TEMPLATE_ID, LogRefusalDecoder.fetchIdEncodingOffset());
         grown(9, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.brokerIdEncodingOffset());
         grown(9, RecordsDecoder.TEMPLATE_ID, RecordsDecoder.suggestedBrokerIdEncodingOffset());
         grown(9, RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.scopeEncodingOffset());
@@ -136,6 +150,7 @@ public final class FrameGuard
         grown(2, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.firstBrokerEncodingOffset());
         grown(2, PullEndDecoder.TEMPLATE_ID, PullEndDecoder.reservedEncodingOffset());
         grown(2, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.previousStatusEncodingOffset());
+        groupGrown(10, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BrokersDecoder.memberIdEncodingOffset());
         groupGrown(8, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.RowsDecoder.maxQueueOffsetEncodingOffset());
         groupGrown(6, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BrokersDecoder.clusterEncodingOffset());
     }

@@ -1,16 +1,22 @@
 package io.perigee.protocol;
 
 /**
- * What a ReplicaRequest asks for.
+ * What a ReplicaRequest or MemberRequest asks for.
  */
 public final class ReplicaAction
 {
     /** Change nothing. */
     public static final int QUERY = 0;
-    /** Make a slave the master. */
+    /** Make a slave the master, or a learner a voter. */
     public static final int PROMOTE = 1;
     /** Set how many slaves a master waits for. */
     public static final int REQUIRE_SLAVES = 2;
+    /** Add a learner to a Raft group. */
+    public static final int ADD_MEMBER = 3;
+    /** Remove a member from it. */
+    public static final int REMOVE_MEMBER = 4;
+    /** Make another member its leader. */
+    public static final int TRANSFER_LEADER = 5;
 
     private ReplicaAction()
     {

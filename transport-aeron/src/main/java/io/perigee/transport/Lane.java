@@ -9,7 +9,9 @@ public enum Lane
     /** Sends, topics, groups, offsets: polled by ingress, answered by the ack agent. */
     REQUEST(1),
     /** Pulls and records: polled and answered by the delivery agent. */
-    DELIVERY(2);
+    DELIVERY(2),
+    /** Votes, heartbeats and log bytes between the members of a Raft group: polled and answered by the sequencer. */
+    PEER(3);
 
     private final int code;
 
@@ -21,7 +23,7 @@ public enum Lane
     /**
      * The number of the lane in a Connect frame.
      *
-     * @return 1 or 2.
+     * @return 1 to 3.
      */
     public int code()
     {

@@ -80,7 +80,13 @@ public final class SimulatedHost
      */
     public ServerTransport serverTransport(final int requestPort)
     {
-        return new Server(new BrokerAddress(7, 7, "sim/" + address, address, requestPort, requestPort + 1));
+        return serverTransport(requestPort, 0);
+    }
+
+    /** The same on a host that has restarted so often. */
+    public ServerTransport serverTransport(final int requestPort, final long boots)
+    {
+        return new Server(new BrokerAddress(7, 7 + boots, "sim/" + address, address, requestPort, requestPort + 1));
     }
 
     /** Create the transport of a client. */

@@ -186,6 +186,12 @@ public final class SimulatedLink implements ClientLink
         }
     }
 
+    /** Delay only the frames that this end writes. */
+    void clogOutbound(final long durationNs)
+    {
+        outbound.clog(durationNs);
+    }
+
     void clog(final long durationNs)
     {
         inbound.clog(durationNs);

@@ -142,6 +142,20 @@ public final class SimulatedNetwork
         }
     }
 
+    /** Hold up the frames from one host to another for a time. No new link opens between them either. */
+    public void partitionOneWay(final String from, final String to, final long durationNs)
+    {
+        final Partition added = new Partition(from, to, simulation.nowNs() + durationNs);
+        partitions.add(added);
+        for (final SimulatedLink link : links)
+        {
+            if (added.isBetween(link.address(), link.peer().address()))
+            {
+                (from.equals(link.address()) ? link : link.peer()).clogOutbound(durationNs);
+            }
+        }
+    }
+
     /** Number of open links. */
     public int linkCount()
     {

@@ -196,5 +196,25 @@ public enum TraceKind
     /** A disk has run out of space. */
     DISK_FULL,
     /** A slave has got an empty disk. */
-    DISK_REPLACED
+    DISK_REPLACED,
+    /** A member has won an election. */
+    LEADER_ELECTED,
+    /** A leader has lost its quorum. */
+    LEADER_DEPOSED,
+    /** A leader has handed over. */
+    LEADER_TRANSFERRED,
+    /** A follower has cut its log. */
+    FOLLOWER_CUT,
+    /** Members were separated. */
+    PARTITIONED,
+    /** One thread of a member stands still. */
+    AGENT_STALLED,
+    /** A member was replaced by a new one. */
+    MEMBER_REPLACED,
+    /** A member has noticed that its host has lost records. */
+    MEMORY_LOST,
+    /** A member has found its vote file damaged. */
+    VOTE_DAMAGED,
+    /** A leader has answered a query. */
+    LINEARIZABLE_READ
 }

@@ -10,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
+import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.TopicAlterEncoder;
@@ -121,6 +122,12 @@ final class AdminProxy extends RequestProxy
             .groupId(groupId)
             .last(isLast ? 1 : 0);
         return write(offsetResetEncoder.encodedLength());
+    }
+
+    long member(final int action, final int memberId, final String address)
+    {
+        return write(new MemberRequestEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .action(action).memberId(memberId).address(address).encodedLength());
     }
 
     long replica(final int action, final int requiredSlaves)

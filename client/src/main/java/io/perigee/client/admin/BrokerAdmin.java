@@ -13,13 +13,14 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.session.BrokerQuery;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.Connection;
 import io.perigee.client.session.ConnectionHandler;
 import io.perigee.client.session.Deadline;
-import io.perigee.client.session.BrokerQuery;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.transport.BrokerAddress;
@@ -226,6 +227,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public Replica describeReplica()
     {
         return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)), "").replica();
+    }
+
+    @Override
+    public MemberState members(final int action, final int memberId, final String address)
+    {
+        return await(add(() -> requests.member(action, memberId, address)), "").member();
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.perigee.client.MessageLocation;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
+import io.perigee.protocol.MemberReplyDecoder;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.ReplicaRole;
@@ -40,6 +42,7 @@ final class PendingRequest implements AdminRequest
     private boolean isCut;
     private Admin.Backlog backlog;
     private Admin.Replica replica;
+    private MemberState member;
 
     /**
      * @param writer writes the request, and returns its sequence, or a negative transport result.
@@ -222,6 +225,17 @@ final class PendingRequest implements AdminRequest
         }
         groupName = reply.groupName();
         onDone(code, "");
+    }
+
+    MemberState member()
+    {
+        return member;
+    }
+
+    void onMember(final MemberReplyDecoder reply)
+    {
+        member = MemberState.decode(reply);
+        onDone(ErrorCode.of(reply.status()), reply.explanation());
     }
 
     void onReplica(final ReplicaReplyDecoder reply)

@@ -5,6 +5,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
@@ -106,6 +107,12 @@ final class PendingRequests
             {
                 replicaReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(replicaReplyDecoder.requestSequence()).onReplica(replicaReplyDecoder);
+            }
+            case MemberReplyDecoder.TEMPLATE_ID ->
+            {
+                final MemberReplyDecoder reply =
+                    new MemberReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+                find(reply.requestSequence()).onMember(reply);
             }
             case ErrorReplyDecoder.TEMPLATE_ID ->
             {

@@ -13,6 +13,7 @@ import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.Connection;
 import io.perigee.client.session.ConnectionHandler;
 import io.perigee.client.session.Deadline;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -55,6 +56,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     private int window;
     private int maxMessageLengthBytes;
     private long logId;
+    private AckLevel ackLevel;
     private int claimedLength;
     private boolean isClaimed;
     private boolean isPolling;
@@ -260,6 +262,12 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     }
 
     @Override
+    public AckLevel ackLevel()
+    {
+        return ackLevel;
+    }
+
+    @Override
     public int inFlight()
     {
         return inFlight.size();
@@ -377,7 +385,8 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         {
             case SendAckDecoder.TEMPLATE_ID ->
             {
-                if (!inFlight.onAcks(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).results()))
+                ackLevel = AckLevel.of(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
+                if (!inFlight.onAcks(sendAckDecoder.results()))
                 {
                     session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
                 }

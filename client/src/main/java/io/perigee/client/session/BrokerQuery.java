@@ -80,7 +80,7 @@ public final class BrokerQuery
     {
         final Map<String, BrokerInfo> found = new TreeMap<>();
         queries.stream().filter((query) -> !query.isPending()).flatMap((query) -> query.brokers().stream()).forEach(
-            (broker) -> found.merge(broker.name() + '/' + broker.brokerId(), broker,
+            (broker) -> found.merge(broker.name() + '/' + broker.replicaId(), broker,
                 (first, second) -> second.term() > first.term() ? second : first));
         return List.copyOf(found.values());
     }

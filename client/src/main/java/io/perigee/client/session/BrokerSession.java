@@ -263,6 +263,25 @@ public final class BrokerSession
         return maxFrameLengthBytes;
     }
 
+    /** Continue an open session of another owner, which becomes idle. This one is idle. */
+    void adopt(final BrokerSession other)
+    {
+        handshake.adopt(other.handshake);
+        link = other.link;
+        sessionId = other.sessionId;
+        nextOutSequence = other.nextOutSequence;
+        nextInSequence = other.nextInSequence;
+        pollTimeNs = other.pollTimeNs;
+        lastSentNs = other.lastSentNs;
+        lastReceivedNs = other.lastReceivedNs;
+        maxFrameLengthBytes = other.maxFrameLengthBytes;
+        isHeld = false;
+        endCode = null;
+        state = State.OPEN;
+        other.link = null;
+        other.state = State.IDLE;
+    }
+
     private int open(final long nowNs)
     {
         if (link.isClosed())

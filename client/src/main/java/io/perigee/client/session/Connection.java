@@ -20,7 +20,7 @@ import static io.perigee.client.ClientContext.RECONNECT_MIN;
  * owner.
  * <p>
  * A reader may fall back to a slave. It then keeps trying the master and the slaves with lower ids, so that all members
- * of a group end up at the same replica.
+ * of a group end up at the same replica. In a Raft group it follows the leader by its {@link Standbys}.
  */
 public final class Connection
 {
@@ -49,6 +49,7 @@ public final class Connection
     };
     private static final int WRITABLE = 2;
     private static final int MAX_DOUBLINGS = 20;
+    private static final int LAST_FRAMES = 256;
 
     private enum State
     {
@@ -64,6 +65,10 @@ public final class Connection
     private final int maxBrokerId;
     /** Tries better replicas while the session is with a slave; otherwise null. */
     private Connection probe;
+    /** Null unless the broker is a Raft group whose leader is wanted. */
+    private Standbys standbys;
+    /** Of the last session with such a leader. */
+    private long leaderTerm;
     private State state = State.PAUSING;
     private BrokerInfo broker;
     /** Those with its name, as of the last route. */
@@ -125,6 +130,10 @@ public final class Connection
     public int poll(final long nowNs, final int frameLimit)
     {
         pollTimeNs = nowNs;
+        if (null != standbys && changesLeader(nowNs))
+        {
+            return 1;
+        }
         return switch (state)
         {
             case PAUSING -> pollPause(nowNs);
@@ -210,6 +219,7 @@ public final class Connection
     public void close()
     {
         state = State.CLOSED;
+        closeStandbys();
         closeProbe();
         query.close();
         session.close();
@@ -242,13 +252,9 @@ public final class Connection
     {
         final boolean wasOpen = session.isOpen();
         final int workCount = session.poll(nowNs, frameLimit);
-        if (!wasOpen && session.isOpen() && (!broker.name().equals(session.handshake().brokerName()) ||
-            broker.brokerId() != session.handshake().brokerId()))
+        if (!wasOpen && session.isOpen())
         {
-            // The route names a broker that has died, and another one has got its address; or its role has changed.
-            session.leave(ErrorCode.BROKER_UNREACHABLE,
-                broker.name().equals(session.handshake().brokerName()) ? broker.name() + " has changed its role" :
-                session.handshake().brokerName() + " answers at the address of " + broker.name());
+            checkBroker(session.handshake());
         }
         if (null != probe)
         {
@@ -264,21 +270,110 @@ public final class Connection
         }
         else if (!wasOpen && session.isOpen())
         {
-            failedConnects = 0;
-            if (!isQueryForAll)
-            {
-                brokerName = broker.name();
-            }
-            if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
-            {
-                probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, NO_HANDLER,
-                    new BrokerSession(context, Lane.REQUEST, NO_HANDLER));
-                probe.replicas = replicas.subList(0, replicas.indexOf(broker));
-            }
-            handler.onSessionOpen();
+            onOpen();
         }
 
         return workCount;
+    }
+
+    /** The route may name a broker that has died, and whose address another one has got; or a former role. */
+    private void checkBroker(final SessionHandshake handshake)
+    {
+        if (!broker.name().equals(handshake.brokerName()))
+        {
+            session.leave(ErrorCode.BROKER_UNREACHABLE,
+                handshake.brokerName() + " answers at the address of " + broker.name());
+        }
+        else if (0 != broker.memberId())
+        {
+            broker = broker.as(handshake.brokerId(), handshake.term());
+            if (!isWanted(broker))
+            {
+                session.leave(ErrorCode.NOT_LEADER, broker.name() + " has " + (0 == handshake.leaderId() ?
+                    "no leader" : "the leader " + handshake.leaderId()) + " in term " + handshake.term());
+            }
+        }
+        else if (broker.brokerId() != handshake.brokerId())
+        {
+            session.leave(ErrorCode.BROKER_UNREACHABLE, broker.name() + " has changed its role");
+        }
+    }
+
+    /** Of a Raft group, only subscribers fall back to a follower: an admin must not get stale answers. */
+    private boolean isWanted(final BrokerInfo candidate)
+    {
+        final int id = minBrokerId <= MASTER ? candidate.brokerId() : candidate.replicaId();
+        final boolean needsLeader = 0 != candidate.memberId() && minBrokerId <= MASTER && topic.isEmpty();
+
+        return id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
+    }
+
+    private void onOpen()
+    {
+        failedConnects = 0;
+        if (!isQueryForAll)
+        {
+            brokerName = broker.name();
+        }
+        if (null != standbys)
+        {
+            leaderTerm = broker.isMaster() ? broker.term() : leaderTerm;
+            standbys.onSessionOpen(session.handshake().memberCount());
+        }
+        else if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
+        {
+            probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, NO_HANDLER,
+                new BrokerSession(context, Lane.REQUEST, NO_HANDLER));
+            probe.replicas = replicas.subList(0, replicas.indexOf(broker));
+        }
+        handler.onSessionOpen();
+    }
+
+    /** A newer leader is followed at once; the last one again only after the pause. */
+    private boolean changesLeader(final long nowNs)
+    {
+        final boolean isAtLeader = State.CONNECTED == state && broker.isMaster();
+        final boolean needsNewer = isAtLeader && session.isOpen() || State.PAUSING == state && nowNs - pauseEndNs < 0 &&
+            ErrorCode.NO_BROKER != fault && ErrorCode.NOT_LEADER != fault;
+        final Standbys.Standby leader =
+            standbys.poll(nowNs, isAtLeader ? broker.memberId() : 0, leaderTerm + (needsNewer ? 1 : 0));
+        if (null == leader)
+        {
+            return false;
+        }
+
+        if (State.CONNECTED == state)
+        {
+            // The last answers of the old leader may still wait.
+            pollSession(nowNs, LAST_FRAMES);
+        }
+        if (State.CONNECTED == state)
+        {
+            // Its leases must last for the new leader, so the old one gets no CloseSession.
+            session.end(ErrorCode.NOT_LEADER, "member " + leader.member.memberId() + " leads " + broker.name());
+            pollSession(nowNs, 0);
+        }
+        if (State.CLOSED != state)
+        {
+            query.close();
+            session.adopt(leader.session);
+            broker = leader.member.as(MASTER, session.handshake().term());
+            state = State.CONNECTED;
+            clearFault();
+            onOpen();
+        }
+
+        return true;
+    }
+
+    private void closeStandbys()
+    {
+        if (null != standbys)
+        {
+            standbys.close();
+            standbys = null;
+            leaderTerm = 0;
+        }
     }
 
     private void pollProbe(final long nowNs)
@@ -325,7 +420,8 @@ public final class Connection
             }
             if (candidates.isEmpty())
             {
-                fail(ErrorCode.NO_BROKER, "none with the name " + brokerName, nowNs);
+                fail(ErrorCode.NO_BROKER, query.brokers().stream().anyMatch((other) -> 0 != other.memberId() &&
+                    brokerName.equals(other.name())) ? brokerName + " has no leader" : "none with the name " + brokerName, nowNs);
                 return;
             }
             // After failed connects one of the others.
@@ -354,7 +450,7 @@ public final class Connection
     {
         return query.brokers().stream()
             .filter((candidate) -> brokerName.isEmpty() || brokerName.equals(candidate.name()))
-            .filter((candidate) -> candidate.brokerId() >= minBrokerId && candidate.brokerId() <= maxBrokerId)
+            .filter(this::isWanted)
             .sorted(Comparator.comparingInt(Connection::rank).reversed())
             .toList();
     }
@@ -368,6 +464,14 @@ public final class Connection
     {
         state = State.CONNECTED;
         failedConnects++;
+        if (null != standbys && (0 == broker.memberId() || !standbys.name().equals(broker.name())))
+        {
+            closeStandbys();
+        }
+        if (null == standbys && 0 != broker.memberId() && minBrokerId <= MASTER)
+        {
+            standbys = new Standbys(context, broker.name(), nowNs);
+        }
         session.connect(broker.address(), nowNs);
     }
 

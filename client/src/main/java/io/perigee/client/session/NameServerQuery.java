@@ -302,7 +302,8 @@ public final class NameServerQuery
         final BrokerAddress address = new BrokerAddress(
             bootIdHigh, bootIdLow, driverDirectory, host, requestPort, controlPort);
 
-        return new BrokerInfo(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address);
+        return new BrokerInfo(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address,
+            Math.max(0, broker.memberId()));
     }
 
     private void finish(final ErrorCode code)

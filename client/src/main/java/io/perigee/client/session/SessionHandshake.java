@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
@@ -38,6 +39,9 @@ public final class SessionHandshake
     private int protocolVersion;
     private int schemaVersion;
     private int brokerId;
+    private int memberCount;
+    private int leaderId;
+    private boolean isStandby;
     private long timeoutNs;
     private int maxInFlight;
     private int maxMessageLengthBytes;
@@ -81,6 +85,7 @@ public final class SessionHandshake
             .maxInFlight(context.get(MAX_IN_FLIGHT))
             .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(context.get(SESSION_TIMEOUT)))
             .previousSessionId(previousSessionId)
+            .standby(isStandby ? 1 : 0)
             .clientId(context.get(CLIENT_ID))
             .clientVersion(CLIENT_VERSION);
         link.commit();
@@ -196,6 +201,50 @@ public final class SessionHandshake
         return maxAttributesLengthBytes;
     }
 
+    /** Open sessions that wait at a follower until it leads. */
+    void standBy()
+    {
+        isStandby = true;
+    }
+
+    void onLeaderNotice(final LeaderNoticeDecoder notice)
+    {
+        brokerId = 0;
+        term = notice.term();
+        memberCount = notice.memberCount();
+    }
+
+    /** Of the broker's Raft group; 0 without one. */
+    int memberCount()
+    {
+        return memberCount;
+    }
+
+    /** The leader that a follower has named; 0 for none. */
+    int leaderId()
+    {
+        return leaderId;
+    }
+
+    /** Take over the grants of another session. */
+    void adopt(final SessionHandshake other)
+    {
+        sessionId = other.sessionId;
+        logId = other.logId;
+        term = other.term;
+        protocolVersion = other.protocolVersion;
+        brokerId = other.brokerId;
+        schemaVersion = other.schemaVersion;
+        memberCount = other.memberCount;
+        maxInFlight = other.maxInFlight;
+        maxMessageLengthBytes = other.maxMessageLengthBytes;
+        maxAttributesLengthBytes = other.maxAttributesLengthBytes;
+        timeoutNs = other.timeoutNs;
+        brokerName = other.brokerName;
+        previousEnd = ErrorCode.OK;
+        previousSessionId = 0;
+    }
+
     private void onGranted()
     {
         sessionId = replyDecoder.sessionId();
@@ -204,6 +253,8 @@ public final class SessionHandshake
         protocolVersion = replyDecoder.protocolVersion();
         brokerId = Math.max(0, replyDecoder.brokerId());
         schemaVersion = headerDecoder.version();
+        memberCount = Math.max(0, replyDecoder.memberCount());
+        leaderId = Math.max(0, replyDecoder.leaderId());
         maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), Math.max(1, replyDecoder.maxInFlight()));
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));

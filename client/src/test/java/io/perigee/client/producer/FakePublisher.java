@@ -7,6 +7,7 @@ import io.perigee.client.MessageClaim;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import org.agrona.DirectBuffer;
@@ -193,6 +194,12 @@ final class FakePublisher implements Publisher
     public ErrorCode lastSessionEnd()
     {
         return null;
+    }
+
+    @Override
+    public AckLevel ackLevel()
+    {
+        return AckLevel.DURABLE;
     }
 
     @Override

@@ -92,7 +92,7 @@ public final class Flusher implements Duty
     @Override
     public void onClose()
     {
-        if (!logFlusher.hasFailed())
+        if (!logFlusher.hasFailed() && gate.isOpen())
         {
             logFlusher.force(append.get());
             durable.set(logFlusher.forcedPosition());

@@ -79,6 +79,12 @@ public final class RecordWriter
         lastStoreTimestampMs = Math.max(lastStoreTimestampMs, clockMs);
     }
 
+    /** Records of another leader were copied, up to a store time. */
+    public void continueAfter(final long storeTimestampMs)
+    {
+        lastStoreTimestampMs = Math.max(lastStoreTimestampMs, storeTimestampMs);
+    }
+
     /** The last reading of the clock. Unlike the store time, it does not stand still after a step back. */
     public long clockMs()
     {
@@ -162,7 +168,7 @@ public final class RecordWriter
         }
 
         final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
-            RecordType.TERM == type;
+            RecordType.TERM == type || RecordType.MEMBERS == type;
         if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > space.messageLimit())
         {
             return STORAGE_FULL;
@@ -181,7 +187,8 @@ public final class RecordWriter
             .bornDelayAndLengths(0, 0, 0);
         appender.buffer().putBytes(record + RecordLayout.HEADER_LENGTH, body, 0, length);
 
-        return publishMetadata();
+        // Members take effect when they are appended.
+        return RecordType.MEMBERS == type ? publish() : publishMetadata();
     }
 
     /**

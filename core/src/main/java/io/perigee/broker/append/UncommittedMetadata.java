@@ -62,6 +62,11 @@ public final class UncommittedMetadata
         return count;
     }
 
+    public Metadata committed()
+    {
+        return metadata;
+    }
+
     /** How far records were replayed. */
     public long replayPosition()
     {
@@ -214,6 +219,13 @@ public final class UncommittedMetadata
         {
             remove(entries.pollLast());
         }
+    }
+
+    /** Take back all records after the commit position, and continue with {@link #replay} from there. */
+    public void rewind(final long commitPosition, final long appendPosition)
+    {
+        cut(commitPosition, appendPosition);
+        reader.seek(commitPosition);
     }
 
     private void add(final Map<String, Entry> table, final Entry entry)

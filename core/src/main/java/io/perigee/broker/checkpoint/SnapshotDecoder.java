@@ -90,6 +90,8 @@ final class SnapshotDecoder
             case SnapshotRows.LEASE -> onLease(id);
             case SnapshotRows.PRODUCER -> onProducer(id);
             case SnapshotRows.DELAYED -> onDelayed(id);
+            case SnapshotRows.MEMBERS ->
+                metadata.members(buffer, row + SnapshotRows.MEMBERS_OFFSET, rowLength - SnapshotRows.MEMBERS_OFFSET);
             default -> throw new JournalException(JournalException.Kind.INVALID,
                 "the row at byte " + row + " has the type " + type + " in version " + version +
                 ", which this version of Perigee does not support: start the version that wrote it");

@@ -64,7 +64,7 @@ final class SnapshotEncoder
         metadata = newMetadata;
         topics = newMetadata.topics().all();
         isBrokerDue = Permission.READ_WRITE != newMetadata.topics().permission();
-        part = Part.TOPICS;
+        part = 0 == newMetadata.members().length ? Part.TOPICS : Part.MEMBERS;
         id = 1;
         entry = -1;
     }
@@ -87,6 +87,7 @@ final class SnapshotEncoder
         {
             hasMore = switch (part)
             {
+                case MEMBERS -> encodeMembers();
                 case TOPICS -> encodeTopics();
                 case GROUPS -> encodeGroups();
                 case LEASES -> encodeLease();
@@ -96,6 +97,15 @@ final class SnapshotEncoder
         }
 
         return length;
+    }
+
+    private boolean encodeMembers()
+    {
+        buffer.putBytes(length + SnapshotRows.MEMBERS_OFFSET, metadata.members());
+        putRow(SnapshotRows.MEMBERS, 0, SnapshotRows.MEMBERS_OFFSET + metadata.members().length);
+        part = Part.TOPICS;
+
+        return true;
     }
 
     private boolean encodeTopics()
@@ -325,6 +335,6 @@ final class SnapshotEncoder
 
     private enum Part
     {
-        TOPICS, GROUPS, LEASES, PRODUCERS, DELAYED
+        MEMBERS, TOPICS, GROUPS, LEASES, PRODUCERS, DELAYED
     }
 }

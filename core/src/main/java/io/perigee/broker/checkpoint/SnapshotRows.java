@@ -16,6 +16,7 @@ package io.perigee.broker.checkpoint;
  *   PRODUCER       epoch i32, producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
  *   DELAYED        topicId i32, position i64, time i64, length of the record i32, position of its source i64
+ *   MEMBERS        reserved i32, the body of the last record of that type
  * </pre>
  * SETTINGS and BROKER are left out while they were never changed: then both queue counts are that of the topic, and
  * clients may read and write. Topics and groups, deleted ones too, stand in the order of their ids, from 1 on, each
@@ -49,6 +50,10 @@ final class SnapshotRows
 
     /** Group that was deleted. */
     static final int DELETED_GROUP = 13;
+    /** Members and terms of a Raft group. */
+    static final int MEMBERS = 14;
+    /** Offset of the body in that row. */
+    static final int MEMBERS_OFFSET = 12;
 
     /** Offset of the type. */
     static final int TYPE_OFFSET = 4;

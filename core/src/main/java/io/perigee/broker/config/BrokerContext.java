@@ -5,10 +5,14 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.raft.Member;
+import io.perigee.raft.Members;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.CounterFactory;
@@ -20,6 +24,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -113,6 +118,17 @@ public final class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.slave.read.lag", "256m", "0", "1000000g",
         "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");
 
+    public static final Setting<String> MEMBERS = text("perigee.raft.members", "",
+        "Members of the broker's Raft group as ID=HOST:PORT, separated by commas. Once there is a log, that decides.");
+    public static final Setting<Integer> MEMBER_ID = count(
+        "perigee.raft.id", 0, 0, 999_999, "Id of this broker among the members; 0 without a Raft group.");
+    public static final Setting<AckLevel> LEVEL = choice("perigee.raft.level", AckLevel.DURABLE,
+        "When a group acknowledges: durable (a majority has forced), replicated (a majority has received) or leader.");
+    public static final Setting<Long> ELECTION_TIMEOUT = duration("perigee.raft.election.timeout", "250ms", "20ms",
+        "3s", "Silence of the leader after which an election starts, plus up to half of it at random.");
+
+    /** Highest version of the records that this member supports. */
+    public static final Setting<Integer> FORMAT_VERSION = internal(1);
     /** Number of this start of the broker, different at every start. */
     public static final Setting<Long> INCARNATION = internal(0L);
     /** Silence after which a keep-alive is sent. */
@@ -191,7 +207,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         // Where a payload does not fit before the end of the slab, that rest stays empty too.
         final int maxFramePayloadLength = Math.min(transport.maxFrameLengthBytes(), maxPayloadLength());
         set(SLAB_LENGTH, Math.max(get(SLAB_LENGTH), BitUtil.findNextPositivePowerOfTwo(2 * maxFramePayloadLength)));
-        if (FlushMode.ASYNC == get(FLUSH_MODE))
+        if (FlushMode.ASYNC == get(FLUSH_MODE) && !replica.isMember())
         {
             // No event waits for the disk, and a short ring stays in the cache.
             set(RING_CAPACITY, Math.min(get(RING_CAPACITY), 2 * FRAMES_PER_CYCLE));
@@ -206,6 +222,14 @@ public final class BrokerContext extends Settings<BrokerContext>
     private void concludeRole()
     {
         storedRole = StoredRole.read(journal);
+        final Path voteFile = journal.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.VOTE_FILE);
+        if (!get(MEMBERS).isEmpty() || 0 != get(MEMBER_ID))
+        {
+            concludeMember();
+            return;
+        }
+        require(!journal.storageIo().exists(voteFile),
+            voteFile.getParent() + " belongs to a member of a Raft group: start it with --members and --id");
         final ReplicaRole role = switch (storedRole.state())
         {
             case NONE -> get(ROLE);
@@ -220,6 +244,22 @@ public final class BrokerContext extends Settings<BrokerContext>
             // No request waits for the disk of a slave.
             set(FLUSH_MODE, FlushMode.ASYNC);
         }
+    }
+
+    private void concludeMember()
+    {
+        require(!get(MEMBERS).isEmpty(), MEMBER_ID + " needs " + MEMBERS);
+        final Member own = Members.parse(get(MEMBERS)).find(get(MEMBER_ID));
+        require(null != own, MEMBER_ID, "one of the ids in " + get(MEMBERS));
+        final String address = transport.address().host() + ':' + transport.address().requestPort();
+        require(own.address().equals(address), "member " + own + " cannot run at " + address +
+            ": give each broker its own id, and leave its port and advertised host to the list");
+        require(null != masterAccess, "a member of a Raft group needs NameServers: start it with the verb broker");
+        require(ReplicaRole.MASTER == get(ROLE) && 0 == get(REQUIRED_SLAVES),
+            "a Raft group elects its leader: set neither " + ROLE + " nor " + REQUIRED_SLAVES);
+        replica = new ReplicaState(own.id());
+        journal.set(JournalContext.IS_SLAVE, true);
+        set(FLUSH_MODE, AckLevel.DURABLE == get(LEVEL) ? FlushMode.SYNC : FlushMode.ASYNC);
     }
 
     private void checkTimes()
@@ -379,7 +419,13 @@ public final class BrokerContext extends Settings<BrokerContext>
     /** Change the state of the data directory. Waits for the disk; one thread at a time. */
     public void storeRole(final StoredRole.State state)
     {
-        storedRole = new StoredRole(state, storedRole.brokerId(), 0, storedRole.master()).write(journal);
+        storeRole(state, storedRole.master());
+    }
+
+    /** The same with the address of the broker to copy from. */
+    public void storeRole(final StoredRole.State state, final String source)
+    {
+        storedRole = new StoredRole(state, storedRole.brokerId(), 0, source).write(journal);
     }
 
     /** The same for a slave that follows a master; writes nothing if that is stored. */

@@ -5,14 +5,17 @@ import io.perigee.transport.DatagramTransport;
 
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.random.RandomGenerator;
 
 /**
- * How a slave finds and reaches its master. The broker closes none of it.
+ * How a replica finds and reaches the others. The broker closes none of it.
  *
  * @param links       to the master.
  * @param datagrams   to NameServers.
  * @param nameServers that the master registers with.
+ * @param random      for election timeouts; different at each start.
  */
-public record MasterAccess(ClientTransport links, DatagramTransport datagrams, List<InetSocketAddress> nameServers)
+public record MasterAccess(
+    ClientTransport links, DatagramTransport datagrams, List<InetSocketAddress> nameServers, RandomGenerator random)
 {
 }

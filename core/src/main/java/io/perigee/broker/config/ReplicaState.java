@@ -28,6 +28,22 @@ public final class ReplicaState
     /** Whether an operator has promoted this slave. The sequencer. */
     public volatile boolean isPromoted;
 
+    /** Members of the Raft group. The sequencer. */
+    public volatile String members = "";
+    public volatile int memberCount;
+    /** Its leader; 0 if none is known. The sequencer. */
+    public volatile int leaderId;
+    /** The last term in which this member has served as the leader. The sequencer. */
+    public volatile long leaderTerm;
+
+    /** Of a member of a Raft group, whose {@link Term} has its current role. */
+    ReplicaState(final int memberId)
+    {
+        role = ReplicaRole.MASTER;
+        brokerId = memberId;
+        visiblePosition = Long.MAX_VALUE;
+    }
+
     ReplicaState(final ReplicaRole role, final int brokerId, final int requiredSlaves)
     {
         this.role = role;
@@ -47,7 +63,13 @@ public final class ReplicaState
         return ReplicaRole.MASTER != role;
     }
 
-    /** Number among the brokers of its name; 0 for the master. */
+    /** Whether the broker belongs to a Raft group. */
+    public boolean isMember()
+    {
+        return !isSlave() && 0 != brokerId;
+    }
+
+    /** Number among the brokers of its name; 0 for a master. */
     public int brokerId()
     {
         return brokerId;

@@ -7,12 +7,51 @@ package io.perigee.broker.config;
 public final class Term
 {
     private final long number;
+    private final boolean isFollowing;
     private volatile long readyPosition = Long.MAX_VALUE;
     private volatile long lastCommitPosition = Long.MAX_VALUE;
 
+    private volatile long confirmedRound;
+
+    /** A term in which this broker leads. */
     public Term(final long number)
     {
+        this(number, false);
+    }
+
+    private Term(final long number, final boolean isFollowing)
+    {
         this.number = number;
+        this.isFollowing = isFollowing;
+    }
+
+    /** A term of a slave or follower, which is ready at once. */
+    public static Term following(final long number)
+    {
+        final Term term = new Term(number, true);
+        term.begin(0);
+
+        return term;
+    }
+
+    public boolean isFollowing()
+    {
+        return isFollowing;
+    }
+
+    /** The last round of heartbeats in which a quorum has confirmed this leader. */
+    public long confirmedRound()
+    {
+        return confirmedRound;
+    }
+
+    /** For the sequencer. */
+    public void confirm(final long round)
+    {
+        if (round != confirmedRound)
+        {
+            confirmedRound = round;
+        }
     }
 
     public long number()

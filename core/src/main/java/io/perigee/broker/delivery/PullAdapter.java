@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
+import io.perigee.broker.config.Term;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
@@ -29,14 +30,14 @@ final class PullAdapter
     private final CommitLog log;
     private final BrokerPositions positions;
     private final long maxLongPollNs;
-    private final boolean isSlave;
+    private final boolean isMember;
 
     PullAdapter(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
     {
         this.topics = topics;
         this.log = log;
         this.positions = ctx.positions();
-        this.isSlave = ctx.replica().isSlave();
+        this.isMember = ctx.replica().isMember();
         this.maxLongPollNs = ctx.get(MAX_LONG_POLL);
     }
 
@@ -56,13 +57,14 @@ final class PullAdapter
         final long creditLimit = frame.creditLimitBytes();
         final long generation = frame.generation();
         // The leases in the log of a slave may be old ones.
-        final int groupId = isSlave ? 0 : Math.max(0, frame.groupId());
+        final int groupId = session.term.isFollowing() ? 0 : Math.max(0, frame.groupId());
         final long requestedOffset = frame.queueOffset();
         // Fields that an older client does not send are negative.
         final long logId = Math.max(0, frame.logId());
         final long lastSharedTerm = 0 == logId ? SAME_LOG : log.lastSharedTerm(logId);
         final long positionTerm = Math.max(0, frame.positionTerm());
         final long lastTerm = frame.lastTerm();
+        final long readerTerm = Math.max(lastTerm, positionTerm);
         final PullDecoder.TagHashesDecoder tags = frame.tagHashes();
         final boolean hasTooManyTags = tags.count() > MAX_TAGS;
 
@@ -83,7 +85,7 @@ final class PullAdapter
         {
             pull.end(pull.readStatus());
         }
-        else if (isPending(queue, requestedOffset))
+        else if (isPending(queue, requestedOffset, session.term, SAME_LOG == lastSharedTerm ? readerTerm : 0))
         {
             pull.end(ErrorCode.OFFSET_NOT_AVAILABLE);
         }
@@ -98,10 +100,11 @@ final class PullAdapter
     }
 
     /** Whether an offset past the end of a queue may be right: another replica, or the last start, was further. */
-    private boolean isPending(final TopicQueue queue, final long queueOffset)
+    private boolean isPending(final TopicQueue queue, final long queueOffset, final Term term, final long readerTerm)
     {
         return queueOffset > queue.consumeQueue().maxOffset() &&
-            (isSlave || queueOffset <= queue.nextAppendOffset || positions.dispatch().get() < log.recoveredPosition());
+            (term.isFollowing() || queueOffset <= queue.nextAppendOffset ||
+            (isMember ? readerTerm > term.number() : positions.dispatch().get() < log.recoveredPosition()));
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.BrokerPositions;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.journal.JournalContext;
@@ -37,7 +39,8 @@ final class RecordPublisher
 
     private final LogReader reader;
     private final LogShipper shipper;
-    private final boolean isSlave;
+    private final ReplicaState replica;
+    private final BrokerPositions positions;
     private final long segmentMask;
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final RecordsEncoder recordsEncoder = new RecordsEncoder();
@@ -59,7 +62,8 @@ final class RecordPublisher
     {
         this.reader = reader;
         this.shipper = shipper;
-        this.isSlave = ctx.replica().isSlave();
+        this.replica = ctx.replica();
+        this.positions = ctx.positions();
         this.segmentMask = ctx.journal().get(JournalContext.SEGMENT_LENGTH) - 1;
     }
 
@@ -244,11 +248,14 @@ final class RecordPublisher
     /** A slave never lets a client skip messages: its master may have them. */
     private ErrorCode endStatus(final PullSession ended)
     {
-        return switch (ended.endStatus())
+        final boolean isElsewhere = switch (ended.endStatus())
         {
-            case CORRUPT, OFFSET_TOO_SMALL, LOG_CHANGED -> isSlave ? ErrorCode.OFFSET_NOT_AVAILABLE : ended.endStatus();
-            default -> ended.endStatus();
+            case CORRUPT -> positions.term().isFollowing() || replica.memberCount > 1;
+            case OFFSET_TOO_SMALL, LOG_CHANGED -> positions.term().isFollowing();
+            default -> false;
         };
+
+        return isElsewhere ? ErrorCode.OFFSET_NOT_AVAILABLE : ended.endStatus();
     }
 
     private int suggestion(final long nextOffset, final long maxOffset)

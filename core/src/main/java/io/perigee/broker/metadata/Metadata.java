@@ -24,6 +24,7 @@ public final class Metadata
     private final DelayedMessages delayedMessages = new DelayedMessages();
     private final RecordView message = new RecordView();
     private boolean isInBatch;
+    private byte[] members = {};
 
     public Metadata(final ConsumeQueueStore consumeQueues)
     {
@@ -48,6 +49,19 @@ public final class Metadata
     public DelayedMessages delayedMessages()
     {
         return delayedMessages;
+    }
+
+    /** Body of the last record of a Raft group's members; empty without one. */
+    public byte[] members()
+    {
+        return members;
+    }
+
+    /** Keep such a body. */
+    public void members(final DirectBuffer buffer, final int offset, final int length)
+    {
+        members = new byte[length];
+        buffer.getBytes(offset, members);
     }
 
     /**
@@ -97,6 +111,7 @@ public final class Metadata
 
             case RecordType.DELAYED -> applyDelayed(message.wrap(buffer, offset), position);
 
+            case RecordType.MEMBERS -> members(buffer, body, bodyLength);
             case RecordType.TERM, RecordType.PADDING ->
             {
                 // They change nothing here.

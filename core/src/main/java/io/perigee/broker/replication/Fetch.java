@@ -13,6 +13,8 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SnapshotFetchEncoder;
 import io.perigee.protocol.SnapshotPartDecoder;
+import io.perigee.raft.RaftLog;
+import io.perigee.transport.Lane;
 import io.perigee.transport.TransportException;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -52,11 +54,23 @@ final class Fetch implements AutoCloseable
     private int partsLength;
     private Origin origin;
 
+    /** On the peer lane: of the current fetch, and the term in which its receiver leads. Otherwise 0. */
+    private long id;
+    private long term;
+    private long acknowledgedDurablePosition;
+    private ErrorCode failure = ErrorCode.OK;
+    private RaftLog.Conflict conflict;
+
     Fetch(final BrokerContext ctx)
+    {
+        this(ctx, ctx.replica().isMember() ? MemberLookup.ofOthers(ctx) : new MasterLookup(ctx), Lane.DELIVERY);
+    }
+
+    Fetch(final BrokerContext ctx, final SourceLookup lookup, final Lane lane)
     {
         final int segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         this.ctx = ctx;
-        session = new MasterSession(ctx, this::onFrame);
+        session = new MasterSession(ctx, lookup, lane, this::onFrame);
         records = new RecordStream(segmentLength);
         creditLength = Math.min(MAX_CREDIT_LENGTH, segmentLength / 4);
     }
@@ -100,9 +114,38 @@ final class Fetch implements AutoCloseable
         isAccepted = false;
         acknowledgedPosition = records.position();
         limitPosition = records.position() + creditLength;
-        request = () -> new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
-            .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
-            .lastCrc(lastCrc).brokerId(brokerId).limit();
+        acknowledgedDurablePosition = 0;
+        request = () ->
+        {
+            final int length = new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
+                .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
+                .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition).limit();
+            FrameChecksum.seal(session.request(), 0, LogFetchEncoder.checksumEncodingOffset());
+
+            return length;
+        };
+    }
+
+    /** On the peer lane: drop all further frames of the last fetch. The next one is for the leader of a term. */
+    void renew(final long leaderTerm)
+    {
+        id++;
+        term = leaderTerm;
+        request = null;
+        isAccepted = false;
+        failure = ErrorCode.OK;
+    }
+
+    /** On the peer lane: why the fetch is over; OK while it is not. */
+    ErrorCode failure()
+    {
+        return failure;
+    }
+
+    /** Where the logs differ, as of the last refusal; null if that has not named it. */
+    RaftLog.Conflict conflict()
+    {
+        return conflict;
     }
 
     /** Send the request, and receive. For an open session. */
@@ -119,18 +162,28 @@ final class Fetch implements AutoCloseable
     /** Report progress and give credit, after records were taken. */
     void acknowledge(final long position)
     {
+        acknowledge(position, 0);
+    }
+
+    /** The same for a follower, which also reports how far it has forced its log. */
+    void acknowledge(final long position, final long durablePosition)
+    {
         final long limit = records.endPosition() + creditLength;
         if (RecordDefect.NONE != records.defect())
         {
             damagedPosition = records.position();
-            session.end(ErrorCode.CORRUPT);
+            fail(ErrorCode.CORRUPT);
         }
-        else if (session.isOpen() && (position > acknowledgedPosition || limit - limitPosition >= creditLength / 4))
+        else if (session.isOpen() && (position > acknowledgedPosition ||
+            durablePosition > acknowledgedDurablePosition || limit - limitPosition >= creditLength / 4))
         {
-            ackEncoder.wrapAndApplyHeader(session.request(), 0, headerEncoder).position(position).limitPosition(limit);
+            ackEncoder.wrapAndApplyHeader(session.request(), 0, headerEncoder).position(position).limitPosition(limit)
+                .fetchId(id).durablePosition(durablePosition);
+            FrameChecksum.seal(session.request(), 0, LogAckEncoder.checksumEncodingOffset());
             if (session.send(ackEncoder.limit()))
             {
                 acknowledgedPosition = Math.max(acknowledgedPosition, position);
+                acknowledgedDurablePosition = durablePosition;
                 limitPosition = limit;
             }
         }
@@ -167,7 +220,7 @@ final class Fetch implements AutoCloseable
             case VERSION_UNSUPPORTED -> "runs a version of Perigee that cannot serve this slave";
             default -> null;
         };
-        if (null != refusal)
+        if (null != refusal && !ctx.replica().isMember())
         {
             throw refusal(code, refusal);
         }
@@ -178,6 +231,8 @@ final class Fetch implements AutoCloseable
             ctx.noticeHandler().accept("waiting for " + session + ": " + switch (code)
             {
                 case NO_BROKER -> "no NameServer has named it";
+                case NOT_AUTHORIZED -> "members on different hosts need the same " + ADMIN_TOKEN;
+                case NOT_IN_GROUP -> "it leads a group without this broker; add it with 'cluster add-member'";
                 case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
                 default -> code.sentence();
             } + " (" + code.label() + ")");
@@ -216,12 +271,7 @@ final class Fetch implements AutoCloseable
         }
         else if (LogRefusalDecoder.TEMPLATE_ID == templateId)
         {
-            final LogRefusalDecoder refusal = new LogRefusalDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
-            masterPosition = refusal.durablePosition();
-            final ErrorCode status = ErrorCode.of(refusal.status());
-            // The master cannot compare the logs at a damaged record.
-            final boolean isDamaged = ErrorCode.LOG_DIVERGED == status && records.position() == damagedPosition;
-            session.end(isDamaged ? ErrorCode.CORRUPT : status);
+            onRefusal(new LogRefusalDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
         else if (SnapshotPartDecoder.TEMPLATE_ID == templateId && null != parts)
         {
@@ -233,8 +283,47 @@ final class Fetch implements AutoCloseable
         }
     }
 
+    private void onRefusal(final LogRefusalDecoder refusal)
+    {
+        if (isCurrent(refusal.fetchId(), LogRefusalDecoder.checksumEncodingOffset()))
+        {
+            masterPosition = refusal.durablePosition();
+            conflict = refusal.conflictTerm() < 0 ?
+                null : new RaftLog.Conflict(refusal.conflictTerm(), refusal.conflictEndPosition());
+            final ErrorCode status = ErrorCode.of(refusal.status());
+            // The master cannot compare the logs at a damaged record.
+            final boolean isDamaged =
+                ErrorCode.LOG_DIVERGED == status && null == conflict && records.position() == damagedPosition;
+            fail(isDamaged ? ErrorCode.CORRUPT : status);
+        }
+    }
+
+    /** A session of the peer lane goes on, as it carries votes, too. */
+    private void fail(final ErrorCode code)
+    {
+        failure = code;
+        if (0 == id)
+        {
+            session.end(code);
+        }
+    }
+
+    private boolean isCurrent(final long fetchId, final int checksumField)
+    {
+        if (!FrameChecksum.isValid(headerDecoder, checksumField))
+        {
+            session.end(ErrorCode.FRAME_INVALID);
+        }
+
+        return session.isOpen() && id == Math.max(0, fetchId);
+    }
+
     private void onBytes(final LogBytesDecoder frame)
     {
+        if (!isCurrent(frame.fetchId(), LogBytesDecoder.checksumEncodingOffset()))
+        {
+            return;
+        }
         if (frame.position() != records.receivedPosition() || frame.position() + frame.bytesLength() > limitPosition)
         {
             session.end(ErrorCode.FRAME_INVALID);

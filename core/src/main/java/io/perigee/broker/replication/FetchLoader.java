@@ -30,13 +30,16 @@ final class FetchLoader implements Duty
     private final LogReader reader;
     private final SnapshotStore snapshots;
     private final Position durable;
+    private final Position shipped;
     private final int segmentLength;
     private final long copyRate;
 
-    FetchLoader(final BrokerContext ctx, final CommitLog log, final Supplier<FetchSession[]> fetches)
+    FetchLoader(
+        final BrokerContext ctx, final CommitLog log, final Position shipped, final Supplier<FetchSession[]> fetches)
     {
         this.fetches = fetches;
         this.log = log;
+        this.shipped = shipped;
         this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
         this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
@@ -52,7 +55,6 @@ final class FetchLoader implements Duty
         {
             if (null == fetch.status)
             {
-                fetch.nextLoadNs = nowNs;
                 fetch.status = null == fetch.start ? loadSnapshot(fetch) : compare(fetch.start, fetch.session.term);
                 workCount++;
             }
@@ -75,7 +77,7 @@ final class FetchLoader implements Duty
     private ErrorCode compare(final FetchSession.Start start, final Term term)
     {
         final long lastSharedTerm = log.lastSharedTerm(start.logId());
-        final long endPosition = RecordLayout.nextPosition(durable.get(), segmentLength);
+        final long endPosition = RecordLayout.nextPosition(shipped.get(), segmentLength);
         if (0 == lastSharedTerm)
         {
             return ErrorCode.LOG_CHANGED;
@@ -123,7 +125,7 @@ final class FetchLoader implements Duty
         final long from = Math.max(sentPosition, fetch.loadedPosition);
         final long to = Math.min(Math.min(from + STRETCH_LENGTH, (from | segmentLength - 1) + 1),
             Math.min(log.prefetchLimit(), durable.get()));
-        if (from >= to || from - sentPosition >= AHEAD_LENGTH || nowNs - fetch.nextLoadNs < 0)
+        if (from >= to || from - sentPosition >= AHEAD_LENGTH || nowNs < fetch.nextLoadNs)
         {
             return 0;
         }

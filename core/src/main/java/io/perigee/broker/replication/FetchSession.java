@@ -2,6 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.session.Session;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.raft.RaftLog;
 
 /**
  * One fetch of the log or of a snapshot, at the master. Owned by the shipper; the loader writes what is marked so.
@@ -17,6 +18,12 @@ final class FetchSession
     boolean isSuperseded;
     long limitPosition;
     long acknowledgedPosition;
+    /** Of a follower: the id of its fetch, the term that it follows, and how far it has forced its log. */
+    long id;
+    long term;
+    long durablePosition;
+    /** Why the log of a follower is refused, if the terms show that. */
+    RaftLog.Conflict conflict;
     /** As of the last frame; -1 before the first. */
     long sentVisiblePosition = -1;
     int sentSnapshotLength;
@@ -27,7 +34,7 @@ final class FetchSession
     /** Loader: up to here the log before the tail window is in memory. */
     volatile long loadedPosition;
     /** Loader: when the copy rate allows the next read. */
-    long nextLoadNs;
+    long nextLoadNs = Long.MIN_VALUE;
     /** Loader, before the status: the identity of the log, and the snapshot after it. */
     byte[] snapshot;
     int identityLength;

@@ -7,12 +7,8 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
-import io.perigee.journal.replica.RecordStream;
 import io.perigee.pipeline.Position;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
@@ -22,33 +18,25 @@ import org.agrona.concurrent.status.AtomicCounter;
 public final class LogFetcher
 {
     private final Fetch fetch;
-    private final RecordStream records;
-    private final RecordWriter writer;
+    private final RecordCopier copier;
     private final LogAppender appender;
     private final ReplicaState replica;
     private final Position append;
-    private final Position durable;
     private final AtomicCounter lagBytes;
     private final long logId;
     private final int segmentLength;
-    private long lastTerm;
     private volatile boolean isFetching;
 
     public LogFetcher(final BrokerContext ctx, final CommitLog log, final RecordWriter writer)
     {
         this.fetch = new Fetch(ctx);
-        this.records = fetch.records();
-        this.writer = writer;
+        this.copier = new RecordCopier(ctx, log, writer, (buffer, offset, position) -> {});
         this.appender = writer.appender();
         this.replica = ctx.replica();
         this.append = ctx.positions().append();
-        this.durable = ctx.positions().durable();
         this.lagBytes = ctx.counters().slaveLagBytes();
         this.logId = log.logId();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        this.lastTerm = log.lastTerm();
-        append.set(appender.appendPosition());
-        replica.lastStoreTimestampMs = log.lastStoreTimestampMs();
     }
 
     /**
@@ -63,7 +51,7 @@ public final class LogFetcher
             return 0;
         }
 
-        final int workCount = fetch.poll(nowNs) + appendRecords(limitPosition);
+        final int workCount = fetch.poll(nowNs) + copier.copy(fetch, limitPosition);
         fetch.acknowledge(RecordLayout.nextPosition(append.get(), segmentLength));
         if (!fetch.session().isOpen())
         {
@@ -86,13 +74,13 @@ public final class LogFetcher
     /** Term of the last record; 0 in an empty log. */
     public long lastTerm()
     {
-        return lastTerm;
+        return copier.lastTerm();
     }
 
     /** Take back the first part of a batch. */
     public void takeBack()
     {
-        appender.cut(append.get());
+        copier.takeBack();
     }
 
     Fetch fetch()
@@ -108,51 +96,8 @@ public final class LogFetcher
     /** Go on at the end of the log, in a session that has just been opened. For the slave's conductor. */
     void start()
     {
-        fetch.requestLog(logId, append.get(), lastTerm, appender.lastCrc(),
+        fetch.requestLog(logId, append.get(), lastTerm(), appender.lastCrc(),
             ReplicaRole.SLAVE == replica.role() ? replica.brokerId() : 0);
         isFetching = true;
-    }
-
-    private int appendRecords(final long limitPosition)
-    {
-        final long durablePosition = durable.get();
-        long endPosition = append.get();
-        long storeTimestampMs = replica.lastStoreTimestampMs;
-        int count = 0;
-        while (count < BrokerContext.RECORDS_PER_CYCLE && endPosition < limitPosition && records.hasNext())
-        {
-            final UnsafeBuffer buffer = records.buffer();
-            final int offset = records.offset();
-            if (!RecordType.isKnown(RecordLayout.type(buffer, offset)))
-            {
-                fetch.session().end(ErrorCode.VERSION_UNSUPPORTED);
-                break;
-            }
-            if (writer.room(records.length(), 1) < 0 || !appender.copy(buffer, offset, durablePosition))
-            {
-                // The space may be free only when the unused end of the last segment is written.
-                if (RecordLayout.nextPosition(endPosition, segmentLength) == appender.appendPosition())
-                {
-                    endPosition = appender.appendPosition();
-                }
-                break;
-            }
-
-            if (!RecordLayout.isBatchContinued(buffer, offset))
-            {
-                endPosition = records.endPosition();
-                lastTerm = RecordLayout.term(buffer, offset);
-                storeTimestampMs = RecordLayout.storeTimestampMs(buffer, offset);
-            }
-            records.advance();
-            count++;
-        }
-
-        if (endPosition > append.get())
-        {
-            append.set(endPosition);
-            replica.lastStoreTimestampMs = storeTimestampMs;
-        }
-        return count;
     }
 }

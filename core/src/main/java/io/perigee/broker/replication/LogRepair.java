@@ -3,6 +3,7 @@ package io.perigee.broker.replication;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.replica.RecordStream;
 import io.perigee.journal.replica.SegmentRepair;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
 /**
@@ -14,6 +15,7 @@ public final class LogRepair implements AutoCloseable
     private final Fetch fetch;
     private final SegmentRepair segments;
     private final long logId;
+    private final boolean isAtLaunch;
     private final long startPosition;
     private final long limitPosition;
     private long position;
@@ -30,6 +32,7 @@ public final class LogRepair implements AutoCloseable
         this.segments = new SegmentRepair(ctx.journal());
         this.logId = logId;
         this.startPosition = position;
+        this.isAtLaunch = null == ctx.positions().term();
         this.position = position;
         this.limitPosition = limitPosition;
     }
@@ -48,7 +51,8 @@ public final class LogRepair implements AutoCloseable
         {
             fetch.requestLog(logId, position, 0, 0, 0);
         }
-        isDone = switch (session.endCode())
+        // A follower may only be behind: the other members are tried, too.
+        isDone = (session.isMaster() || !ctx.replica().isMember()) && switch (session.endCode())
         {
             case LOG_CHANGED, LOG_BRANCHED, LOG_DIVERGED, OFFSET_TOO_SMALL, CORRUPT, NOT_AUTHORIZED -> true;
             default -> false;
@@ -74,7 +78,7 @@ public final class LogRepair implements AutoCloseable
         {
             ctx.counters().repairedRecords().getAndAdd(segments.repairedCount());
             fetch.report("repaired the log from position " + startPosition + " to " + position +
-                " with the records of the master: check the device");
+                " with the records of another replica: check the device");
         }
     }
 
@@ -91,6 +95,12 @@ public final class LogRepair implements AutoCloseable
         }
         isDone |= fetch.isAccepted() && position >= fetch.masterPosition();
         fetch.acknowledge(0);
+        if (isDone && isAtLaunch && !hasRepaired() && !fetch.session().isMaster())
+        {
+            // The caller deletes its log then, which is safe only while the group has a leader.
+            isDone = false;
+            fetch.session().end(ErrorCode.NOT_LEADER);
+        }
         return count;
     }
 }

@@ -1,6 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.session.Authorization;
 import io.perigee.broker.session.Session;
@@ -26,11 +27,13 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.util.function.LongConsumer;
+
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Streams the durable log of a master to its slaves, so that none ever has to be cut. The open fetches are all that a
- * master keeps of its slaves. Part of delivery, whose lane they connect to.
+ * Streams the log to replicas, within their credit. The open fetches are all that it keeps of them. Delivery has one
+ * for slaves, copies and repairs, which never have to be cut; the sequencer of a Raft member has one for its followers.
  */
 public final class LogShipper
 {
@@ -53,25 +56,43 @@ public final class LogShipper
     private final CommitLog log;
     private final LogReader reader;
     private final ReplicaState replica;
-    private final SlaveQuorum quorum;
+    private final FetchRule quorum;
+    private final BrokerPositions positions;
+    private final LongConsumer repairs;
+    /** The shipper whose replicas take readers. */
+    private final LogShipper suggested;
     private final FetchLoader loader;
     private final Authorization authorization;
-    private final Position durable;
+    private final Position shipped;
     private final Position dispatch;
     private final AtomicCounter shippedBytes;
     private final int segmentLength;
     private final long readLag;
     private volatile FetchSession[] fetches = {};
 
-    public LogShipper(final BrokerContext ctx, final CommitLog log)
+    /** The shipper of the delivery lane; the Raft replica is null without a group. */
+    public LogShipper(final BrokerContext ctx, final CommitLog log, final RaftReplica raft)
+    {
+        this(ctx, log, new SlaveQuorum(ctx), (position) -> {}, null == raft ? null : raft.shipper());
+    }
+
+    LogShipper(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final FetchRule rule,
+        final LongConsumer repairs,
+        final LogShipper toFollowers)
     {
         this.log = log;
         this.reader = log.newReader();
         this.replica = ctx.replica();
-        this.quorum = new SlaveQuorum(ctx);
-        this.loader = new FetchLoader(ctx, log, () -> fetches);
+        this.quorum = rule;
+        this.repairs = repairs;
+        this.suggested = null == toFollowers ? this : toFollowers;
+        this.positions = ctx.positions();
+        this.loader = new FetchLoader(ctx, log, rule.shipped(), () -> fetches);
         this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
-        this.durable = ctx.positions().durable();
+        this.shipped = rule.shipped();
         this.dispatch = ctx.positions().dispatch();
         this.shippedBytes = ctx.counters().shippedBytes();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
@@ -114,6 +135,12 @@ public final class LogShipper
         fetches(ArrayUtil.remove(fetches, find(session)));
     }
 
+    /** Send no further byte for any fetch. */
+    void removeAll()
+    {
+        fetches(new FetchSession[0]);
+    }
+
     /** Send what is due, a bounded amount for each fetch. */
     public int doWork(final long nowNs)
     {
@@ -123,7 +150,7 @@ public final class LogShipper
             return 0;
         }
 
-        final long durablePosition = durable.get();
+        final long durablePosition = shipped.get();
         quorum.update(open, durablePosition, nowNs);
         int workCount = 0;
         for (final FetchSession fetch : open)
@@ -153,18 +180,19 @@ public final class LogShipper
     public int suggestedBrokerId(final long position, final long choice)
     {
         final long endPosition = dispatch.get();
-        if (replica.isSlave())
+        if (positions.term().isFollowing())
         {
             return endPosition - position > readLag / 8 ? replica.brokerId() : 0;
         }
         return readLag > 0 && endPosition - position > readLag ?
-            SlaveQuorum.choose(fetches, endPosition - readLag / 4, choice) : 0;
+            SlaveQuorum.choose(suggested.fetches, endPosition - readLag / 4, choice) : 0;
     }
 
     private ErrorCode onFetch(final Session session, final LogFetchDecoder frame)
     {
         final long position = frame.position();
-        if (position < 0 || 0 != position % RecordLayout.ALIGNMENT || frame.brokerId() < 0)
+        if (position < 0 || 0 != position % RecordLayout.ALIGNMENT || frame.brokerId() < 0 ||
+            !FrameChecksum.isValid(headerDecoder, LogFetchDecoder.checksumEncodingOffset()))
         {
             return ErrorCode.REQUEST_INVALID;
         }
@@ -175,6 +203,16 @@ public final class LogShipper
         fetch.limitPosition = Math.max(position, frame.limitPosition());
         fetch.sentPosition = position;
         fetch.acknowledgedPosition = position;
+        fetch.id = Math.max(0, frame.fetchId());
+        fetch.term = frame.term();
+        if (fetch.id > 0)
+        {
+            remove(session);
+        }
+        if (frame.damagedPosition() >= 0)
+        {
+            repairs.accept(frame.damagedPosition());
+        }
         return open(fetch);
     }
 
@@ -186,6 +224,7 @@ public final class LogShipper
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;
         if (ErrorCode.OK == status)
         {
+            fetch.status = quorum.decide(fetch);
             fetches(ArrayUtil.add(fetches, fetch));
         }
         return status;
@@ -206,7 +245,11 @@ public final class LogShipper
 
     private ErrorCode onAck(final FetchSession fetch, final LogAckDecoder ack)
     {
-        if (null == fetch)
+        if (!FrameChecksum.isValid(headerDecoder, LogAckDecoder.checksumEncodingOffset()))
+        {
+            return ErrorCode.FRAME_INVALID;
+        }
+        if (null == fetch || fetch.id != Math.max(0, ack.fetchId()))
         {
             // The refusal is on its way.
             return ErrorCode.OK;
@@ -217,6 +260,7 @@ public final class LogShipper
         }
 
         fetch.acknowledgedPosition = Math.max(fetch.acknowledgedPosition, ack.position());
+        fetch.durablePosition = Math.min(ack.position(), ack.durablePosition());
         fetch.limitPosition = Math.max(fetch.limitPosition, ack.limitPosition());
         return ErrorCode.OK;
     }
@@ -237,7 +281,8 @@ public final class LogShipper
     {
         final long begin = fetch.sentPosition;
         final long visiblePosition = quorum.visiblePosition(fetch);
-        final long inMemory = begin < log.windowPosition() ? fetch.loadedPosition : durablePosition;
+        final long inMemory =
+            begin < log.windowPosition() ? Math.min(fetch.loadedPosition, durablePosition) : durablePosition;
         final long end = Math.max(begin, Math.min(
             Math.min(inMemory, fetch.limitPosition), (begin | segmentLength - 1) + 1));
         final Session session = fetch.session;
@@ -265,7 +310,9 @@ public final class LogShipper
                 .sequence(session.nextSendSequence++)
                 .position(position)
                 .durablePosition(durablePosition)
+                .fetchId(fetch.id)
                 .visiblePosition(visiblePosition);
+            FrameChecksum.seal(buffer, link.claimedOffset(), LogBytesEncoder.checksumEncodingOffset());
             buffer.putInt(bytesEncoder.limit(), length, LITTLE_ENDIAN);
             link.commit();
             fetch.sentVisiblePosition = visiblePosition;
@@ -317,8 +364,12 @@ public final class LogShipper
             refusalEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
                 .sessionId(session.id)
                 .sequence(session.nextSendSequence++)
-                .durablePosition(durable.get())
+                .durablePosition(shipped.get())
+                .fetchId(fetch.id)
+                .conflictTerm(null == fetch.conflict ? -1 : fetch.conflict.term())
+                .conflictEndPosition(null == fetch.conflict ? 0 : fetch.conflict.endPosition())
                 .status(status.status());
+            FrameChecksum.seal(link.claimedBuffer(), link.claimedOffset(), LogRefusalEncoder.checksumEncodingOffset());
             link.commit();
             remove(session);
         }

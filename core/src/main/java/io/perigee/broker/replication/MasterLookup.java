@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 /**
  * Queries one NameServer after the other for the address of the master. Without an answer the last address stays.
  */
-final class MasterLookup implements AutoCloseable
+final class MasterLookup implements SourceLookup
 {
     private static final Pattern ADDRESS = Pattern.compile("([!-~]{1,255}) ([0-9]{1,5}) ([0-9]{1,5})");
 
@@ -47,8 +47,8 @@ final class MasterLookup implements AutoCloseable
             0, 0, "", stored.group(1), Integer.parseInt(stored.group(2)), Integer.parseInt(stored.group(3)));
     }
 
-    /** Start or continue a query; true when it is over. */
-    boolean poll(final long nowNs)
+    @Override
+    public boolean poll(final long nowNs)
     {
         if (null == port)
         {
@@ -65,14 +65,14 @@ final class MasterLookup implements AutoCloseable
         return isOver;
     }
 
-    /** Null until a NameServer has named one, unless one is stored. */
-    BrokerAddress address()
+    @Override
+    public BrokerAddress address()
     {
         return address;
     }
 
     /** The address as it is stored. */
-    String addressText()
+    static String text(final BrokerAddress address)
     {
         final String text = address.host() + ' ' + address.requestPort() + ' ' + address.controlPort();
         return ADDRESS.matcher(text).matches() ? text : "";

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * A session of a slave on the delivery lane of its master: look-up, handshake, sequences and keep-alives. One owner at
+ * A session with a master, or with another member of a group: look-up, handshake, sequences and keep-alives. One owner at
  * a time. {@link #connect} may wait for the transport; {@link #poll} and {@link #send} never wait or allocate.
  */
 final class MasterSession implements AutoCloseable
@@ -56,7 +56,8 @@ final class MasterSession implements AutoCloseable
     private final KeepAliveEncoder keepAliveEncoder = new KeepAliveEncoder();
     private final FrameHandler frameHandler = this::onFrame;
     private final BrokerContext ctx;
-    private final MasterLookup lookup;
+    private final SourceLookup lookup;
+    private final Lane lane;
     private final Handler handler;
     private final long keepAliveNs;
     private final long timeoutNs;
@@ -64,6 +65,7 @@ final class MasterSession implements AutoCloseable
     private ClientLink link;
     private ErrorCode endCode = ErrorCode.OK;
     private boolean isUnreachable;
+    private boolean isMaster;
     private long logId;
     private long sessionId;
     private long sentSequence;
@@ -72,11 +74,12 @@ final class MasterSession implements AutoCloseable
     private long lastSentNs;
     private long deadlineNs;
 
-    MasterSession(final BrokerContext ctx, final Handler handler)
+    MasterSession(final BrokerContext ctx, final SourceLookup lookup, final Lane lane, final Handler handler)
     {
         this.ctx = ctx;
         this.handler = handler;
-        lookup = new MasterLookup(ctx);
+        this.lookup = lookup;
+        this.lane = lane;
         keepAliveNs = ctx.get(BrokerContext.KEEP_ALIVE_INTERVAL);
         timeoutNs = ctx.sessionTimeoutNs(ctx.get(BrokerContext.SLAVE_TIMEOUT));
     }
@@ -158,10 +161,16 @@ final class MasterSession implements AutoCloseable
         return logId;
     }
 
+    /** Whether that was a master or leader. */
+    boolean isMaster()
+    {
+        return isMaster;
+    }
+
     /** The address of the master, as it is stored. */
     String addressText()
     {
-        return lookup.addressText();
+        return MasterLookup.text(lookup.address());
     }
 
     /** End the session; the next {@link #connect} releases its link. */
@@ -181,7 +190,7 @@ final class MasterSession implements AutoCloseable
     public String toString()
     {
         final BrokerAddress address = lookup.address();
-        return "the master of " + ctx.get(BrokerContext.NAME) +
+        return (ctx.replica().isMember() ? "the member of " : "the master of ") + ctx.get(BrokerContext.NAME) +
             (null == address ? "" : " at " + address.host() + ':' + address.requestPort());
     }
 
@@ -203,7 +212,7 @@ final class MasterSession implements AutoCloseable
             return;
         }
 
-        link = ctx.masterAccess().links().connect(master, Lane.DELIVERY);
+        link = ctx.masterAccess().links().connect(master, lane);
         deadlineNs = ctx.nanoClock().nanoTime() + timeoutNs;
         sentSequence = 0;
         receivedSequence = 0;
@@ -217,7 +226,8 @@ final class MasterSession implements AutoCloseable
             final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(request, 0, headerEncoder)
                 .incarnation(nowNs)
                 .protocolVersion(ProtocolVersion.CURRENT)
-                .lane(Lane.DELIVERY.code())
+                .lane(lane.code())
+                .standby(0)
                 .maxInFlight(1)
                 .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(timeoutNs))
                 .previousSessionId(0)
@@ -280,7 +290,9 @@ final class MasterSession implements AutoCloseable
 
     private void onConnectReply(final ConnectReplyDecoder reply)
     {
-        final ErrorCode status = !ctx.get(BrokerContext.NAME).equals(reply.brokerName()) || reply.brokerId() > 0 ?
+        isMaster = reply.brokerId() <= 0;
+        final boolean isSource = ctx.replica().isMember() ? reply.memberCount() > 0 : isMaster;
+        final ErrorCode status = !ctx.get(BrokerContext.NAME).equals(reply.brokerName()) || !isSource ?
             ErrorCode.BROKER_UNREACHABLE :
             headerDecoder.version() < FIRST_SCHEMA_VERSION ?
             ErrorCode.VERSION_UNSUPPORTED : ErrorCode.of(reply.status());

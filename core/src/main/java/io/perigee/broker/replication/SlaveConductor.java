@@ -9,40 +9,30 @@ import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
  * Runs the blocking tasks of a slave: connecting, repairing, and storing changes of its role.
  */
 public final class SlaveConductor implements Duty
 {
-    private static final int MAX_DAMAGES = 64;
-
-    private final ManyToOneConcurrentArrayQueue<Long> damages = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
+    private final DamageRepairs repairs;
     private final BrokerContext ctx;
     private final CommitLog log;
     private final LogFetcher fetcher;
     private final Fetch fetch;
     private final ReplicaState replica;
-    private LogRepair repair;
-    private long repairPosition = -1;
-    private long nextRepairNs;
     private boolean isFollowing;
     private boolean isOver;
 
-    public SlaveConductor(final BrokerContext ctx, final CommitLog log, final LogFetcher fetcher)
+    public SlaveConductor(
+        final BrokerContext ctx, final CommitLog log, final LogFetcher fetcher, final DamageRepairs repairs)
     {
+        this.repairs = repairs;
         this.ctx = ctx;
         this.log = log;
         this.fetcher = fetcher;
         this.fetch = fetcher.fetch();
         this.replica = ctx.replica();
-    }
-
-    /** Have the record at a position repaired. Any agent; with too many at once, the next reader reports it again. */
-    public void onDamage(final long position)
-    {
-        damages.offer(position);
     }
 
     @Override
@@ -74,7 +64,7 @@ public final class SlaveConductor implements Duty
     @Override
     public void onClose()
     {
-        CloseHelper.closeAll(fetch, repair);
+        CloseHelper.closeAll(fetch, repairs);
     }
 
     @Override
@@ -134,7 +124,7 @@ public final class SlaveConductor implements Duty
             storeMaster();
             fetch.report("following " + fetch.session());
         }
-        return isFollowing ? repair(nowNs) : 0;
+        return isFollowing ? repairs.doWork(nowNs) : 0;
     }
 
     private void storeMaster()
@@ -151,30 +141,6 @@ public final class SlaveConductor implements Duty
             }
             ctx.errorHandler().onError(ex);
         }
-    }
-
-    private int repair(final long nowNs)
-    {
-        if (null == repair)
-        {
-            final Long position = damages.poll();
-            // Readers report the same damage again and again.
-            if (null == position || repairPosition == position && nowNs - nextRepairNs < 0)
-            {
-                return null == position ? 0 : 1;
-            }
-            repairPosition = position;
-            repair = new LogRepair(ctx, log.logId(), position, ctx.positions().durable().get());
-        }
-
-        final int workCount = repair.doWork(nowNs);
-        if (repair.isDone())
-        {
-            repair.close();
-            repair = null;
-            nextRepairNs = nowNs + ctx.get(BrokerContext.SLAVE_TIMEOUT);
-        }
-        return workCount;
     }
 
     private int relaunch(final String reason)

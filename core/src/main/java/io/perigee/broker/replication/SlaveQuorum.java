@@ -4,12 +4,14 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
 
 /**
  * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
  * takes readers. Part of the shipper.
  */
-final class SlaveQuorum
+final class SlaveQuorum implements FetchRule
 {
     private final ReplicaState replica;
     private final BrokerCounters counters;
@@ -37,13 +39,29 @@ final class SlaveQuorum
         startNs = ctx.nanoClock().nanoTime();
     }
 
-    /** Whether nothing is to be updated while there are no fetches. */
-    boolean isAtRest()
+    @Override
+    public ErrorCode decide(final FetchSession fetch)
+    {
+        // A Raft group ships committed records to mirrors, and counts no slaves.
+        fetch.brokerId = replica.isMember() ? 0 : fetch.brokerId;
+
+        return null;
+    }
+
+    @Override
+    public Position shipped()
+    {
+        return replica.isMember() ? positions.commit() : positions.durable();
+    }
+
+    @Override
+    public boolean isAtRest()
     {
         return !isStarting && requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
     }
 
-    void update(final FetchSession[] fetches, final long durablePosition, final long nowNs)
+    @Override
+    public void update(final FetchSession[] fetches, final long durablePosition, final long nowNs)
     {
         if (requiredSlaves != replica.requiredSlaves)
         {
@@ -79,8 +97,8 @@ final class SlaveQuorum
         measureLag(slowestPosition, durablePosition, nowNs);
     }
 
-    /** Up to where a slave may deliver what it has. */
-    long visiblePosition(final FetchSession fetch)
+    @Override
+    public long visiblePosition(final FetchSession fetch)
     {
         return 1 == requiredSlaves && 0 != fetch.brokerId ? Long.MAX_VALUE : replica.visiblePosition;
     }

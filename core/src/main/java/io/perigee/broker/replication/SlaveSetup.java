@@ -43,6 +43,7 @@ public final class SlaveSetup implements AutoCloseable
     private final Path directory;
     private final Fetch fetch;
     private final LogCopy copy;
+    private final boolean isMember;
     /** The snapshot at which the copy ends; null before the copy starts. */
     private Snapshot snapshot;
     private long nextReportNs;
@@ -54,6 +55,7 @@ public final class SlaveSetup implements AutoCloseable
         directory = ctx.journal().get(JournalContext.DIRECTORY);
         fetch = new Fetch(ctx);
         copy = new LogCopy(ctx.journal());
+        isMember = ctx.replica().isMember();
     }
 
     /**
@@ -66,11 +68,12 @@ public final class SlaveSetup implements AutoCloseable
         final MasterSession session = fetch.session();
         if (!session.isOpen())
         {
-            if (ErrorCode.LOG_DIVERGED == session.endCode())
+            // A member tries the next one instead.
+            if (!isMember && ErrorCode.LOG_DIVERGED == session.endCode())
             {
                 throw fetch.otherLog();
             }
-            if (session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
+            if (!isMember && session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
             {
                 // The log is still complete: it can be read, and promoted.
                 ctx.storeRole(SLAVE);
@@ -115,6 +118,11 @@ public final class SlaveSetup implements AutoCloseable
             fetch.session().end(ErrorCode.MASTER_REPLACED);
             return;
         }
+        if (isMember && OUTDATED == state && null != own && own.logId() != master.logId())
+        {
+            fetch.session().end(ErrorCode.LOG_CHANGED);
+            return;
+        }
         checkFit(own, master);
 
         if (BRANCHED == state || NONE == state && null != own && !master.replaces(own))
@@ -131,7 +139,8 @@ public final class SlaveSetup implements AutoCloseable
 
     private void checkFit(final LogIdentity own, final LogIdentity master)
     {
-        if (copy.hasLog() && (null == own || 0 == master.lastSharedTerm(own.logId()) && !master.replaces(own)))
+        if (!isMember && copy.hasLog() &&
+            (null == own || 0 == master.lastSharedTerm(own.logId()) && !master.replaces(own)))
         {
             throw fetch.otherLog();
         }

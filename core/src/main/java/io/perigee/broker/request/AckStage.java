@@ -10,6 +10,7 @@ import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -41,8 +42,10 @@ public final class AckStage implements Duty
     private final DeferredReporter<String> slowClients;
     private final SearchResponder searches = new SearchResponder();
     private final long slowClientTimeoutNs;
+    private final boolean acksAtOnce;
     private long nextSlowTickNs;
     private Term term;
+    private boolean hasStandbys;
 
     public AckStage(
         final BrokerContext ctx,
@@ -61,6 +64,7 @@ public final class AckStage implements Duty
         this.commit = positions.commit();
         this.term = positions.term();
         this.replica = ctx.replica();
+        this.acksAtOnce = replica.isMember() && AckLevel.LEADER == ctx.get(BrokerContext.LEVEL);
         this.repliesBlocked = ctx.counters().repliesBlocked();
         this.slowClientTimeoutNs = ctx.get(SLOW_CLIENT_TIMEOUT);
     }
@@ -84,12 +88,11 @@ public final class AckStage implements Duty
             {
                 final BrokerEvent event = ring.get(stage.next());
                 // Checked after the commit position was read, which may belong to a later term.
-                if (event.term.isUndecided(event.endPosition))
+                if (isUndecided(event))
                 {
-                    event.status = (EventKind.CONNECT == event.kind ?
-                        ErrorCode.TERM_ENDED : ErrorCode.OUTCOME_UNKNOWN).status();
+                    event.status = undecidedStatus(event).status();
                 }
-                else if (event.endPosition > commitPosition || awaitsSlaves(event))
+                else if (isWaiting(event, commitPosition))
                 {
                     break;
                 }
@@ -108,7 +111,7 @@ public final class AckStage implements Duty
             term = currentTerm;
             endOlderSessions(nowNs);
         }
-        workCount += drain(nowNs) + searches.drain(nowNs);
+        workCount += activateStandbys() + drain(nowNs) + searches.drain(nowNs);
         for (int i = connecting.size() - 1; i >= 0; i--)
         {
             final ClientSession session = connecting.get(i);
@@ -146,6 +149,48 @@ public final class AckStage implements Duty
         return "ack";
     }
 
+    private static boolean isUndecided(final BrokerEvent event)
+    {
+        return event.term.isUndecided(event.endPosition) ||
+            event.round > 0 && event.term.isEnded() && event.round > event.term.confirmedRound();
+    }
+
+    private ErrorCode undecidedStatus(final BrokerEvent event)
+    {
+        return replica.isMember() ? ErrorCode.NOT_LEADER :
+            EventKind.CONNECT == event.kind ? ErrorCode.TERM_ENDED : ErrorCode.OUTCOME_UNKNOWN;
+    }
+
+    private boolean isWaiting(final BrokerEvent event, final long commitPosition)
+    {
+        return event.endPosition > commitPosition && !(acksAtOnce && event.isSend()) ||
+            event.round > event.term.confirmedRound() || awaitsSlaves(event);
+    }
+
+    /** Once this member serves as the leader, the sessions that have waited for that become ordinary ones. */
+    private int activateStandbys()
+    {
+        if (!hasStandbys || term.isFollowing() || commit.get() < term.readyPosition() || term.isEnded())
+        {
+            return 0;
+        }
+
+        int count = 0;
+        hasStandbys = false;
+        for (final ClientSession session : sessions)
+        {
+            if (session.isStandby)
+            {
+                session.term = term;
+                session.isStandby = !publisher.leaderNotice(session);
+                hasStandbys |= session.isStandby;
+                count += session.isStandby ? 0 : 1;
+            }
+        }
+
+        return count;
+    }
+
     /** Whether a committed event has to wait. Without enough slaves none does, and a send gets that as its status. */
     private boolean awaitsSlaves(final BrokerEvent event)
     {
@@ -165,6 +210,11 @@ public final class AckStage implements Duty
     private void complete(final BrokerEvent event, final long nowNs)
     {
         final ClientSession session = event.session;
+        if (ErrorCode.NOT_LEADER.status() == event.status && EventKind.CONNECT != event.kind)
+        {
+            // Without an answer the client repeats the request at the next leader, if that is safe.
+            end(session, ErrorCode.NOT_LEADER, nowNs);
+        }
         if (EventKind.CONNECT == event.kind)
         {
             session.connectStatus = ErrorCode.of(event.status);
@@ -264,6 +314,8 @@ public final class AckStage implements Duty
         {
             session.replies = new ReplyRing(session.maxInFlight);
             sessions.add(session);
+            session.isStandby &= session.term.isFollowing();
+            hasStandbys |= session.isStandby;
         }
 
         return true;
@@ -281,7 +333,7 @@ public final class AckStage implements Duty
         }
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
-            if (sessions.get(i).term.isEnded())
+            if (sessions.get(i).term.isEnded() && !sessions.get(i).isStandby)
             {
                 end(sessions.get(i), ErrorCode.TERM_ENDED, nowNs);
             }

@@ -2,6 +2,7 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.config.Term;
 import io.perigee.broker.search.SearchRequest;
+import io.perigee.protocol.MemberState;
 
 /**
  * A request in the ring. Preallocated and reused: ingress fills the first part, the sequencer the second, the ack stage
@@ -95,6 +96,11 @@ public final class BrokerEvent
     GroupDescription description;
     /** The only member that they are sent to, because a queue is free or wanted; null for all. */
     ClientSession waiting;
+    /** Round of heartbeats that a quorum must have answered before the reply; 0 for none. */
+    long round;
+    /** The answer about a Raft group. */
+    MemberState member;
+    String explanation;
 
     /**
      * Forget the last use.
@@ -134,6 +140,7 @@ public final class BrokerEvent
         members = null;
         description = null;
         waiting = null;
+        round = 0;
     }
 
     boolean isSend()

@@ -61,6 +61,9 @@ final class ClientSession extends Session
 
     private long answered;
 
+    /** Whether it only waits until this member leads. Set at Connect; then the ack agent. */
+    boolean isStandby;
+
     ClientSession(final Link link)
     {
         super(link);

@@ -45,6 +45,8 @@ enum EventKind
     SEND_BACK,
     /** Query or change the role of the broker. */
     REPLICA,
+    /** Query or change the Raft group. */
+    MEMBER,
     /** Search for messages. */
     MESSAGE_QUERY
 }

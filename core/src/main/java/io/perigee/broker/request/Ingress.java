@@ -112,6 +112,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
         session.maxInFlight = Math.max(1, Math.min(connect.maxInFlight(), maxInFlight));
         session.clientId = connect.clientId();
+        session.isStandby = connect.standby() > 0;
         final BrokerEvent event = claim(session);
         event.kind = EventKind.CONNECT;
         event.status = status.status();

@@ -13,6 +13,7 @@ import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.raft.Leadership;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
@@ -22,7 +23,7 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 /**
  * The single writer of the log: takes the ring's events in order, appends what they store, answers what they ask, and
  * decides how far the log is committed. Alone on its broker it commits what it has appended (async flush) or what is
- * durable (sync flush); this is the place where a quorum's position will decide.
+ * durable (sync flush); in a Raft group the {@link RaftSequencer} steps it, and commits.
  */
 public final class LogSequencer implements Duty
 {
@@ -46,6 +47,8 @@ public final class LogSequencer implements Duty
     private long windowLimit;
     private State state = State.REPLAYING;
     private Term term;
+    /** Null without a Raft group. */
+    private Leadership leadership;
     private volatile boolean isTermEndRequested;
 
     public LogSequencer(
@@ -128,15 +131,85 @@ public final class LogSequencer implements Duty
         commit.set(uncommitted.replayPosition());
         if (0 == workCount && positions.dispatch().get() >= Math.min(recoveredPosition, replica.visiblePosition))
         {
-            begin(positions.term());
+            begin(positions.term(), null);
             return 1;
         }
 
         return workCount;
     }
 
-    private void begin(final Term newTerm)
+    MetadataCoordinator coordinator()
     {
+        return coordinator;
+    }
+
+    boolean isBetweenEvents()
+    {
+        return !messages.isUnfinished();
+    }
+
+    /** Do the part of a duty cycle that appends, as the leader of a group. */
+    int append(final long nowNs)
+    {
+        return State.BEGINNING == state ? beginTerm(nowNs) : isHandingOver() ? 0 : lead(nowNs);
+    }
+
+    /** Apply the metadata up to a position, and then publish that as committed. */
+    int commit(final long position)
+    {
+        if (position <= commit.get())
+        {
+            return 0;
+        }
+
+        uncommitted.apply(position);
+        commit.set(position);
+
+        return 1;
+    }
+
+    /** End the term of a group's leader. The uncommitted records stay in the log, but leave the metadata. */
+    void resign()
+    {
+        endRequests();
+        uncommitted.rewind(commit.get(), writer.appendPosition());
+        windowLimit = 0;
+        coordinator.endTerm();
+    }
+
+    /** Answer the requests that readers make at a follower, and refuse the others. */
+    int answerAsFollower(final long nowNs)
+    {
+        int count = 0;
+        for (; count < FRAMES_PER_CYCLE && stage.hasNext(); count++)
+        {
+            final BrokerEvent event = ring.get(stage.next());
+            event.term = positions.term();
+            if (EventKind.CONNECT == event.kind)
+            {
+                event.session.term = event.term;
+                // An empty log does not have the identity of the group's yet.
+                event.status = 0 == append.get() ? ErrorCode.NOT_LEADER.status() : event.status;
+            }
+            else if (EventKind.CLOSE != event.kind &&
+                (event.term != event.session.term || !coordinator.answerAsFollower(event, nowNs)))
+            {
+                refuse(event);
+            }
+            stage.advance();
+        }
+        if (count > 0)
+        {
+            messages.releasePayloads();
+            stage.publish();
+        }
+
+        return count;
+    }
+
+    void begin(final Term newTerm, final Leadership newLeadership)
+    {
+        leadership = newLeadership;
         term = newTerm;
         writer.term(newTerm.number());
         state = State.BEGINNING;
@@ -206,7 +279,7 @@ public final class LogSequencer implements Duty
                     break;
                 }
             }
-            else if (!coordinator.answer(event))
+            else if (!answer(event))
             {
                 break;
             }
@@ -250,9 +323,38 @@ public final class LogSequencer implements Duty
         {
             event.status = ErrorCode.TERM_ENDED.status();
         }
+        event.status = replica.isMember() ? ErrorCode.NOT_LEADER.status() : event.status;
     }
 
-    private void publish()
+    private boolean isHandingOver()
+    {
+        return null != leadership && leadership.isTransferring();
+    }
+
+    /** In a group, an answer from the metadata waits until a quorum has confirmed that no newer leader exists. */
+    private boolean answer(final BrokerEvent event)
+    {
+        if (null == leadership)
+        {
+            return coordinator.answer(event);
+        }
+        // The end of a queue must cover all acknowledged messages.
+        if (EventKind.OFFSET_QUERY == event.kind && positions.dispatch().get() < commit.get() &&
+            !writer.isStorageLimited() || !coordinator.answer(event))
+        {
+            return false;
+        }
+
+        event.round = switch (event.kind)
+        {
+            case CLOSE, OFFSET_COMMIT, REPLICA, MEMBER -> 0;
+            default -> leadership.requestRound();
+        };
+
+        return true;
+    }
+
+    void publish()
     {
         final long appendPosition = messages.endPosition();
         if (appendPosition != append.get())
@@ -274,29 +376,27 @@ public final class LogSequencer implements Duty
         final long appendPosition = append.get();
         final long position = isSync || durablePosition < term.readyPosition() ?
             Math.min(durablePosition, appendPosition) : appendPosition;
-        if (State.ENDING == state || position <= commit.get())
-        {
-            return 0;
-        }
-        uncommitted.apply(position);
-        commit.set(position);
-
-        return 1;
+        return State.ENDING == state ? 0 : commit(position);
     }
 
     private void stopLeading()
     {
+        endRequests();
+        flushGate.close();
+        state = State.ENDING;
+    }
+
+    private void endRequests()
+    {
         if (messages.isUnfinished())
         {
             final BrokerEvent event = ring.get(stage.next());
-            messages.giveUp(event);
+            refuse(event);
             event.term = term;
             stage.advance();
         }
         publish();
         term.end(commit.get());
-        flushGate.close();
-        state = State.ENDING;
     }
 
     private int cut()
@@ -315,7 +415,7 @@ public final class LogSequencer implements Duty
         flushGate.open();
         final Term next = new Term(term.number() + 1);
         positions.term(next);
-        begin(next);
+        begin(next, null);
 
         return 1;
     }

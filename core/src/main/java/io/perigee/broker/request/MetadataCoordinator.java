@@ -35,6 +35,9 @@ public final class MetadataCoordinator
     private final TopicCoordinator topics;
     private final RetryCoordinator retries;
     private boolean hasTermBegun;
+    /** Null without a Raft group. */
+    private MemberCoordinator raftMembers;
+    private long cycleNs;
 
     public MetadataCoordinator(
         final BrokerContext ctx,
@@ -69,7 +72,29 @@ public final class MetadataCoordinator
 
     void beginCycle(final long nowNs)
     {
+        cycleNs = nowNs;
         groups.beginCycle(nowNs);
+    }
+
+    void members(final MemberCoordinator coordinator)
+    {
+        raftMembers = coordinator;
+    }
+
+    /** Answer a request that changes nothing; false if only the leader can. */
+    boolean answerAsFollower(final BrokerEvent event, final long nowNs)
+    {
+        final boolean isServed = switch (event.kind)
+        {
+            case TOPIC_DESCRIBE, GROUP_DESCRIBE, OFFSET_QUERY, MESSAGE_QUERY -> true;
+            case REPLICA, MEMBER -> ReplicaAction.QUERY == event.action;
+            case BROKER_ALTER -> event.permission < 0;
+            default -> false;
+        };
+        beginCycle(nowNs);
+
+        // The topic may exist in records that this member has not applied yet.
+        return isServed && answer(event) && ErrorCode.TOPIC_NOT_FOUND.status() != event.status;
     }
 
     /**
@@ -99,6 +124,7 @@ public final class MetadataCoordinator
             case GROUP_POLL -> groups.poll(event);
             case LEASE -> groups.lease(event);
             case REPLICA -> changeReplica(event);
+            case MEMBER -> answerAboutMembers(event);
             case CLOSE -> groups.leave(event);
             default -> true;
         };
@@ -179,7 +205,7 @@ public final class MetadataCoordinator
             replica.isPromoted |= replica.isMasterLost && 0 == replica.peerCount;
             event.status = (replica.isPromoted ? ErrorCode.OK : ErrorCode.MASTER_ALIVE).status();
         }
-        else if (ReplicaAction.REQUIRE_SLAVES == event.action && isCountValid && !replica.isSlave())
+        else if (ReplicaAction.REQUIRE_SLAVES == event.action && isCountValid && 0 == replica.brokerId())
         {
             replica.requiredSlaves = event.requiredSlaves;
         }
@@ -188,5 +214,21 @@ public final class MetadataCoordinator
             event.status = (replica.isSlave() ? ErrorCode.NOT_MASTER : ErrorCode.REQUEST_INVALID).status();
         }
         return true;
+    }
+
+    private boolean answerAboutMembers(final BrokerEvent event)
+    {
+        if (null == raftMembers)
+        {
+            event.status = ErrorCode.MEMBER_CHANGE_INVALID.status();
+            event.explanation = ctx.get(NAME) + " is no Raft group";
+            return true;
+        }
+        if (ReplicaAction.TRANSFER_LEADER == event.action)
+        {
+            offsets.appendChanged();
+        }
+
+        return raftMembers.answer(event, cycleNs);
     }
 }

@@ -1,5 +1,7 @@
 package io.perigee.broker.request;
 
+import io.perigee.protocol.MemberState;
+
 /**
  * The answer to a request, or to a run of sends. Preallocated and reused by {@link ReplyRing}.
  */
@@ -20,6 +22,8 @@ final class Reply
     int resetEpoch;
     int retryMs;
     GroupDescription description;
+    MemberState member;
+    String explanation;
     boolean wasTaken;
     boolean hasLeases;
     int status;
@@ -40,6 +44,8 @@ final class Reply
         resetEpoch = event.resetEpoch;
         retryMs = event.retryMs;
         description = event.description;
+        member = event.member;
+        explanation = event.explanation;
         wasTaken = event.wasTaken;
         hasLeases = 0 != event.memberId;
         status = event.status;

@@ -12,6 +12,8 @@ import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.GroupPollDecoder;
 import io.perigee.protocol.GroupQueryDecoder;
 import io.perigee.protocol.LeaseRequestDecoder;
+import io.perigee.protocol.MemberRequestDecoder;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryDecoder;
 import io.perigee.protocol.OffsetCommitDecoder;
@@ -99,6 +101,8 @@ public final class RequestAdapter
             case MessageQueryDecoder.TEMPLATE_ID ->
                 read(event, messageQuery.wrapAndApplyHeader(buffer, offset, header));
             case ReplicaRequestDecoder.TEMPLATE_ID -> read(event, replica.wrapAndApplyHeader(buffer, offset, header));
+            case MemberRequestDecoder.TEMPLATE_ID ->
+                read(event, new MemberRequestDecoder().wrapAndApplyHeader(buffer, offset, header));
             case AuthorizeDecoder.TEMPLATE_ID -> authorization.onToken(
                 event.session, authorize.wrapAndApplyHeader(buffer, offset, header).token());
             default ->
@@ -123,7 +127,7 @@ public final class RequestAdapter
             // Without a number of queues it is an automatic creation.
             case TOPIC_CREATE -> 0 != event.writeQueueCount;
             case BROKER_ALTER -> event.permission >= 0;
-            case REPLICA -> ReplicaAction.QUERY != event.action;
+            case REPLICA, MEMBER -> ReplicaAction.QUERY != event.action;
             default -> false;
         };
     }
@@ -280,5 +284,15 @@ public final class RequestAdapter
         event.kind = EventKind.REPLICA;
         event.action = request.action();
         event.requiredSlaves = request.requiredSlaves();
+    }
+
+    private static void read(final BrokerEvent event, final MemberRequestDecoder request)
+    {
+        event.kind = EventKind.MEMBER;
+        event.action = request.action();
+        event.memberId = request.memberId();
+        event.name = request.address();
+        event.member = MemberState.NONE;
+        event.explanation = "";
     }
 }

@@ -1,12 +1,16 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicTable;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.GroupInfoEncoder;
 import io.perigee.protocol.GroupMembersEncoder;
 import io.perigee.protocol.GroupReplyEncoder;
 import io.perigee.protocol.LeaseReplyEncoder;
+import io.perigee.protocol.MemberReplyEncoder;
+import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryReplyEncoder;
 import io.perigee.protocol.OffsetReplyEncoder;
@@ -51,12 +55,15 @@ public final class ResponsePublisher
     private final ReplicaReplyEncoder replicaReplyEncoder = new ReplicaReplyEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TEXT_FRAME_LENGTH]);
     private final TopicTable topics;
+    private final AckLevel level;
     private final BrokerContext ctx;
 
     public ResponsePublisher(final BrokerContext ctx, final TopicTable topics)
     {
         this.ctx = ctx;
         this.topics = topics;
+        this.level = ctx.replica().isMember() ? ctx.get(BrokerContext.LEVEL) :
+            FlushMode.SYNC == ctx.get(BrokerContext.FLUSH_MODE) ? AckLevel.DURABLE : AckLevel.LEADER;
     }
 
     /**
@@ -158,6 +165,8 @@ public final class ResponsePublisher
             .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
             .sessionId(session.id)
             .sequence(session.nextSendSequence)
+            .level(level.ordinal())
+            .reserved(0)
             .resultsCount(rowCount);
         for (int i = 0; i < rowCount; i++)
         {
@@ -187,6 +196,7 @@ public final class ResponsePublisher
         {
             case TOPIC_CREATE, TOPIC_ALTER, TOPIC_DELETE, TOPIC_DESCRIBE, BROKER_ALTER -> topicReply(session, row);
             case REPLICA -> replicaReply(session, row);
+            case MEMBER -> memberReply(session, row);
             case LEASE -> leaseReply(session, row);
             case GROUP_QUERY -> groupInfo(session, row);
             case GROUP_JOIN, GROUP_DELETE, GROUP_DESCRIBE, GROUP_POLL -> groupReply(session, row);
@@ -353,6 +363,20 @@ public final class ResponsePublisher
             .requiredSlaves(ctx.replica().requiredSlaves)
             .peerCount(ctx.replica().peerCount);
         return offerScratch(session, replicaReplyEncoder.encodedLength());
+    }
+
+    private boolean memberReply(final ClientSession session, final Reply row)
+    {
+        final MemberReplyEncoder reply = new MemberReplyEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .requestSequence(row.requestSequence)
+            .status(row.status);
+        // Either the state or an explanation, so that the frame stays short.
+        (row.explanation.isEmpty() ? row.member : MemberState.NONE).encode(reply)
+            .explanation(shortened(row.explanation));
+
+        return offerScratch(session, reply.encodedLength());
     }
 
     private boolean offerScratch(final ClientSession session, final int bodyLength)

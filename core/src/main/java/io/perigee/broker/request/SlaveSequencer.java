@@ -116,8 +116,7 @@ public final class SlaveSequencer implements Duty
         positions.term().end(positions.commit().get());
         coordinator.endTerm();
         isMasterLost = false;
-        term = new Term(fetcher.lastTerm());
-        term.begin(0);
+        term = Term.following(fetcher.lastTerm());
         writer.term(term.number());
         positions.term(term);
     }

@@ -19,11 +19,14 @@ public final class Authorization
         this.token = token.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The client shows a token. The comparison takes as long for a wrong one as for the right one. */
-    public void onToken(final Session session, final String shown)
+    /** Whether the token of a client is right. The comparison takes as long for a wrong one. */
+    public boolean onToken(final Session session, final String shown)
     {
-        session.isAuthorized |=
+        final boolean isRight =
             token.length > 0 && MessageDigest.isEqual(token, shown.getBytes(StandardCharsets.UTF_8));
+        session.isAuthorized |= isRight;
+
+        return isRight;
     }
 
     public boolean isGranted(final Session session)

@@ -35,8 +35,8 @@ public abstract class Session
     /** Receiver: whether the client has ended the session itself, and knows that it is over. */
     boolean isLeft;
 
-    /** The term in which the client connected. Set before the sending agent sees the session. */
-    public Term term;
+    /** The term in which it was opened, or left standby. Set before the sending agent sees the session. */
+    public volatile Term term;
     /** Sender: sequence of the next frame. */
     public long nextSendSequence = 1;
     public long lastSentNs;

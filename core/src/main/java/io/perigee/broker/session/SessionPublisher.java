@@ -6,6 +6,7 @@ import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyEncoder;
 import io.perigee.protocol.KeepAliveEncoder;
+import io.perigee.protocol.LeaderNoticeEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -68,7 +69,9 @@ public final class SessionPublisher
             .previousStatus(history.status(session.previousId))
             .maxAttributesLengthBytes(ctx.get(MAX_ATTRIBUTES_LENGTH))
             .logId(logId)
-            .brokerId(ctx.replica().brokerId())
+            .brokerId(session.term.isFollowing() ? ctx.replica().brokerId() : 0)
+            .memberCount(ctx.replica().memberCount)
+            .leaderId(ctx.replica().leaderId)
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence());
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())
@@ -82,6 +85,20 @@ public final class SessionPublisher
             linger(session, nowNs);
         }
         return true;
+    }
+
+    /** Report that this member leads in the session's term; false if there is no room now. */
+    public boolean leaderNotice(final Session session)
+    {
+        final boolean isSent = offer(session, new LeaderNoticeEncoder().wrapAndApplyHeader(frame, 0, headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .term(session.term.number())
+            .memberCount(ctx.replica().memberCount)
+            .encodedLength());
+        session.nextSendSequence += isSent ? 1 : 0;
+
+        return isSent;
     }
 
     /** Send a keep-alive if nothing else was sent for long enough. */

@@ -156,7 +156,7 @@ final class SimulatedConsumer implements ClientProcess.Program, FaultPlan.Client
 
     private boolean consume(final MessageQueue queue, final List<MessageExt> messages)
     {
-        if (!rulesByBroker.get(queue.getBrokerName())
+        if (!rulesByBroker.isEmpty() && !rulesByBroker.get(queue.getBrokerName())
             .isOwner(process.actor().id(), queue.getTopic(), queue.getQueueId()))
         {
             throw new AssertionError(process.actor().name() + " consumes " + queue + ", which is another member's");

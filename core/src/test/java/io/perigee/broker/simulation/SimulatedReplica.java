@@ -2,6 +2,7 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerLauncher;
+import io.perigee.broker.MemberView;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
 import io.perigee.broker.history.LogComparison;
@@ -29,21 +30,28 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
- * The process of a master or slave, with its restarts and changes of role. Each step runs its agents in a random order,
+ * The process of a replica, with its restarts and changes of role. Each step runs its agents in a random order,
  * and leaves some out, as threads would.
  */
 final class SimulatedReplica
 {
     static final Path DIRECTORY = Path.of("/sim/data");
 
-    private static final int PORT = 9000;
+    static final int PORT = 9000;
     private static final Map<String, TraceKind> NOTICES = Map.of(
         "copying", TraceKind.SLAVE_COPYING, "has deleted", TraceKind.SLAVE_OUTDATED,
         "is damaged at", TraceKind.SLAVE_DAMAGED_AT_START, "repaired", TraceKind.SLAVE_REPAIRED,
         "promoted to", TraceKind.SLAVE_PROMOTED, "new identity", TraceKind.SLAVE_BRANCHED,
         "is kept in", TraceKind.MASTER_REPLACED);
+    private static final Map<String, TraceKind> MEMBER_NOTICES = Map.of(
+        "no quorum has answered", TraceKind.LEADER_DEPOSED,
+        "the leader hands over", TraceKind.LEADER_TRANSFERRED,
+        "cutting", TraceKind.FOLLOWER_CUT,
+        "has restarted with", TraceKind.MEMORY_LOST,
+        "vote is damaged", TraceKind.VOTE_DAMAGED);
 
     final List<String> notices = new ArrayList<>();
     SimulatedStorageIo storage = new SimulatedStorageIo();
@@ -53,6 +61,9 @@ final class SimulatedReplica
     boolean isHeld;
     /** Whether its storage has had faults, which it may report. */
     boolean hasBadDisk;
+    /** Runs after each step of an agent. */
+    Runnable afterAgent = () -> {};
+    final int number;
 
     private final Simulation simulation;
     private final SimulatedNetwork network;
@@ -71,6 +82,10 @@ final class SimulatedReplica
     private boolean isEnding;
     private long startNs;
     private long lives;
+    private long boots;
+    private MemberView view;
+    private int stalledAgent;
+    private long stallEndNs;
     private long highestPosition;
 
     SimulatedReplica(
@@ -82,6 +97,7 @@ final class SimulatedReplica
         this.simulation = simulation;
         this.network = network;
         this.settings = settings;
+        this.number = number;
         address = "10.0.0." + number;
         random = simulation.random(address);
         clock = simulation.clock(address);
@@ -117,6 +133,26 @@ final class SimulatedReplica
     boolean isFollowing()
     {
         return isReady() && !isMaster() && ctx.replica().peerCount > 0;
+    }
+
+    /** Null unless it runs as a member of a Raft group. */
+    MemberView view()
+    {
+        return null == broker ? null : view;
+    }
+
+    /** Whether it serves clients as a leader. */
+    boolean isLeader()
+    {
+        return isReady() && null != view.node().leadership() && !ctx.positions().term().isFollowing();
+    }
+
+    /** Let one agent stand still, as behind a slow disk. */
+    void stall(final int agent, final long durationNs)
+    {
+        record(TraceKind.AGENT_STALLED);
+        stalledAgent = agent;
+        stallEndNs = simulation.nowNs() + durationNs;
     }
 
     long logId()
@@ -158,6 +194,7 @@ final class SimulatedReplica
             startNs = simulation.nowNs() + downNs;
             if (isPowerLoss)
             {
+                boots++;
                 storage.crash(random);
             }
             else
@@ -275,9 +312,10 @@ final class SimulatedReplica
                 .set(JournalContext.NEW_LOG_ID, 1_000L * actor.id() + lives)
                 .storageIo(faultyStorage)
                 .epochClock(clock))
-            .transport(host.serverTransport(PORT))
+            .transport(host.serverTransport(PORT, boots))
             .masterAccess(
-                new MasterAccess(host.clientTransport(), host.datagramTransport(), SimulatedNameServer.addresses()))
+                new MasterAccess(
+                host.clientTransport(), host.datagramTransport(), SimulatedNameServer.addresses(), random))
             .counterFactory(new SimulatedCounters())
             .nanoClock(clock)
             .epochClock(clock)
@@ -298,6 +336,7 @@ final class SimulatedReplica
         if (null != host && null != launcher.broker())
         {
             broker = launcher.broker();
+            view = MemberView.of(broker);
             highestPosition = Math.max(highestPosition, endPosition());
             record(TraceKind.BROKER_STARTED);
             registration = new RegistrationAgent(broker.registration()
@@ -316,7 +355,9 @@ final class SimulatedReplica
         int workCount = registration.doWork();
         for (int i = 0; null != broker && i < 2 * broker.agentCount(); i++)
         {
-            workCount += broker.invoke(random.nextInt(broker.agentCount()));
+            final int agent = random.nextInt(broker.agentCount());
+            workCount += stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : broker.invoke(agent);
+            afterAgent.run();
         }
         highestPosition = Math.max(highestPosition, endPosition());
         return workCount;
@@ -325,13 +366,8 @@ final class SimulatedReplica
     private void onNotice(final String notice)
     {
         notices.add(notice);
-        NOTICES.forEach((words, kind) ->
-        {
-            if (notice.contains(words))
-            {
-                record(kind);
-            }
-        });
+        Stream.concat(NOTICES.entrySet().stream(), MEMBER_NOTICES.entrySet().stream())
+            .filter((known) -> notice.contains(known.getKey())).map(Map.Entry::getValue).sorted().forEach(this::record);
     }
 
     private void onError(final Throwable error)

@@ -30,6 +30,8 @@ public final class RecordType
     public static final int DELAYED = 12;
     /** A consumer group was deleted. */
     public static final int GROUP_DELETE = 13;
+    /** The members and last terms of a Raft group: the first record of each leader, and each change of the members. */
+    public static final int MEMBERS = 14;
 
     private RecordType()
     {
@@ -38,7 +40,7 @@ public final class RecordType
     /** Whether this version supports a type. */
     public static boolean isKnown(final int type)
     {
-        return type >= MESSAGE && type <= OFFSETS || type >= TOPIC_ALTER && type <= GROUP_DELETE;
+        return type >= MESSAGE && type <= OFFSETS || type >= TOPIC_ALTER && type <= MEMBERS;
     }
 
     /** Whether a record has keys, properties and a body, as a message has. */

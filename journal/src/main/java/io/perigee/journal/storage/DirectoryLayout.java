@@ -13,6 +13,8 @@ public final class DirectoryLayout
     public static final String CHECKPOINT_FILE = "checkpoint";
     /** The newest part of the log, which may not be in the segments yet. */
     public static final String WINDOW_FILE = "window";
+    /** Term and vote of a member of a Raft group. */
+    public static final String VOTE_FILE = "vote";
     /** Role of a broker that is, or was, a slave. */
     public static final String ROLE_FILE = "role";
     /** The next content of that file. */

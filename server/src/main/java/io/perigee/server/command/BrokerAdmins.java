@@ -233,7 +233,7 @@ final class BrokerAdmins implements AutoCloseable
     {
         switch (failure.code())
         {
-            case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER -> silent.add(name);
+            case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER, NOT_LEADER -> silent.add(name);
             case GROUP_NOT_FOUND, MESSAGE_NOT_FOUND ->
             {
             }

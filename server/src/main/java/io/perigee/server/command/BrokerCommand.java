@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.nameserver.RegistrationContext;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.PerigeeServerContext;
@@ -25,7 +26,7 @@ import static io.perigee.client.ClientContext.NAMESERVERS;
  */
 @Command(
     name = "broker",
-    description = "Run a master or slave that registers with NameServers in other processes; or promote a slave.")
+    description = "Run a master, slave or member of a Raft group, beside NameServers; or promote a slave.")
 final class BrokerCommand implements Callable<Integer>
 {
     private final Terminal terminal;
@@ -75,6 +76,21 @@ final class BrokerCommand implements Callable<Integer>
         description = "Slaves that must have a message before the master acknowledges and delivers it. Default: 0.")
     private Integer requiredSlaves;
 
+    @Option(
+        names = "--members", paramLabel = "LIST",
+        description = "All members of the broker's Raft group as ID=HOST:PORT, separated by commas.")
+    private String members;
+
+    @Option(
+        names = "--id", paramLabel = "ID",
+        description = "Id of this member. The list has its host and port; its data is in data/NAME-ID by default.")
+    private Integer memberId;
+
+    @Option(
+        names = "--level", paramLabel = "LEVEL",
+        description = "When the group acknowledges: durable, replicated or leader. Default: durable.")
+    private AckLevel level;
+
     BrokerCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -93,8 +109,10 @@ final class BrokerCommand implements Callable<Integer>
         ServerOptions.apply(context, RegistrationContext.CLUSTER, cluster);
         ServerOptions.apply(context, PerigeeServerContext.BROKER_PORT, port);
         applyRole(context);
+        applyMember(context);
         final ReplicaRole configured = context.get(BrokerContext.ROLE);
         ServerOptions.applyDirectory(context, dataDirectory, "data/" + context.get(BrokerContext.NAME) +
+            (0 == context.get(BrokerContext.MEMBER_ID) ? "" : "-" + context.get(BrokerContext.MEMBER_ID)) +
             (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)));
 
         return ServerOptions.run(context, terminal, (server) -> {});
@@ -138,6 +156,19 @@ final class BrokerCommand implements Callable<Integer>
                 .field("broker", brokerName).field("requiredSlaves", count).endObject().toString() :
                 "required slaves of " + brokerName + ": " + count + ", until its master is restarted";
         });
+    }
+
+    private void applyMember(final PerigeeServerContext context)
+    {
+        ServerOptions.apply(context, BrokerContext.MEMBERS, members);
+        ServerOptions.apply(context, BrokerContext.MEMBER_ID, memberId);
+        ServerOptions.apply(context, BrokerContext.LEVEL, level);
+        final boolean isMember = !context.get(BrokerContext.MEMBERS).isEmpty();
+        if (isMember ? options.hasFlushMode() : null != level)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID,
+                "--level is for a Raft group with --members, and --flush for a broker without one");
+        }
     }
 
     private void applyRole(final PerigeeServerContext context)

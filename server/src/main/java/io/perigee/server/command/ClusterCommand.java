@@ -3,12 +3,19 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.raft.Member;
+import io.perigee.raft.Members;
 import io.perigee.server.command.cluster.LocalCluster;
 import io.perigee.server.command.cluster.LocalServer;
+import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.OutputOptions;
@@ -21,6 +28,7 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -32,13 +40,14 @@ import java.util.function.Consumer;
  */
 @Command(
     name = "cluster",
-    description = "List or drain brokers; or run several NameServers and brokers on this machine, to try them.")
+    description = "List, check or drain brokers; change Raft groups; or run a cluster on this machine, to try it.")
 final class ClusterCommand implements Callable<Integer>
 {
     private static final int MAX_SERVERS = 16;
     private static final int DEFAULT_NAMESERVERS = 2;
     private static final int DEFAULT_BROKERS = 3;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration HEALTH_INTERVAL = Duration.ofMillis(200);
     private static final double NS_PER_S = 1e9;
     private static final String ACTIVE = "active";
     private static final String DRAINED = "drained";
@@ -86,6 +95,78 @@ final class ClusterCommand implements Callable<Integer>
         return change(options, name, Admin::resumeBroker, ACTIVE);
     }
 
+    @Command(name = "health", description = "End with code 0 if all replicas answer and are in sync, otherwise with 3.")
+    int health(
+        @Mixin final ClientOptions options,
+        @Option(
+            names = "--wait", paramLabel = "TIME", converter = DurationConverter.class,
+            description = "Wait up to this long, such as 30s.") final Duration wait)
+    {
+        final long startNs = System.nanoTime();
+        try (PerigeeClient perigee = options.connect())
+        {
+            List<String> faults = faults(perigee);
+            while (!faults.isEmpty() && null != wait && System.nanoTime() - startNs < wait.toNanos() &&
+                !terminal.shutdownSignal().await(HEALTH_INTERVAL))
+            {
+                faults = faults(perigee);
+            }
+            terminal.out().println(options.isJson() ? new JsonText().beginObject().field("healthy", faults.isEmpty())
+                .field("faults", String.join("; ", faults)).endObject().toString() :
+                faults.isEmpty() ? "healthy" : String.join(System.lineSeparator(), faults));
+
+            return faults.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
+        }
+    }
+
+    @Command(name = "transfer-leader", description = "Let the leader of a Raft group hand over to another voter.")
+    int transferLeader(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name,
+        @Option(names = "--to", paramLabel = "ID", description = "Default: any that is in sync.") final Integer id)
+    {
+        try (PerigeeClient perigee = options.connect())
+        {
+            return print(options, name, new Replicas(perigee).transferLeader(name, id));
+        }
+    }
+
+    @Command(name = "add-member", description = "Add a learner to a Raft group. It copies the log, and does not vote.")
+    int addMember(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name,
+        @Parameters(paramLabel = "ID=HOST:PORT", description = "With an id above all before.") final String member)
+    {
+        try
+        {
+            final Member added = Member.parse(member);
+
+            return changeMembers(options, name, ReplicaAction.ADD_MEMBER, added.id(), added.address());
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, ex.getMessage());
+        }
+    }
+
+    @Command(name = "promote-member", description = "Make a learner that has caught up a voter.")
+    int promoteMember(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name,
+        @Parameters(paramLabel = "ID", description = "Id of the learner.") final int id)
+    {
+        return changeMembers(options, name, ReplicaAction.PROMOTE, id, "");
+    }
+
+    @Command(name = "remove-member", description = "Remove a follower or learner, dead or alive, from a Raft group.")
+    int removeMember(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "NAME", description = "Name of the broker.") final String name,
+        @Parameters(paramLabel = "ID", description = "Id of the member.") final int id)
+    {
+        return changeMembers(options, name, ReplicaAction.REMOVE_MEMBER, id, "");
+    }
+
     @Command(
         name = "start",
         description = "Start NameServers and brokers on this machine, or those of the directory that do not run.")
@@ -98,20 +179,28 @@ final class ClusterCommand implements Callable<Integer>
         final Integer nameServers,
         @Option(
             names = "--brokers", paramLabel = "N",
-            description = "Number of brokers of a new cluster. Default: " + DEFAULT_BROKERS + ".")
-        final Integer brokers)
+            description = "Number of brokers of a new cluster. Default: " + DEFAULT_BROKERS + ", or 1 with --replicas.")
+        final Integer brokers,
+        @Option(names = "--replicas", paramLabel = "N", description = "Make each broker a Raft group of N members.")
+        final Integer replicas)
     {
         checkCount("--nameservers", nameServers);
         checkCount("--brokers", brokers);
+        if (null != replicas && (replicas < 1 || replicas > Members.MAX_COUNT))
+        {
+            throw new CommandException(
+                ErrorCode.COMMAND_INVALID, "--replicas is 1 to " + Members.MAX_COUNT + ", not " + replicas);
+        }
         new FileStorageIo().createDirectories(directory.path(), false);
         try (LocalCluster cluster = open(directory, true))
         {
             if (cluster.servers().isEmpty())
             {
                 cluster.create(null == nameServers ? DEFAULT_NAMESERVERS : nameServers,
-                    null == brokers ? DEFAULT_BROKERS : brokers);
+                    null != brokers ? brokers : null == replicas ? DEFAULT_BROKERS : 1,
+                    null == replicas ? 0 : replicas);
             }
-            cluster.checkCounts(nameServers, brokers);
+            cluster.checkCounts(nameServers, brokers, replicas);
             if (!cluster.start())
             {
                 return ExitCode.INTERRUPTED;
@@ -168,9 +257,10 @@ final class ClusterCommand implements Callable<Integer>
         BrokerAdmins.registered(perigee, cluster).forEach((broker) -> registered.put(broker.name(), broker));
         final Replicas replicas = new Replicas(perigee);
         final Map<String, Map<BrokerInfo, Admin.Replica>> states = new TreeMap<>();
+        final Map<String, RaftGroup> groups = replicas.groups(registered::containsKey);
         for (final String name : registered.keySet())
         {
-            states.put(name, replicas.describe(name));
+            states.put(name, groups.containsKey(name) ? Map.of() : replicas.describe(name));
             // The first replica that answers describes the messages.
             states.get(name).entrySet().stream().filter((state) -> null != state.getValue()).findFirst()
                 .ifPresent((state) -> registered.put(name, state.getKey()));
@@ -178,7 +268,8 @@ final class ClusterCommand implements Callable<Integer>
 
         final ClusterTable table = new ClusterTable();
         try (BrokerAdmins brokers = new BrokerAdmins(
-            registered.keySet(), (name) -> perigee.admin(registered.get(name)).timeout(ANSWER_TIMEOUT)))
+            registered.keySet(), (name) -> (groups.containsKey(name) ?
+                perigee.admin(name) : perigee.admin(registered.get(name))).timeout(ANSWER_TIMEOUT)))
         {
             final Map<String, Sample> before = brokers.request(Sample::of);
             terminal.shutdownSignal().await(watch.interval());
@@ -188,13 +279,51 @@ final class ClusterCommand implements Callable<Integer>
             states.forEach((name, ofName) ->
             {
                 final Sample sample = now.get(name);
-                table.add(ofName, registered.get(name), null == sample ? null : new ClusterTable.Content(
+                final ClusterTable.Content content = null == sample ? null : new ClusterTable.Content(
                     sample.version, sample.topics, sample.messages, sample.rate(before.get(name)), lags.get(name),
-                    sample.isDrained ? DRAINED : ACTIVE));
+                    sample.isDrained ? DRAINED : ACTIVE);
+                if (groups.containsKey(name))
+                {
+                    table.add(groups.get(name), registered.get(name).cluster(), content);
+                }
+                else
+                {
+                    table.add(ofName, registered.get(name), content);
+                }
             });
             terminal.out().println(table.text(client.isJson()));
             return Math.max(brokers.report(terminal), table.isHealthy() ? ExitCode.OK : ExitCode.PARTIAL);
         }
+    }
+
+    private static List<String> faults(final PerigeeClient perigee)
+    {
+        try
+        {
+            return new Replicas(perigee).faults();
+        }
+        catch (final PerigeeException ex)
+        {
+            return List.of(ex.getMessage());
+        }
+    }
+
+    private int changeMembers(
+        final ClientOptions options, final String name, final int action, final int id, final String address)
+    {
+        try (PerigeeClient perigee = options.connect();
+            Admin admin = perigee.admin(new Replicas(perigee).group(name).name()))
+        {
+            return print(options, name, admin.members(action, id, address));
+        }
+    }
+
+    private int print(final ClientOptions options, final String name, final MemberState leader)
+    {
+        terminal.out().println(new Table("BROKER", "LEADER", "TERM", "MEMBERS")
+            .row(name, leader.memberId(), leader.term(), leader.members()).text(options.isJson()));
+
+        return ExitCode.OK;
     }
 
     private int change(
@@ -224,9 +353,11 @@ final class ClusterCommand implements Callable<Integer>
 
     private void printNextCommands(final LocalCluster cluster, final Path directory)
     {
+        final String first = cluster.servers().stream()
+            .map(LocalServer::name).filter((name) -> name.startsWith("b")).findFirst().orElse("b1");
         terminal.out().println("Try:  export NAMESRV_ADDR=" + cluster.nameServers());
         for (final String next : new String[]{
-            "topics create orders", "pub orders hello", "cluster", "cluster kill b1 --dir " + directory,
+            "topics create orders", "pub orders hello", "cluster", "cluster kill " + first + " --dir " + directory,
             "cluster stop --dir " + directory})
         {
             terminal.out().println("      " + Terminal.COMMAND + " " + next);

@@ -6,7 +6,11 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
+import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.server.command.cluster.RaftGroup;
+import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
@@ -20,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 /**
  * Queries masters and slaves one by one, and promotes a slave.
@@ -58,6 +63,73 @@ final class Replicas
         return states;
     }
 
+    /** Query the Raft groups with some names. */
+    Map<String, RaftGroup> groups(final Predicate<String> names)
+    {
+        return RaftGroup.query(perigee, registered.stream().filter((replica) -> names.test(replica.name())).toList());
+    }
+
+    /** Query a Raft group that must have a leader. */
+    RaftGroup group(final String name)
+    {
+        BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).distinct().toList());
+        final RaftGroup group = groups(name::equals).get(name);
+        if (null == group)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, name + " is no Raft group", "See docs/raft.md.");
+        }
+        if (null == group.leader())
+        {
+            throw new CommandException(ErrorCode.NOT_LEADER, name + " has no leader");
+        }
+
+        return group;
+    }
+
+    /** One line for each replica that is silent or not in sync. */
+    List<String> faults()
+    {
+        final Map<String, RaftGroup> groups = groups((name) -> true);
+        final List<String> faults = new ArrayList<>();
+        groups.values().forEach((group) -> faults.addAll(group.faults()));
+        registered.stream().filter((replica) -> !groups.containsKey(replica.name())).forEach((replica) ->
+        {
+            final Admin.Replica state = describe(replica);
+            final String fault = null == state ? "silent" : ClusterTable.fault(replica, state);
+            if (null != fault)
+            {
+                faults.add(replica.name() + " at " + address(replica) + ": " + fault);
+            }
+        });
+
+        return faults;
+    }
+
+    /** Hand a group over to a voter, or with null to any, and wait until that leads. */
+    MemberState transferLeader(final String name, final Integer memberId)
+    {
+        final RaftGroup group = group(name);
+        final int successorId = null == memberId ? group.successorId() : memberId;
+        if (null == memberId && 0 == successorId)
+        {
+            throw new CommandException(ErrorCode.MEMBER_BEHIND, "no other voter of " + name + " is in sync");
+        }
+
+        try (Admin admin = perigee.admin(name))
+        {
+            admin.members(ReplicaAction.TRANSFER_LEADER, successorId, "");
+            // The old leader answers this only after it has given up the transfer.
+            final MemberState leader = admin.members(ReplicaAction.QUERY, 0, "");
+            if (successorId != leader.memberId())
+            {
+                throw new CommandException(ErrorCode.MEMBER_BEHIND,
+                    "member " + successorId + " has not taken over, and member " + leader.memberId() + " leads");
+            }
+
+            return leader;
+        }
+    }
+
     /**
      * Promote a slave, and wait until it serves as the master.
      *
@@ -67,6 +139,11 @@ final class Replicas
     String promote(final String name, final Integer brokerId, final boolean isJson)
     {
         BrokerAdmins.checkName(name, registered.stream().map(BrokerInfo::name).toList());
+        if (registered.stream().anyMatch((replica) -> name.equals(replica.name()) && 0 != replica.memberId()))
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, name + " is a Raft group, which elects its leader",
+                "Use 'cluster transfer-leader' or 'cluster promote-member'.");
+        }
         final Map<BrokerInfo, Admin.Replica> states = describe(name);
         final BrokerInfo slave = choose(name, brokerId, states);
         final Admin.Replica state = request(slave);

@@ -61,6 +61,11 @@ final class ServerOptions
         description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
     private Path configFile;
 
+    boolean hasFlushMode()
+    {
+        return null != flushMode;
+    }
+
     /** Creates a context from the command line, the settings file, and defaults. */
     PerigeeServerContext newContext()
     {
@@ -189,6 +194,9 @@ final class ServerOptions
             "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%n",
             (System.currentTimeMillis() - startedMs) / MS_PER_S, server.nameServer(),
             server.address().host(), server.address().requestPort(),
+            server.isMember() ? "member " + context.get(BrokerContext.MEMBER_ID) + " of " +
+                context.get(BrokerContext.NAME) + " level " +
+                BrokerContext.LEVEL.format(context.get(BrokerContext.LEVEL)) :
             ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
                 "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
             context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess());

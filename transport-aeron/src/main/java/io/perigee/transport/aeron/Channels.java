@@ -28,7 +28,8 @@ final class Channels
     static boolean isRequestStreamId(final Media media, final int streamId, final int requestPort)
     {
         return requestStreamId(media, Lane.REQUEST, requestPort) == streamId ||
-            requestStreamId(media, Lane.DELIVERY, requestPort) == streamId;
+            requestStreamId(media, Lane.DELIVERY, requestPort) == streamId ||
+            requestStreamId(media, Lane.PEER, requestPort) == streamId;
     }
 
     static int responseStreamId(final Media media, final Lane lane, final int requestPort)

@@ -89,27 +89,31 @@ public final class LocalCluster implements AutoCloseable
     }
 
     /** Choose names and ports of new servers. They keep them for ever, so that clients find them after a restart. */
-    public void create(final int nameServerCount, final int brokerCount)
+    public void create(final int nameServerCount, final int brokerCount, final int memberCount)
     {
-        int port = FreePorts.find(LocalServer.HOST, nameServerCount + BROKER_PORTS * brokerCount);
+        final int replicaCount = Math.max(1, memberCount);
+        int port = FreePorts.find(LocalServer.HOST, nameServerCount + BROKER_PORTS * brokerCount * replicaCount);
         for (int i = 1; i <= nameServerCount; i++)
         {
             servers.add(new LocalServer("n" + i, port++));
         }
-        for (int i = 1; i <= brokerCount; i++)
+        for (int i = 0; i < brokerCount * replicaCount; i++)
         {
-            servers.add(new LocalServer("b" + i, port));
+            servers.add(new LocalServer(
+                "b" + (1 + i / replicaCount) + (0 == memberCount ? "" : "-" + (1 + i % replicaCount)), port));
             port += BROKER_PORTS;
         }
         save();
     }
 
     /** Throw if a command names another number of servers than there are. Null is any number. */
-    public void checkCounts(final Integer nameServerCount, final Integer brokerCount)
+    public void checkCounts(final Integer nameServerCount, final Integer brokerCount, final Integer memberCount)
     {
         final int existing = (int)servers.stream().filter(LocalServer::isNameServer).count();
         checkCount("--nameservers", nameServerCount, existing);
-        checkCount("--brokers", brokerCount, servers.size() - existing);
+        final int names = (int)servers.stream().map(LocalServer::brokerName).distinct().count() - existing;
+        checkCount("--brokers", brokerCount, names);
+        checkCount("--replicas", memberCount, (servers.size() - existing) / Math.max(1, names));
     }
 
     /** Start all servers that do not run, and wait until they are ready. Returns false if that was interrupted. */
@@ -176,9 +180,15 @@ public final class LocalCluster implements AutoCloseable
     {
         final List<String> command = new ArrayList<>(server.isNameServer() ?
             List.of(Terminal.COMMAND, "nameserver") :
-            List.of(Terminal.COMMAND, "broker", "--name", server.name(), "--nameserver", nameServers(),
+            List.of(Terminal.COMMAND, "broker", "--name", server.brokerName(), "--nameserver", nameServers(),
             "--data", directory.resolve(server.name()).toString()));
         command.addAll(List.of("--bind", LocalServer.HOST, "--port", Integer.toString(server.port())));
+        if (!server.memberId().isEmpty())
+        {
+            command.addAll(List.of("--id", server.memberId(), "--members", servers.stream()
+                .filter((other) -> server.brokerName().equals(other.brokerName()))
+                .map((other) -> other.memberId() + "=" + other.address()).collect(Collectors.joining(","))));
+        }
         final ProcessBuilder builder = new ProcessBuilder(command)
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)

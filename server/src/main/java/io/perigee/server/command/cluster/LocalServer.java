@@ -22,7 +22,8 @@ public record LocalServer(String name, int port, long pid, long startTicks)
 {
     static final String HOST = "127.0.0.1";
 
-    private static final Pattern LINE = Pattern.compile("([nb]\\d{1,3}) (\\d{1,5}) (\\d{1,18}) (-?\\d{1,18})");
+    private static final Pattern LINE =
+        Pattern.compile("([nb]\\d{1,3}(?:-\\d)?) (\\d{1,5}) (\\d{1,18}) (-?\\d{1,18})");
     private static final long NONE = -1;
     /** Fields of a process in {@code /proc}, counted after its name. */
     private static final int STATE_FIELD = 0;
@@ -54,6 +55,18 @@ public record LocalServer(String name, int port, long pid, long startTicks)
     boolean isNameServer()
     {
         return name.startsWith("n");
+    }
+
+    /** The members of the Raft group b1 are named b1-1, b1-2 and so on. */
+    String brokerName()
+    {
+        return name.split("-")[0];
+    }
+
+    /** Empty without a Raft group. */
+    String memberId()
+    {
+        return name.contains("-") ? name.split("-")[1] : "";
     }
 
     public String address()

@@ -2,12 +2,18 @@ package io.perigee.server.command.print;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
+import io.perigee.protocol.MemberState;
+import io.perigee.raft.Member;
+import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.terminal.Table;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import static io.perigee.protocol.ReplicaRole.MASTER;
@@ -19,14 +25,22 @@ import static io.perigee.protocol.ReplicaRole.SLAVE;
  */
 public final class ClusterTable
 {
+    /** Last columns, which only Raft groups fill. */
+    private static final int GROUP_COLUMNS = 2;
+
     private final Table brokers = new Table(
         "BROKER", "CLUSTER", "ROLE", "ADDRESS", "VERSION", "TOPICS", "MESSAGES", "PER SECOND=perSecond", "LAG", "STATE",
-        "=id", "=term", "=append", "=durable", "=visible", "=behindBytes", "=behindMs", "=slaves", "=requiredSlaves");
+        "=id", "=term", "=append", "=durable", "=visible", "=behindBytes", "=behindMs", "=slaves", "=requiredSlaves",
+        "=level", "=commit");
     private final Table positions = new Table(
         "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "VISIBLE", "BEHIND BYTES", "BEHIND MS", "SLAVES",
         "REQUIRED");
+    private final Table members = new Table(
+        "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "COMMIT", "BEHIND BYTES", "LEVEL");
+    private final Table elections = new Table("BROKER", "TERM", "LEADER", "ELECTED");
     private final long nowMs = System.currentTimeMillis();
     private boolean isReplicated;
+    private boolean hasGroups;
     private boolean isHealthy = true;
 
     /**
@@ -61,6 +75,36 @@ public final class ClusterTable
         });
     }
 
+    /** Add the members of a Raft group; the content is that of its leader, or null. */
+    public void add(final RaftGroup group, final String cluster, final Content content)
+    {
+        hasGroups = true;
+        isHealthy &= group.faults().isEmpty();
+        group.elections().forEach((election) -> elections.row(
+            group.name(), election.term(), election.leaderId(), Instant.ofEpochMilli(election.timestampMs())));
+        for (final Member member : group.members())
+        {
+            final Optional<MemberState> state = Optional.ofNullable(group.state(member.id()));
+            final boolean isLeader = state.filter((own) -> own == group.leader()).isPresent();
+            final Content shown = isLeader && null != content ? content : Content.NONE;
+            final String role = isLeader ? "leader" : member.isVoter() ? "follower" : "learner";
+            final String fault = group.fault(member.id());
+            final Function<Function<MemberState, Object>, Object> cell = (field) -> state.map(field).orElse(null);
+            final Object level = cell.apply((own) -> String.valueOf(own.level()).toLowerCase(Locale.ROOT));
+            final Object behind = null == group.leader() ? null :
+                cell.apply((own) -> Math.max(0, group.leader().appendPosition() - own.appendPosition()));
+
+            members.row(group.name(), role, member.id(), cell.apply(MemberState::term),
+                cell.apply(MemberState::appendPosition), cell.apply(MemberState::durablePosition),
+                cell.apply(MemberState::commitPosition), behind, level);
+            brokers.row(group.name(), cluster, role, member.address(), shown.version, shown.topics, shown.messages,
+                shown.perSecond, shown.lag, null != fault ? fault : isLeader ? shown.state : "following", member.id(),
+                cell.apply(MemberState::term), cell.apply(MemberState::appendPosition),
+                cell.apply(MemberState::durablePosition), null, behind, null, null, null, level,
+                cell.apply(MemberState::commitPosition));
+        }
+    }
+
     /** Whether all slaves follow their masters, and all masters have the slaves that they require. */
     public boolean isHealthy()
     {
@@ -70,7 +114,9 @@ public final class ClusterTable
     public String text(final boolean isJson)
     {
         return brokers.text(isJson) +
-            (isJson || !isReplicated ? "" : System.lineSeparator().repeat(2) + positions.text(false));
+            (isJson || !isReplicated ? "" : System.lineSeparator().repeat(2) + positions.text(false)) +
+            (isJson || !hasGroups ? "" :
+            String.join(System.lineSeparator().repeat(2), "", members.text(false), elections.text(false)));
     }
 
     private void add(
@@ -88,10 +134,11 @@ public final class ClusterTable
         brokers.row(Stream.concat(Stream.<Object>of(
             broker.name(), broker.cluster(), role, broker.address().host() + ":" + broker.address().requestPort(),
             content.version, content.topics, content.messages, content.perSecond, content.lag, state),
-            cells.stream()).toArray());
+            Arrays.stream(Arrays.copyOf(cells.toArray(), cells.size() + GROUP_COLUMNS))).toArray());
     }
 
-    private static String fault(final BrokerInfo broker, final Admin.Replica replica)
+    /** What is wrong with a master or slave; null if nothing is. */
+    public static String fault(final BrokerInfo broker, final Admin.Replica replica)
     {
         if (broker.isMaster())
         {

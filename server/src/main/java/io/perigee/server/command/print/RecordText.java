@@ -96,6 +96,7 @@ public final class RecordText
             case RecordType.BROKER_ALTER -> "broker change";
             case RecordType.GROUP -> "group";
             case RecordType.GROUP_DELETE -> "group deletion";
+            case RecordType.MEMBERS -> "members";
             case RecordType.OFFSETS -> "offsets";
             case RecordType.LEASES -> "leases";
             case RecordType.DELAYED -> "delayed message";

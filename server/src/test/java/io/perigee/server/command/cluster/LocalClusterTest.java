@@ -17,14 +17,14 @@ class LocalClusterTest
     {
         try (LocalCluster cluster = new LocalCluster(directory, true, new ShutdownSignal()))
         {
-            cluster.create(2, 3);
+            cluster.create(2, 3, 0);
         }
         try (LocalCluster cluster = new LocalCluster(directory, true, new ShutdownSignal()))
         {
-            cluster.checkCounts(2, 3);
-            cluster.checkCounts(null, null);
+            cluster.checkCounts(2, 3, null);
+            cluster.checkCounts(null, null, null);
 
-            assertTrue(assertThrows(CommandException.class, () -> cluster.checkCounts(null, 5)).getMessage()
+            assertTrue(assertThrows(CommandException.class, () -> cluster.checkCounts(null, 5, null)).getMessage()
                 .startsWith("--brokers is 3 "));
         }
     }

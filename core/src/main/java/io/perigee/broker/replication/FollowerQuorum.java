@@ -1,0 +1,94 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.append.LogCutter;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.raft.RaftLog;
+import io.perigee.raft.RaftNode;
+
+import java.util.concurrent.TimeUnit;
+
+/** Ships the appended log of a leader, in parallel with its own disk, and passes the reports on to the commit rule. */
+final class FollowerQuorum implements FetchRule
+{
+    /** The commit position travels with the next records, or alone after this time. */
+    private static final long ANNOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final RaftNode node;
+    private final RaftLog log;
+    private final CommitLog commitLog;
+    private final Position append;
+    private final LogCutter cutter;
+    private long announcedPosition;
+    private long lastEndPosition;
+    private long lastEndNs;
+
+    FollowerQuorum(final RaftReplica raft, final CommitLog commitLog, final Position append)
+    {
+        this.node = raft.node();
+        this.log = raft.log();
+        this.cutter = raft.cutter();
+        this.commitLog = commitLog;
+        this.append = append;
+    }
+
+    @Override
+    public ErrorCode decide(final FetchSession fetch)
+    {
+        final FetchSession.Start start = fetch.start;
+        fetch.brokerId = ((PeerSession)fetch.session).member.id();
+        if (null == node.leadership() || fetch.term != node.term() || start.logId() != commitLog.logId() ||
+            cutter.isCutting())
+        {
+            return ErrorCode.NOT_LEADER;
+        }
+        if (start.position() < commitLog.minPosition())
+        {
+            return ErrorCode.OFFSET_TOO_SMALL;
+        }
+        if (!log.covers(start.lastTerm()))
+        {
+            return null;
+        }
+        fetch.conflict = log.conflict(start.lastTerm(), start.position());
+
+        return null == fetch.conflict ? ErrorCode.OK : ErrorCode.LOG_DIVERGED;
+    }
+
+    @Override
+    public boolean isAtRest()
+    {
+        return true;
+    }
+
+    @Override
+    public Position shipped()
+    {
+        return append;
+    }
+
+    @Override
+    public void update(final FetchSession[] fetches, final long endPosition, final long nowNs)
+    {
+        for (final FetchSession fetch : fetches)
+        {
+            if (fetch.isCounted())
+            {
+                node.leadership().onProgress(fetch.brokerId, fetch.acknowledgedPosition, fetch.durablePosition);
+            }
+        }
+        if (endPosition != lastEndPosition || nowNs - lastEndNs >= ANNOUNCE_NS)
+        {
+            lastEndPosition = endPosition;
+            lastEndNs = nowNs;
+            announcedPosition = log.commitPosition();
+        }
+    }
+
+    @Override
+    public long visiblePosition(final FetchSession fetch)
+    {
+        return announcedPosition;
+    }
+}

@@ -1,0 +1,49 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.raft.Member;
+import io.perigee.transport.BrokerAddress;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Names members of a Raft group in turn. They reach each other over UDP, and need no NameServer. */
+final class MemberLookup implements SourceLookup
+{
+    private final List<Member> members;
+    private int next;
+    private BrokerAddress address;
+
+    MemberLookup(final List<Member> members)
+    {
+        this.members = members;
+    }
+
+    /** The other members that were known last, and those of the settings. */
+    static MemberLookup ofOthers(final BrokerContext ctx)
+    {
+        return new MemberLookup(Stream.of(ctx.replica().members, ctx.storedMaster(), ctx.get(BrokerContext.MEMBERS))
+            .filter((text) -> text.contains("="))
+            .flatMap((text) -> Stream.of(text.split(",")).map(Member::parse))
+            .filter((member) -> ctx.replica().brokerId() != member.id()).distinct().toList());
+    }
+
+    @Override
+    public boolean poll(final long nowNs)
+    {
+        if (!members.isEmpty())
+        {
+            final Member member = members.get(next);
+            next = (next + 1) % members.size();
+            address = new BrokerAddress(0, 0, "", member.host(), member.port(), member.port() + 1);
+        }
+
+        return true;
+    }
+
+    @Override
+    public BrokerAddress address()
+    {
+        return address;
+    }
+}

@@ -1,0 +1,21 @@
+package io.perigee.broker.replication;
+
+import io.perigee.broker.session.Session;
+import io.perigee.raft.Member;
+import io.perigee.transport.Link;
+
+/** A session that another member has opened. Owned by the sequencer. */
+final class PeerSession extends Session
+{
+    /** Null until its hello is accepted. */
+    Member member;
+    /** As that member is configured. */
+    String members;
+    int formatVersion;
+    boolean hasToken;
+
+    PeerSession(final Link link)
+    {
+        super(link);
+    }
+}

@@ -1,0 +1,249 @@
+package io.perigee.broker.request;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.UncommittedMetadata;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.BrokerPositions;
+import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.config.Term;
+import io.perigee.broker.replication.RaftReplica;
+import io.perigee.pipeline.Duty;
+import io.perigee.raft.Leadership;
+import io.perigee.raft.Members;
+import io.perigee.raft.RaftLog;
+import io.perigee.raft.RaftNode;
+
+/**
+ * The single writer of a member's log. It steps the Raft node, and does what the role requires. A follower applies
+ * records only when they are committed, so a cut takes back no metadata. A new leader does the same until its first
+ * record is committed; then the {@link LogSequencer} serves the clients, with the commit position of the quorum.
+ */
+public final class RaftSequencer implements Duty
+{
+    /** Election timeouts for which a leader's disk may stand still. */
+    private static final int MAX_STALL_TIMEOUTS = 20;
+
+    private enum State
+    {
+        /** Copies records, or waits for a leader. */
+        FOLLOWING,
+        /** Appends the first record of its term. */
+        ELECTED,
+        /** Waits until the whole log is committed and can be read. */
+        COMMITTING,
+        /** Serves clients. */
+        LEADING
+    }
+
+    private final RaftReplica raft;
+    private final RaftNode node;
+    private final RaftLog log;
+    private final LogSequencer sequencer;
+    private final RecordWriter writer;
+    private final UncommittedMetadata uncommitted;
+    private final BrokerPositions positions;
+    private final ReplicaState replica;
+    private final long maxStallNs;
+    private State state = State.FOLLOWING;
+    private Leadership leadership;
+    private long lastDurablePosition;
+    private long progressNs;
+    private volatile boolean isLeaving;
+
+    public RaftSequencer(
+        final BrokerContext ctx,
+        final RaftReplica raft,
+        final LogSequencer sequencer,
+        final RecordWriter writer,
+        final UncommittedMetadata uncommitted)
+    {
+        this.raft = raft;
+        this.sequencer = sequencer;
+        this.writer = writer;
+        this.uncommitted = uncommitted;
+        node = raft.node();
+        log = raft.log();
+        positions = ctx.positions();
+        replica = ctx.replica();
+        maxStallNs = MAX_STALL_TIMEOUTS * ctx.get(BrokerContext.ELECTION_TIMEOUT);
+        sequencer.coordinator().members(new MemberCoordinator(ctx, raft));
+        positions.term(Term.following(node.term()));
+    }
+
+    /** Hand the leadership over, whenever this member has it. Any thread. */
+    public void leave()
+    {
+        isLeaving = true;
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        sequencer.onStart(nowNs);
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        int workCount = raft.receive(nowNs);
+        if (raft.isRestarting())
+        {
+            return 0;
+        }
+
+        followRole(nowNs);
+        workCount += switch (state)
+        {
+            case FOLLOWING -> raft.fetch(nowNs);
+            case ELECTED -> appendFirstRecord(nowNs);
+            case COMMITTING -> awaitCommit(nowNs);
+            case LEADING -> lead(nowNs);
+        };
+        workCount += raft.send(nowNs) + commit();
+        if (null != leadership && leadership == node.leadership())
+        {
+            checkDisk(nowNs);
+        }
+
+        return workCount + (State.LEADING == state ? 0 : sequencer.answerAsFollower(nowNs));
+    }
+
+    @Override
+    public void onClose()
+    {
+        raft.onClose();
+        if (State.LEADING == state)
+        {
+            sequencer.resign();
+            transition(State.FOLLOWING, 0);
+        }
+        while (commit() > 0)
+        {
+            // The last checkpoint must not lie inside a batch.
+        }
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "sequencer";
+    }
+
+    private void followRole(final long nowNs)
+    {
+        if (leadership != node.leadership())
+        {
+            if (State.LEADING == state)
+            {
+                sequencer.resign();
+            }
+            leadership = node.leadership();
+            transition(null == leadership ? State.FOLLOWING : State.ELECTED, nowNs);
+        }
+        if (positions.term().isEnded() || positions.term().number() != node.term())
+        {
+            replaceTerm(Term.following(node.term()));
+        }
+    }
+
+    private void transition(final State newState, final long nowNs)
+    {
+        state = newState;
+        progressNs = nowNs;
+    }
+
+    private void replaceTerm(final Term term)
+    {
+        positions.term().end(positions.commit().get());
+        positions.term(term);
+    }
+
+    private int appendFirstRecord(final long nowNs)
+    {
+        if (raft.cutter().isCutting())
+        {
+            return 0;
+        }
+
+        writer.term(node.term());
+        writer.continueAfter(replica.lastStoreTimestampMs);
+        writer.readClock();
+        if (raft.appendMembers(log.members()))
+        {
+            transition(State.COMMITTING, nowNs);
+        }
+        sequencer.publish();
+
+        return State.ELECTED == state ? 0 : 1;
+    }
+
+    private int awaitCommit(final long nowNs)
+    {
+        if (positions.dispatch().get() < positions.append().get())
+        {
+            return 0;
+        }
+
+        replaceTerm(new Term(node.term()));
+        sequencer.begin(positions.term(), leadership);
+        transition(State.LEADING, nowNs);
+
+        return 1;
+    }
+
+    private int lead(final long nowNs)
+    {
+        if (isLeaving && !leadership.isTransferring())
+        {
+            leadership.transfer(0, nowNs);
+        }
+        final Members members = log.members();
+        final int version = raft.commonFormatVersion();
+        if (version > members.version() && leadership.mayChangeMembers() && sequencer.isBetweenEvents())
+        {
+            raft.appendMembers(new Members(members.all(), members.lastId(), version));
+            sequencer.publish();
+        }
+
+        return sequencer.append(nowNs);
+    }
+
+    private int commit()
+    {
+        final long position = Math.min(log.commitPosition(), positions.append().get());
+        if (State.LEADING == state)
+        {
+            final Term term = positions.term();
+            final int workCount = sequencer.commit(position);
+            term.confirm(leadership.confirmedRound());
+            if (replica.leaderTerm != term.number() && position >= term.readyPosition())
+            {
+                replica.leaderTerm = term.number();
+            }
+            return workCount;
+        }
+
+        final int count = uncommitted.replay(position, BrokerContext.RECORDS_PER_CYCLE);
+        if (uncommitted.replayPosition() != positions.commit().get())
+        {
+            positions.commit().set(uncommitted.replayPosition());
+        }
+
+        return count;
+    }
+
+    /** Heartbeats would keep a leader in place whose disk hangs, or is too full to start the term. */
+    private void checkDisk(final long nowNs)
+    {
+        final long position = State.LEADING == state ? log.durablePosition() : positions.dispatch().get();
+        if (position != lastDurablePosition || replica.leaderTerm == node.term() && position == log.endPosition())
+        {
+            lastDurablePosition = position;
+            progressNs = nowNs;
+        }
+        else if (nowNs - progressNs > maxStallNs)
+        {
+            node.resign("its log has made no progress");
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.perigee.broker.simulation;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.history.History;
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.PeerMessageDecoder;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.sim.FrameTap;
+import io.perigee.sim.SimulatedHost;
+import io.perigee.sim.SimulatedNetwork;
+import io.perigee.sim.Simulation;
+import io.perigee.sim.TraceKind;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The members of a Raft group, NameServers and clients in one simulation. */
+final class RaftSet
+{
+    static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Numbers of agents, in the order in which a broker starts them. */
+    static final int FLUSHER = 5;
+    static final int HOUSEKEEPING = 6;
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
+
+    final Simulation simulation;
+    final SimulatedNetwork network;
+    final BrokerSwarm swarm;
+    final History history;
+    final RaftRules rules;
+    final List<SimulatedNameServer> nameServers;
+    final List<SimulatedReplica> members = new ArrayList<>();
+    final List<SimulatedPublisher> publishers = new ArrayList<>();
+    final List<ReplicaReader> readers = new ArrayList<>();
+    /** Of all members, from their next start on. */
+    Consumer<BrokerContext> settings = (ctx) -> {};
+    /** Sees the frames that members send, and may change them. */
+    FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
+    boolean hasFullDisks;
+    int nextClient = 1;
+
+    private final Map<Integer, SimulatedReplica> byActor = new HashMap<>();
+    private final AckLevel level;
+    private final long[] groupOffsets;
+
+    RaftSet(final Simulation simulation, final BrokerSwarm swarm, final int count, final AckLevel level)
+    {
+        this.simulation = simulation;
+        this.swarm = swarm;
+        this.level = level;
+        network = new SimulatedNetwork(simulation, swarm.network());
+        network.makeHostsRemote();
+        network.tap(this::onFrame);
+        history = new History(true, swarm.queueCount());
+        rules = new RaftRules(AckLevel.DURABLE == level, swarm.segmentLength());
+        groupOffsets = new long[swarm.queueCount()];
+        nameServers = SimulatedNameServer.launchAll(simulation, network);
+        for (int i = 0; i < count; i++)
+        {
+            add();
+        }
+    }
+
+    static String address(final SimulatedReplica member)
+    {
+        return member.address() + ":" + SimulatedReplica.PORT;
+    }
+
+    /** Start a process with the next id. */
+    SimulatedReplica add()
+    {
+        final int id = byActor.size() + 1;
+        final SimulatedReplica member = new SimulatedReplica(simulation, network, id, (ctx) ->
+        {
+            swarm.apply(ctx);
+            ctx.journal().set(JournalContext.SEGMENT_LENGTH, swarm.segmentLength())
+                .set(JournalContext.SCRUB_INTERVAL, TimeUnit.SECONDS.toNanos(1));
+            ctx.set(BrokerContext.MEMBER_ID, id)
+                .set(BrokerContext.MEMBERS, members.stream()
+                    .map((other) -> other.number + "=" + address(other)).collect(Collectors.joining(",")))
+                .set(BrokerContext.LEVEL, level)
+                .set(BrokerContext.ELECTION_TIMEOUT, ELECTION_NS)
+                .set(BrokerContext.SLAVE_READ_LAG, 2L * swarm.segmentLength());
+            settings.accept(ctx);
+        });
+        member.afterAgent = () -> rules.check(member);
+        member.actor().idleMaxNs(TimeUnit.MILLISECONDS.toNanos(8));
+        members.add(member);
+        byActor.put(member.actor().id(), member);
+
+        return member;
+    }
+
+    SimulatedPublisher addPublisher(final ErrorCode... allowed)
+    {
+        final SimulatedPublisher publisher =
+            new SimulatedPublisher(simulation, network, swarm, history, (actor) -> false, nextClient++);
+        publisher.allow(Set.of(allowed));
+        publisher.finish(0);
+        publishers.add(publisher);
+
+        return publisher;
+    }
+
+    ReplicaReader addReader(final boolean isMember)
+    {
+        readers.add(
+            new ReplicaReader(simulation, network, swarm, history, isMember ? groupOffsets : null, nextClient++));
+
+        return readers.get(readers.size() - 1);
+    }
+
+    /** The one with the highest term; null if there is none. */
+    SimulatedReplica leader()
+    {
+        return members.stream().filter(SimulatedReplica::isLeader)
+            .max(Comparator.comparing((member) -> member.view().node().term())).orElse(null);
+    }
+
+    List<SimulatedReplica> others(final SimulatedReplica member)
+    {
+        return members.stream().filter((other) -> member != other).toList();
+    }
+
+    void isolate(final SimulatedReplica member, final long durationNs)
+    {
+        others(member).forEach((other) -> network.partition(member.address(), other.address(), durationNs));
+    }
+
+    void replaceDisk(final SimulatedReplica member)
+    {
+        member.record(TraceKind.DISK_REPLACED);
+        member.die(false, ELECTION_NS);
+        member.storage = new SimulatedStorageIo();
+        rules.forgetVotes(member);
+    }
+
+    /** A client of the test itself: the simulation runs while its methods wait. */
+    PerigeeClient client()
+    {
+        final SimulatedHost host = network.host("10.0.3.1", nameServers.get(0).actor().id(), () -> {});
+
+        return PerigeeClient.connect(new ClientContext()
+            .nameServers(SimulatedNameServer.ADDRESSES).clientId("operator")
+            .set(ClientContext.ADMIN_TOKEN, "token")
+            .set(ClientContext.RECONNECT_MAX, 2 * ELECTION_NS)
+            .transport(host.clientTransport()).datagrams(host.datagramTransport())
+            .nanoClock(simulation.clock("operator")).epochClock(simulation.clock("operator"))
+            .random(simulation.random("operator" + simulation.nowNs())).idleStrategy(Passing::new));
+    }
+
+    /** Make a request as an operator, and return its status. */
+    ErrorCode request(final int action, final SimulatedReplica member)
+    {
+        try (Admin admin = client().admin().timeout(Duration.ofSeconds(1)))
+        {
+            admin.members(action, member.number, address(member));
+            return ErrorCode.OK;
+        }
+        catch (final PerigeeException ex)
+        {
+            return ex.code();
+        }
+    }
+
+    void pass(final long durationNs)
+    {
+        simulation.runUntil(() -> false, durationNs);
+    }
+
+    /** Fail unless a condition soon holds. */
+    void await(final BooleanSupplier isDone, final String complaint)
+    {
+        final long endNs = simulation.nowNs() + TIMEOUT_NS;
+        while (!isDone.getAsBoolean())
+        {
+            if (simulation.nowNs() > endNs)
+            {
+                throw new AssertionError(complaint + ": " + members + " " + readers);
+            }
+            pass(TimeUnit.MILLISECONDS.toNanos(5));
+        }
+    }
+
+    /** Wait until all members count, and have committed the whole log of the leader, byte for byte. */
+    SimulatedReplica awaitEqualLogs()
+    {
+        await(() ->
+        {
+            final SimulatedReplica leader = leader();
+
+            return null != leader && members.stream().allMatch((member) -> member.isReady() &&
+                !member.view().node().isRecovering() && leader.number == member.view().node().leaderId() &&
+                member.durablePosition() == leader.endPosition() &&
+                member.view().log().commitPosition() == leader.endPosition()) &&
+                members.stream().allMatch((member) -> leader.log().compare(member.log(), leader.endPosition()) > 0);
+        }, "the logs differ");
+
+        return leader();
+    }
+
+    /** Read all queues to their ends, and check the history. */
+    void verify()
+    {
+        await(() -> publishers.stream().allMatch(SimulatedPublisher::isDone), "a publisher still waits");
+        awaitEqualLogs();
+        addReader(false);
+        await(() -> readers.stream().allMatch(ReplicaReader::isAtEnd), "not everything was read");
+        history.verify(
+            IntStream.range(0, swarm.queueCount()).mapToLong((queue) -> history.queue(queue).length()).toArray());
+    }
+
+    private void onFrame(
+        final int senderId, final int receiverId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final SimulatedReplica sender = byActor.get(senderId);
+        if (null == sender)
+        {
+            return;
+        }
+
+        final int templateId = FrameGuard.check(buffer, offset, length);
+        if (PeerMessageDecoder.TEMPLATE_ID == templateId)
+        {
+            rules.onFrame(sender, byActor.get(receiverId).number, buffer, offset);
+        }
+        else if (RecordsDecoder.TEMPLATE_ID == templateId && sender.context().positions().term().isFollowing())
+        {
+            sender.record(null == leader() ? TraceKind.READ_WITHOUT_MASTER : TraceKind.READ_BESIDE_MASTER);
+        }
+        tap.onFrame(senderId, receiverId, buffer, offset, length);
+    }
+
+    private final class Passing implements IdleStrategy
+    {
+        @Override
+        public void idle(final int workCount)
+        {
+            idle();
+        }
+
+        @Override
+        public void idle()
+        {
+            pass(TimeUnit.MICROSECONDS.toNanos(500));
+        }
+
+        @Override
+        public void reset()
+        {
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.perigee.server.command.cluster;
+
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.MemberState;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.raft.Member;
+import io.perigee.raft.Members;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The members of one Raft group, as they answer now. */
+public final class RaftGroup
+{
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(1);
+
+    private final String name;
+    private final Map<Integer, MemberState> states = new TreeMap<>();
+    private final List<Member> members;
+    /** The leader, or else the member with the newest log; null if none answers. */
+    private final MemberState best;
+
+    private RaftGroup(final PerigeeClient perigee, final List<BrokerInfo> registered)
+    {
+        name = registered.get(0).name();
+        // The leader first, so that records that it appends meanwhile are no lag.
+        for (final BrokerInfo member : registered.stream().sorted(Comparator.comparing(BrokerInfo::brokerId)).toList())
+        {
+            try (Admin admin = perigee.admin(member).timeout(ANSWER_TIMEOUT))
+            {
+                states.put(member.memberId(), admin.members(ReplicaAction.QUERY, 0, ""));
+            }
+            catch (final PerigeeException ignore)
+            {
+                // It is shown as silent.
+            }
+        }
+        best = states.values().stream().max(Comparator.comparing(MemberState::isLeader)
+            .thenComparing(MemberState::term).thenComparing(MemberState::appendPosition)).orElse(null);
+        members = null != best ? Members.parse(best.members()).all() : registered.stream().map((member) ->
+            new Member(member.memberId(), member.address().host(), member.address().requestPort(), true)).toList();
+    }
+
+    /** Query the groups among the replicas of a route, by name. */
+    public static Map<String, RaftGroup> query(final PerigeeClient perigee, final List<BrokerInfo> replicas)
+    {
+        return replicas.stream().filter((replica) -> 0 != replica.memberId()).collect(Collectors.groupingBy(
+            BrokerInfo::name, TreeMap::new,
+            Collectors.collectingAndThen(Collectors.toList(), (members) -> new RaftGroup(perigee, members))));
+    }
+
+    public String name()
+    {
+        return name;
+    }
+
+    public List<Member> members()
+    {
+        return members;
+    }
+
+    /** Null if the member is silent. */
+    public MemberState state(final int memberId)
+    {
+        return states.get(memberId);
+    }
+
+    /** Null if there is none. */
+    public MemberState leader()
+    {
+        return null != best && best.isLeader() ? best : null;
+    }
+
+    public List<MemberState.Election> elections()
+    {
+        return null == best ? List.of() : best.elections();
+    }
+
+    /** What is wrong with a member; null if it leads, or follows and has all that was committed before the query. */
+    public String fault(final int memberId)
+    {
+        final MemberState state = states.get(memberId);
+        if (null == state)
+        {
+            return "silent";
+        }
+        if (null == leader() || state.leaderId() != best.memberId())
+        {
+            return "no leader";
+        }
+
+        return state.isRecovering() ? "recovering" : state.appendPosition() < best.commitPosition() ? "behind" : null;
+    }
+
+    /** The faults of all members; empty if the group is healthy. */
+    public List<String> faults()
+    {
+        return members.stream().filter((member) -> null != fault(member.id()))
+            .map((member) -> name + " member " + member + ": " + fault(member.id())).toList();
+    }
+
+    /** A voter without a fault that could take over; 0 if there is none. */
+    public int successorId()
+    {
+        return members.stream().filter(Member::isVoter).mapToInt(Member::id)
+            .filter((id) -> null == fault(id) && id != best.memberId()).findFirst().orElse(0);
+    }
+}
