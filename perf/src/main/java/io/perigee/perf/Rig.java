@@ -184,6 +184,11 @@ final class Rig
             return runLoad(settings, null);
         }
 
+        if (settings.replicas() > 0)
+        {
+            return runGroup(settings);
+        }
+
         final int port = FreePorts.find(BrokerCommand.HOST, BrokerCommand.PORTS);
         settings.nameserver("127.0.0.1:" + port)
             .aeronDirectory(workspace.newDriverDirectory().toString());
@@ -216,6 +221,33 @@ final class Rig
             longLogDirectory = workspace.newDirectory(dataParent, "data-long-log");
         }
         return longLogDirectory;
+    }
+
+    private LoadResult runGroup(final LoadSettings settings)
+    {
+        final int port = FreePorts.find(BrokerCommand.HOST, 1 + AERON_PORTS * settings.replicas());
+        settings.nameserver(BrokerCommand.HOST + ":" + port);
+        final List<ChildProcess> servers = new ArrayList<>();
+        try
+        {
+            for (int id = 0; id <= settings.replicas(); id++)
+            {
+                final List<String> arguments = 0 == id ? List.of("nameserver", "--port", Integer.toString(port)) :
+                    BrokerCommand.memberArguments(settings, port, id, workspace.newDriverDirectory());
+                servers.add(new ChildProcess(0 == id ? "the NameServer" : "member " + id,
+                    JavaCommand.of(jvmFlags.of(false, List.of()), BrokerCommand.MAIN_CLASS, arguments),
+                    settings.resultDirectory().resolve("server-" + id + ".log")));
+            }
+            servers.forEach((server) -> server.awaitLine("ready ", READY_TIMEOUT));
+            final LoadResult result = runLoad(settings, null);
+            servers.forEach(ChildProcess::checkAlive);
+
+            return result;
+        }
+        finally
+        {
+            CloseHelper.closeAll(servers);
+        }
     }
 
     private LoadResult runBesideClients(final LoadSettings settings, final ChildProcess broker)

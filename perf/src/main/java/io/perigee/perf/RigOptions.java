@@ -7,6 +7,8 @@ import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
+import io.perigee.protocol.AckLevel;
+import io.perigee.raft.Members;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -110,8 +112,12 @@ final class RigOptions
         description = "attach slaves over UDP, in turn with a standalone broker, and print the ratios")
     private int slaves;
 
-    @Option(names = "--level", paramLabel = "master|replicated", defaultValue = "master",
-        description = "whether an acknowledgement waits for the slaves (default: ${DEFAULT-VALUE})")
+    @Option(names = "--replicas", paramLabel = "N", description = "measure a Raft group of so many members")
+    private int replicas;
+
+    @Option(names = "--level", paramLabel = "LEVEL",
+        description = "what an acknowledgement waits for: master (default) or replicated with --slaves; durable " +
+        "(default), replicated or leader with --replicas")
     private String level;
 
     @Option(names = "--out", paramLabel = "DIR", description = "directory for result.json, .hlog and .hgrm files")
@@ -151,8 +157,9 @@ final class RigOptions
             .nameserver(nameserver)
             .isSingleJvm(isSingleJvm)
             .slaves(slaves, "replicated".equalsIgnoreCase(level) ? slaves : 0)
+            .replicas(replicas, replicas > 0 ? BrokerContext.LEVEL.parse(level) : AckLevel.DURABLE)
             .isClassic(null != api)
-            .flush(flush.toLowerCase(Locale.ROOT))
+            .flush(0 == replicas ? flush.toLowerCase(Locale.ROOT) : "durable".equals(level) ? "sync" : "async")
             .threading(threading.toLowerCase(Locale.ROOT));
     }
 
@@ -246,6 +253,13 @@ final class RigOptions
 
     private void checkSlaves(final Workload workload)
     {
+        checkRange("--replicas", replicas, 0, Members.MAX_COUNT);
+        level = null != level ? level.toLowerCase(Locale.ROOT) : replicas > 0 ? "durable" : "master";
+        if (replicas > 0)
+        {
+            checkReplicas(workload);
+            return;
+        }
         checkName("--level", level, List.of("master", "replicated"));
         checkRange("--slaves", slaves, "master".equalsIgnoreCase(level) ? 0 : 1, BrokerContext.MAX_SLAVES);
         if (slaves > 0 && (Workload.SOAK == workload || Workload.ECHO == workload))
@@ -256,6 +270,20 @@ final class RigOptions
         {
             throw invalid("--slaves cannot be combined with --single-jvm, --nameserver or --api");
         }
+    }
+
+    private void checkReplicas(final Workload workload)
+    {
+        checkName("--level", level, List.of("durable", "replicated", "leader"));
+        if (Workload.SOAK == workload || Workload.ECHO == workload)
+        {
+            throw invalid("--replicas is an option of run and throughput");
+        }
+        if (slaves > 0 || isSingleJvm || !nameserver.isEmpty() || null != peer)
+        {
+            throw invalid("--replicas cannot be combined with --slaves, --single-jvm, --nameserver or --peer");
+        }
+        isWithLimits = true;
     }
 
     private void checkRange(final String option, final long value, final long min, final long max)

@@ -78,7 +78,7 @@ final class RunCommand extends RigCommand
         say(List.of(title(settings)));
         final LoadSettings limit =
             settings.copy().slaves(0, 0).workload(Workload.E2E == workload ? Workload.ECHO : Workload.FORCE);
-        final LoadSettings[] limits = Workload.ACK == workload && settings.requiredSlaves() > 0 ?
+        final LoadSettings[] limits = Workload.ACK == workload && settings.requiredSlaves() + settings.replicas() > 0 ?
             new LoadSettings[]{ limit, limit.copy().workload(Workload.ECHO).carrier(Carrier.UDP) } :
             new LoadSettings[]{ limit };
         final List<RunSeries> all = rig.runAlternately(loads(options, settings, limits), options.runsOr(DEFAULT_RUNS));

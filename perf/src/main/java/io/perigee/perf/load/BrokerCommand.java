@@ -11,6 +11,8 @@ import io.perigee.transport.aeron.driver.MediaDriverContext;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
@@ -54,6 +56,23 @@ public final class BrokerCommand
             "--of", BrokerContext.NAME.defaultText(),
             "--nameserver", settings.nameserver(),
             "--data", data.toString(),
+            "--idle", settings.idle(),
+            "--aeron-dir", driver.toString());
+    }
+
+    /** The arguments of a member of a Raft group, whose ports follow that of the NameServer. */
+    public static List<String> memberArguments(
+        final LoadSettings settings, final int port, final int id, final Path driver)
+    {
+        return List.of(
+            "broker", "--id", Integer.toString(id),
+            "--members", IntStream.rangeClosed(1, settings.replicas())
+                .mapToObj((member) -> member + "=" + HOST + ":" + (port + 2 * member - 1))
+                .collect(Collectors.joining(",")),
+            "--level", BrokerContext.LEVEL.format(settings.level()),
+            "--nameserver", settings.nameserver(),
+            "--data", settings.dataDirectory().resolve("member-" + id).toString(),
+            "--threading", settings.threading(),
             "--idle", settings.idle(),
             "--aeron-dir", driver.toString());
     }

@@ -115,10 +115,14 @@ final class PerigeeTarget implements LoadTarget
     @Override
     public AllocationSnapshot slaveAllocation()
     {
+        if (0 == settings.slaves() + settings.replicas())
+        {
+            return AllocationSnapshot.NONE;
+        }
         try (Admin admin = client.admin())
         {
-            return 0 == settings.slaves() ?
-                AllocationSnapshot.NONE : allocation(admin.replicas("").get(1).address().driverDirectory());
+            return admin.replicas("").stream().filter((replica) -> !replica.isMaster()).findFirst()
+                .map((replica) -> allocation(replica.address().driverDirectory())).orElse(AllocationSnapshot.NONE);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.perigee.perf.scenario;
 
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.AckLevel;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -299,6 +301,23 @@ public final class LoadSettings
         return set("slaves", count).set("required-slaves", requiredCount);
     }
 
+    /** Members of the broker's Raft group, each in its own JVM; 0 without one. */
+    public int replicas()
+    {
+        return (int)number("replicas");
+    }
+
+    /** Of that group. */
+    public AckLevel level()
+    {
+        return AckLevel.of((int)number("level"));
+    }
+
+    public LoadSettings replicas(final int count, final AckLevel level)
+    {
+        return set("replicas", count).set("level", level.ordinal());
+    }
+
     /** Process of the broker or peer; 0 if it is not known. */
     public long serverPid()
     {
@@ -366,6 +385,10 @@ public final class LoadSettings
         if (null != peer())
         {
             node.put("peer", peer().label());
+        }
+        if (replicas() > 0)
+        {
+            node.put("replicas", replicas()).put("level", BrokerContext.LEVEL.format(level()));
         }
         if (slaves() > 0)
         {
