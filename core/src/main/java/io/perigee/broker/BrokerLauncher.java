@@ -57,7 +57,11 @@ public final class BrokerLauncher implements AutoCloseable
         {
             if (null == setup)
             {
-                beginLoss();
+                lockDirectory();
+                if (ctx.replica().isMember())
+                {
+                    new VoteFile(ctx).markReplaced(StoredRole.read(ctx.journal()).epoch());
+                }
                 setup = new SlaveSetup(ctx);
             }
             return setup.doWork(ctx.nanoClock().nanoTime());
@@ -142,12 +146,17 @@ public final class BrokerLauncher implements AutoCloseable
     /** Lock the directory for a change that may remove records. */
     private void beginLoss()
     {
-        final DataDirectoryCheck check = new DataDirectoryCheck(ctx.journal());
-        lock = check.lock();
-        check.checkContent();
+        lockDirectory();
         if (ctx.replica().isMember())
         {
             new VoteFile(ctx).markRecovering();
         }
+    }
+
+    private void lockDirectory()
+    {
+        final DataDirectoryCheck check = new DataDirectoryCheck(ctx.journal());
+        lock = check.lock();
+        check.checkContent();
     }
 }

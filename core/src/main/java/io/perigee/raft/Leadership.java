@@ -170,7 +170,7 @@ public final class Leadership
         report.round = Math.max(report.round, answeredRound);
         report.roundNs = nowNs;
         report.isCounted = 0 == recoveryId;
-        report.recovery = report.isCounted ? null : recovery(report.recovery, recoveryId, nowNs);
+        report.recovery = report.isCounted ? null : recovery(memberId, recoveryId, nowNs);
         hasNews = true;
         final long before = confirmedRound;
         confirmedRound = Math.max(before, quorum.reached(log.members(), Quorum.ROUND));
@@ -209,11 +209,14 @@ public final class Leadership
         }
     }
 
-    private Recovery recovery(final Recovery known, final long id, final long nowNs)
+    private Recovery recovery(final int memberId, final long id, final long nowNs)
     {
+        final Recovery known = quorum.of(memberId).recovery;
         if (null == known || known.id != id)
         {
-            return new Recovery(id, Math.max(log.endPosition(), startPosition + 1), round + 1, nowNs, false);
+            // No campaign holds the vote of a learner.
+            return new Recovery(id, Math.max(log.endPosition(), startPosition + 1), round + 1, nowNs,
+                !log.members().isVoter(memberId));
         }
 
         return !known.isLate && nowNs - known.sinceNs > 2 * RaftNode.MAX_CAMPAIGN_NS ?

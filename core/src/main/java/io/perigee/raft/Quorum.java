@@ -42,9 +42,12 @@ final class Quorum
         return report;
     }
 
+    /** A recovery stays, as its id names one start of the member. */
     void forget(final int memberId)
     {
-        reports.remove(memberId);
+        final Report report = new Report();
+        report.recovery = of(memberId).recovery;
+        reports.put(memberId, report);
     }
 
     /** The highest value that a quorum has reached. */

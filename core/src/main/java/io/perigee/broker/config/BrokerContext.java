@@ -237,7 +237,8 @@ public final class BrokerContext extends Settings<BrokerContext>
             default -> ReplicaRole.MASTER == get(ROLE) ? ReplicaRole.SLAVE : get(ROLE);
         };
         replica = new ReplicaState(role, storedRole.brokerId(), get(REQUIRED_SLAVES));
-        journal.set(JournalContext.PROMOTION_EPOCH, storedRole.epoch()).set(JournalContext.IS_SLAVE, replica.isSlave());
+        journal.set(JournalContext.PROMOTION_EPOCH, replica.isSlave() ? 0 : storedRole.epoch())
+            .set(JournalContext.IS_SLAVE, replica.isSlave());
         if (replica.isSlave())
         {
             require(null != masterAccess, "a slave needs the NameServers of its master: start it with the verb broker");
@@ -419,13 +420,13 @@ public final class BrokerContext extends Settings<BrokerContext>
     /** Change the state of the data directory. Waits for the disk; one thread at a time. */
     public void storeRole(final StoredRole.State state)
     {
-        storeRole(state, storedRole.master());
+        storeRole(state, storedRole.master(), 0);
     }
 
-    /** The same with the address of the broker to copy from. */
-    public void storeRole(final StoredRole.State state, final String source)
+    /** The same with the address of the member to copy from, and the end of the log that the copy replaces. */
+    public void storeRole(final StoredRole.State state, final String source, final long endPosition)
     {
-        storedRole = new StoredRole(state, storedRole.brokerId(), 0, source).write(journal);
+        storedRole = new StoredRole(state, storedRole.brokerId(), endPosition, source).write(journal);
     }
 
     /** The same for a slave that follows a master; writes nothing if that is stored. */

@@ -29,6 +29,7 @@ final class RaftConductor implements Duty
     private final DamageRepairs repairs;
     private volatile Peer[] peers = {};
     private volatile Copy copy;
+    private String lastTransition;
     private boolean isOver;
 
     RaftConductor(final BrokerContext ctx, final DamageRepairs repairs)
@@ -68,7 +69,7 @@ final class RaftConductor implements Duty
         }
     }
 
-    /** Sequencer: report the text of an object, unless it repeats a recent one. */
+    /** Sequencer: report a sentence unless it repeats a recent one, or a transition unless it repeats the last. */
     void report(final Object notice)
     {
         notices.offer(notice);
@@ -107,7 +108,7 @@ final class RaftConductor implements Duty
         if (isRestarting() && !isOver)
         {
             isOver = true;
-            ctx.storeRole(copy.state, copy.source.toString());
+            ctx.storeRole(copy.state, copy.source.toString(), ctx.positions().append().get());
             ctx.noticeHandler().accept("member " + copy.source + " " + copy.reason);
             ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
         }
@@ -131,16 +132,23 @@ final class RaftConductor implements Duty
     private int reportNext()
     {
         final Object notice = notices.poll();
-        if (null != notice && !reported.contains(notice.toString()))
+        if (null == notice)
         {
-            reported.addLast(notice.toString());
-            ctx.noticeHandler().accept(reported.getLast());
+            return 0;
+        }
+
+        final String text = notice.toString();
+        if (notice instanceof String ? !reported.contains(text) : !text.equals(lastTransition))
+        {
+            lastTransition = notice instanceof String ? lastTransition : text;
+            reported.addLast(text);
+            ctx.noticeHandler().accept(text);
             if (reported.size() > Members.MAX_COUNT)
             {
                 reported.removeFirst();
             }
         }
 
-        return null == notice ? 0 : 1;
+        return 1;
     }
 }

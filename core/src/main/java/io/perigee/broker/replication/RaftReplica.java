@@ -71,7 +71,8 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         votes = new VoteFile(ctx);
         node = new RaftNode(
             new RaftNode.Config(replica.brokerId(), isDurable, ctx.get(BrokerContext.ELECTION_TIMEOUT)),
-            log, votes.recover(commitLog.lastTerm()), ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
+            log, votes.recover(commitLog.lastTerm(), log.endPosition()),
+            ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
         conductor = new RaftConductor(ctx, repairs);
         cutter = new LogCutter(commitLog, positions, flushGate);
         shipper = new LogShipper(

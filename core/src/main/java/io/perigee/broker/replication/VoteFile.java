@@ -22,6 +22,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * <pre>
  *   0  term i64     8  candidateId i32     12  isRecovering i32     16  memberId i32
  *  24  bootId i64   of the host while acknowledged records may be in its memory only; otherwise 0
+ *  32  replacedEndPosition i64   of a log that was deleted for a copy; otherwise 0
  * </pre>
  */
 public final class VoteFile implements Duty
@@ -29,12 +30,13 @@ public final class VoteFile implements Duty
     /** "PGVT" read as text. */
     private static final int MAGIC = 0x54564750;
     private static final int VERSION = 1;
-    private static final int LENGTH = 32;
+    private static final int LENGTH = 40;
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[LENGTH]);
     private final BrokerContext ctx;
     private final Path path;
     private final long bootId;
+    private long replacedEndPosition;
     private volatile Vote wanted;
     private volatile Vote stored;
 
@@ -50,6 +52,14 @@ public final class VoteFile implements Duty
     public void markRecovering()
     {
         write(read().recovering(), 0);
+    }
+
+    /** Store that the log is replaced by committed records. Nothing is lost if they reach its end. */
+    public void markReplaced(final long endPosition)
+    {
+        final Vote vote = read();
+        replacedEndPosition = Math.max(replacedEndPosition, endPosition);
+        write(vote, 0);
     }
 
     @Override
@@ -81,10 +91,13 @@ public final class VoteFile implements Duty
     }
 
     /** Read the vote, and force it: the last process may only have written it. The log is durable. */
-    Vote recover(final long lastTerm)
+    Vote recover(final long lastTerm, final long endPosition)
     {
         final Vote vote = read();
-        wanted = 0 == lastTerm ? vote.recovering() : lastTerm > vote.term() ? new Vote(lastTerm, 0, true) : vote;
+        final boolean hasLost = 0 == endPosition || endPosition < replacedEndPosition;
+        final Vote current = lastTerm > vote.term() ? new Vote(lastTerm, 0, vote.isRecovering()) : vote;
+        wanted = hasLost ? current.recovering() : current;
+        replacedEndPosition = 0;
         perform(0);
 
         return stored;
@@ -114,8 +127,9 @@ public final class VoteFile implements Duty
                     memberId + ", and this is member " + ctx.replica().brokerId() + ": give each its own directory");
             }
 
+            replacedEndPosition = bytes.getLong(32, LITTLE_ENDIAN);
             final long lastBootId = bytes.getLong(24, LITTLE_ENDIAN);
-            final String loss = file.damagedSlots() > 0 ? path + " is damaged" :
+            final String loss = !file.isPresent() && file.damagedSlots() > 0 ? path + " is damaged" :
                 0 != lastBootId && bootId != lastBootId ? "the host has restarted with records in memory" : null;
             if (null != loss)
             {
@@ -134,6 +148,7 @@ public final class VoteFile implements Duty
         buffer.putInt(12, vote.isRecovering() ? 1 : 0, LITTLE_ENDIAN);
         buffer.putInt(16, ctx.replica().brokerId(), LITTLE_ENDIAN);
         buffer.putLong(24, exposedBootId, LITTLE_ENDIAN);
+        buffer.putLong(32, replacedEndPosition, LITTLE_ENDIAN);
         try (TwoSlotFile file = open())
         {
             // Both slots, so that a slot that is lost later brings back no older vote.

@@ -58,6 +58,12 @@ final class RaftRules
         this.segmentLength = segmentLength;
     }
 
+    /** The group starts with the log of a standalone broker. */
+    void inherit(final long position)
+    {
+        commitPosition = position;
+    }
+
     /** The member has lost its vote file. */
     void forgetVotes(final SimulatedReplica member)
     {
@@ -118,8 +124,7 @@ final class RaftRules
         require(frame.term() >= seen.sentTerm, sender, "has lowered its term");
         if (frame.term() > seen.sentTerm || 0 != candidateId)
         {
-            final ByteBuffer stored = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-            sender.storage.readDurable(VOTE_FILE, VOTE_OFFSET, stored);
+            final ByteBuffer stored = storedVote(sender);
             require(stored.getLong(0) > frame.term() ||
                 stored.getLong(0) == frame.term() && (0 == candidateId || candidateId == stored.getInt(Long.BYTES)),
                 sender, "sends before its vote is on the disk");
@@ -127,6 +132,19 @@ final class RaftRules
         seen.sentTerm = frame.term();
         require(0 == candidateId || candidateId == seen.votes.computeIfAbsent(frame.term(), (term) -> candidateId),
             sender, "votes twice in a term");
+    }
+
+    static boolean isRecovering(final SimulatedReplica member)
+    {
+        return 0 != storedVote(member).getInt(Long.BYTES + Integer.BYTES);
+    }
+
+    private static ByteBuffer storedVote(final SimulatedReplica member)
+    {
+        final ByteBuffer stored = ByteBuffer.allocate(2 * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        member.storage.readDurable(VOTE_FILE, VOTE_OFFSET, stored);
+
+        return stored;
     }
 
     private void checkLeader(final SimulatedReplica member, final MemberView view, final Observed seen)

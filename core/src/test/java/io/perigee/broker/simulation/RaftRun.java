@@ -184,8 +184,14 @@ final class RaftRun implements SeedRunner.Run
         }
         else if (Fault.VOTE_FILE == fault && member.isReady())
         {
+            final boolean isLost = mayLoseData();
             member.die(false, 0);
-            member.storage.flipBit(RaftRules.VOTE_FILE, random.nextInt(TwoSlotFile.FILE_LENGTH), 0);
+            member.storage.flipBit(RaftRules.VOTE_FILE, random.nextInt(TwoSlotFile.SLOT_LENGTH), 0);
+            if (isLost)
+            {
+                member.storage.flipBit(RaftRules.VOTE_FILE, TwoSlotFile.SLOT_LENGTH, 0);
+                set.rules.forgetVotes(member);
+            }
         }
         else if (mayLoseData())
         {
@@ -232,7 +238,8 @@ final class RaftRun implements SeedRunner.Run
 
     private long weakenedCount()
     {
-        return set.members.stream().filter((each) -> null == each.view() || each.view().node().isRecovering()).count();
+        // The end of a recovery counts when it is stored.
+        return set.members.stream().filter((each) -> null == each.view() || RaftRules.isRecovering(each)).count();
     }
 
     private <T> T any(final List<T> choices)

@@ -39,6 +39,7 @@ final class RaftSet
 {
     static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Numbers of agents, in the order in which a broker starts them. */
+    static final int SEQUENCER = 1;
     static final int FLUSHER = 5;
     static final int HOUSEKEEPING = 6;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -210,7 +211,7 @@ final class RaftSet
             final SimulatedReplica leader = leader();
 
             return null != leader && members.stream().allMatch((member) -> member.isReady() &&
-                !member.view().node().isRecovering() && leader.number == member.view().node().leaderId() &&
+                !RaftRules.isRecovering(member) && leader.number == member.view().node().leaderId() &&
                 member.durablePosition() == leader.endPosition() &&
                 member.view().log().commitPosition() == leader.endPosition()) &&
                 members.stream().allMatch((member) -> leader.log().compare(member.log(), leader.endPosition()) > 0);

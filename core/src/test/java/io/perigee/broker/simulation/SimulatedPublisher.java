@@ -10,6 +10,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
@@ -94,10 +95,15 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
         toResend.clear();
     }
 
-    /** Set the answers, besides OK, that a send may get; its message may be stored then, or not. */
+    /** Set the answers, besides OK, that a send may get; its message may be stored. None: idempotent. */
     void allow(final Set<ErrorCode> codes)
     {
         undecided = codes;
+    }
+
+    AckLevel ackLevel()
+    {
+        return publisher.ackLevel();
     }
 
     boolean isDone()
@@ -118,7 +124,7 @@ final class SimulatedPublisher implements ClientProcess.Program, FaultPlan.Clien
     @Override
     public void start(final PerigeeClient client)
     {
-        isIdempotent = random.nextBoolean();
+        isIdempotent = random.nextBoolean() || undecided.isEmpty();
         publisher = (isIdempotent ? client.addIdempotentPublisher(BrokerSwarm.topicName(0), "", 0) :
             client.addPublisher(BrokerSwarm.topicName(0), 0)).ackHandler(this::onAck);
         topics[0] = publisher.topic();

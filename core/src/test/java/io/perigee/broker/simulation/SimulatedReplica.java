@@ -61,7 +61,7 @@ final class SimulatedReplica
     boolean isHeld;
     /** Whether its storage has had faults, which it may report. */
     boolean hasBadDisk;
-    /** Runs after each step of an agent. */
+    /** Runs after each step of an agent that may have changed something. */
     Runnable afterAgent = () -> {};
     final int number;
 
@@ -207,9 +207,14 @@ final class SimulatedReplica
     /** Die in the middle of one of the next accesses to the storage. */
     void dieInStorage(final boolean isPowerLoss)
     {
+        dieAt(null == host ? 0 : random.nextLong(1, 60), isPowerLoss);
+    }
+
+    void dieAt(final long access, final boolean isPowerLoss)
+    {
         if (null != host)
         {
-            faultyStorage.dieAfter(random.nextLong(1, 60), () ->
+            faultyStorage.dieAfter(access, () ->
             {
                 record(TraceKind.BROKER_DIED_IN_STORAGE);
                 die(isPowerLoss, 0);
@@ -262,8 +267,10 @@ final class SimulatedReplica
     @Override
     public String toString()
     {
-        return address + (isReady() ? " ready " : " down ") + ctx.storedRole() + " append " + endPosition() +
-            " dispatch " + ctx.positions().dispatch().get() + " peers " + ctx.replica().peerCount + " " +
+        return null == ctx || null == ctx.positions() ? address :
+            address + (isReady() ? " ready " : " down ") + ctx.storedRole() + " append " + endPosition() +
+            " dispatch " + ctx.positions().dispatch().get() + " peers " + ctx.replica().peerCount +
+            (null != view() && view.node().isRecovering() ? " recovering " : " ") +
             notices.subList(Math.max(0, notices.size() - 3), notices.size());
     }
 
@@ -356,8 +363,12 @@ final class SimulatedReplica
         for (int i = 0; null != broker && i < 2 * broker.agentCount(); i++)
         {
             final int agent = random.nextInt(broker.agentCount());
-            workCount += stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : broker.invoke(agent);
-            afterAgent.run();
+            final int done = stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : broker.invoke(agent);
+            workCount += done;
+            if (done > 0 || RaftSet.SEQUENCER == agent)
+            {
+                afterAgent.run();
+            }
         }
         highestPosition = Math.max(highestPosition, endPosition());
         return workCount;

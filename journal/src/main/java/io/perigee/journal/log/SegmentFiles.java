@@ -54,7 +54,7 @@ final class SegmentFiles
             if (position != expected)
             {
                 throw new JournalException(JournalException.Kind.INVALID, directory.resolve(
-                    PositionName.of(expected)) + " is missing although later segments exist: restore it from a backup");
+                    PositionName.of(expected)) + " is missing although later segments exist: restore it from a backup").at(expected);
             }
             positions.add(position);
         }

@@ -16,7 +16,7 @@ import java.nio.file.Path;
  *
  * @param state    of the directory.
  * @param brokerId that the broker has as a slave.
- * @param epoch    of the promotion in state PROMOTED; otherwise 0.
+ * @param epoch    of a promotion that is to be completed; for an outdated Raft member the end of its log; or 0.
  * @param master   address that a slave has followed last, in printable ASCII; or empty.
  */
 public record StoredRole(State state, int brokerId, long epoch, String master)

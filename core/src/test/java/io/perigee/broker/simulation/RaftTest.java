@@ -1,0 +1,240 @@
+package io.perigee.broker.simulation;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeException;
+import io.perigee.journal.JournalContext;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.raft.RaftLog;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class RaftTest extends RaftFixture
+{
+    @Test
+    void shouldFailOverWithoutNameServers()
+    {
+        start(AckLevel.DURABLE);
+        final ReplicaReader reader = set.addReader(true);
+        set.pass(SECOND_NS);
+        set.nameServers.forEach((nameServer) -> nameServer.actor().pause(5 * SECOND_NS));
+        final long startNs = set.simulation.nowNs();
+        leader.actor().pause(5 * SECOND_NS);
+        send(5);
+        set.await(reader::isAtEnd, "the reader has not followed");
+
+        assertTrue(set.simulation.nowNs() - startNs < 3 * RaftSet.ELECTION_NS);
+        set.verify();
+    }
+
+    @ParameterizedTest
+    @EnumSource(AckLevel.class)
+    void shouldHandOverWithoutAFailedSend(final AckLevel level)
+    {
+        start(level);
+        publisher.finish(400);
+        for (final SimulatedReplica next : List.of(first, second, leader))
+        {
+            change(ReplicaAction.TRANSFER_LEADER, next);
+            assertTrue(set.simulation.runUntil(next::isLeader, RaftSet.ELECTION_NS / 2));
+        }
+
+        set.verify();
+        assertEquals(level, publisher.ackLevel());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DURABLE,5,false", "REPLICATED,5,true", "REPLICATED,1,false", "LEADER,1,true"})
+    void shouldWaitForWhatItsLevelNames(final AckLevel level, final int stalledAgent, final boolean isAcknowledged)
+    {
+        start(level);
+        final long visiblePosition = leader.context().positions().dispatch().get();
+        set.others(leader).forEach((follower) -> follower.stall(stalledAgent, RaftSet.ELECTION_NS));
+        publisher.finish(1);
+        set.pass(RaftSet.ELECTION_NS / 2);
+
+        assertEquals(isAcknowledged, publisher.isDone());
+        assertEquals(isAcknowledged && AckLevel.LEADER != level,
+            leader.context().positions().dispatch().get() > visiblePosition);
+        set.verify();
+    }
+
+    @Test
+    void shouldForceManyRecordsAtOnceOnAFollower()
+    {
+        start(AckLevel.DURABLE);
+        final long forces = first.context().counters().forces().get();
+        first.stall(RaftSet.FLUSHER, SECOND_NS);
+        send(50);
+        set.awaitEqualLogs();
+
+        assertEquals(forces + 1, first.context().counters().forces().get());
+    }
+
+    @Test
+    void shouldReplaceALeaderWhoseDiskHangs()
+    {
+        start(AckLevel.DURABLE);
+        leader.stall(RaftSet.FLUSHER, 100 * SECOND_NS);
+        send(1_000);
+
+        assertNotSame(leader, set.leader());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldSurviveADeathAtEachStepOfACut(final boolean isPowerLoss)
+    {
+        for (int access = 1; access < 30; access++)
+        {
+            start(AckLevel.DURABLE);
+            set.others(leader).forEach(this::kill);
+            publisher.finish(60);
+            set.pass(RaftSet.ELECTION_NS);
+            publisher.process().crash();
+            publisher.finish(0);
+            leader.stall(RaftSet.HOUSEKEEPING, 100 * SECOND_NS);
+            leader.actor().pause(SECOND_NS);
+            set.members.forEach((member) -> member.isHeld = false);
+            awaitNotice(leader, "cutting");
+            leader.dieAt(access, isPowerLoss);
+            leader.stall(RaftSet.HOUSEKEEPING, 0);
+            set.awaitEqualLogs();
+            leader.die(isPowerLoss, 0);
+
+            set.verify();
+            assertFalse(leader.notices.toString().contains("damaged"), leader.notices::toString);
+        }
+    }
+
+    @Test
+    void shouldLeadAgainAfterACut()
+    {
+        start(AckLevel.DURABLE);
+        set.isolate(leader, SECOND_NS);
+        send(60);
+        awaitNotice(leader, "cutting");
+        change(ReplicaAction.TRANSFER_LEADER, leader);
+        send(60);
+
+        set.verify();
+    }
+
+    @Test
+    void shouldNotAnswerAReadAsADeposedLeader()
+    {
+        start(AckLevel.DURABLE);
+        try (Admin admin = set.client().admin().timeout(Duration.ofMillis(100)))
+        {
+            admin.describeTopic(BrokerSwarm.topicName(0));
+            set.isolate(leader, SECOND_NS);
+            set.others(leader).forEach((other) -> set.network.partition("10.0.3.1", other.address(), SECOND_NS));
+
+            assertThrows(PerigeeException.class, () -> admin.describeTopic(BrokerSwarm.topicName(0)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"power", "disk", "vote"})
+    void shouldElectNoLeaderWithAMemberThatHasLostData(final String loss)
+    {
+        start(AckLevel.REPLICATED);
+        kill(second);
+        first.stall(RaftSet.FLUSHER, SECOND_NS / 2);
+        send(20);
+        kill(leader);
+        first.die("power".equals(loss), 0);
+        if ("disk".equals(loss))
+        {
+            set.replaceDisk(first);
+        }
+        else if ("vote".equals(loss))
+        {
+            first.storage.content(RaftRules.VOTE_FILE, "garbage".getBytes(StandardCharsets.UTF_8));
+            set.rules.forgetVotes(first);
+        }
+        second.isHeld = false;
+        assertFalse(set.simulation.runUntil(() -> null != set.leader(), 3 * SECOND_NS));
+
+        leader.isHeld = false;
+        set.verify();
+    }
+
+    @Test
+    void shouldRestartWithAllMembersAfterAllHaveLostPower()
+    {
+        start(AckLevel.REPLICATED);
+        set.members.forEach((member) -> member.die(true, 0));
+        send(20);
+
+        set.verify();
+    }
+
+    @Test
+    void shouldServeCommittedMessagesWithoutALeader()
+    {
+        start(AckLevel.DURABLE);
+        kill(leader);
+        kill(first);
+
+        set.await(set.addReader(false)::isAtEnd, "the follower has served nothing");
+    }
+
+    @Test
+    void shouldFormAMajorityWithAMemberThatRetentionHasPassed()
+    {
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) ->
+            ctx.journal().set(JournalContext.RETENTION_LENGTH, 3L * ReplicationFixture.SEGMENT_LENGTH);
+        settle();
+        kill(first);
+        send(1_500);
+        kill(second);
+        first.isHeld = false;
+        send(20);
+
+        awaitNotice(first, "copied the log");
+    }
+
+    @Test
+    void shouldTakeBackAMemberThatHasMissedManyTerms()
+    {
+        start(AckLevel.DURABLE);
+        kill(second);
+        for (int i = 0; i < RaftLog.KEPT_TERMS + 2; i++)
+        {
+            final SimulatedReplica next = 0 == i % 2 ? first : leader;
+            change(ReplicaAction.TRANSFER_LEADER, next);
+            set.await(next::isLeader, "the transfer has failed");
+        }
+        second.isHeld = false;
+
+        set.verify();
+        assertFalse(second.notices.toString().contains("has deleted"));
+    }
+
+    @Test
+    void shouldCopyTheLogAgainIfASegmentIsMissing()
+    {
+        start(AckLevel.DURABLE);
+        send(500);
+        set.awaitEqualLogs();
+        first.close();
+        first.storage.lose(first.log().segment(ReplicationFixture.SEGMENT_LENGTH));
+
+        set.verify();
+    }
+}
