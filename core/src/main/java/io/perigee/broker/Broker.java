@@ -203,8 +203,8 @@ public final class Broker implements AutoCloseable
 
     /**
      * End the term and begin another one, as an election would. Records that are not committed are cut off, requests
-     * that wait for them are answered "outcome unknown", and clients connect again. The leader of a Raft group hands over
-     * instead, now and after any further election.
+     * that wait for them are answered "outcome unknown", and clients connect again. The leader of a Raft group
+     * hands over instead, now and after any further election.
      */
     public void endTerm()
     {

@@ -171,6 +171,13 @@ final class FrameSamples
         add(begin(new SnapshotPartEncoder()).putBytes(BODY, 0, BODY.length), new SnapshotPartDecoder());
         add(begin(new ReplicaRequestEncoder()), new ReplicaRequestDecoder());
         add(begin(new ReplicaReplyEncoder()), new ReplicaReplyDecoder());
+        add(begin(new PeerHelloEncoder()).sender("1=a:1").members("1=a:1,2=b:1"), new PeerHelloDecoder());
+        add(begin(new PeerMessageEncoder()), new PeerMessageDecoder());
+        add(begin(new LeaderNoticeEncoder()), new LeaderNoticeDecoder());
+        add(begin(new MemberRequestEncoder()).address("a:1"), new MemberRequestDecoder());
+        final MemberReplyEncoder member = begin(new MemberReplyEncoder());
+        member.electionsCount(1).next();
+        add(member.members("1=a:1").explanation("none"), new MemberReplyDecoder());
     }
 
     private void addNameServerFrames()

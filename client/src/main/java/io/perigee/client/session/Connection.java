@@ -420,8 +420,10 @@ public final class Connection
             }
             if (candidates.isEmpty())
             {
-                fail(ErrorCode.NO_BROKER, query.brokers().stream().anyMatch((other) -> 0 != other.memberId() &&
-                    brokerName.equals(other.name())) ? brokerName + " has no leader" : "none with the name " + brokerName, nowNs);
+                final boolean isGroup = query.brokers().stream()
+                    .anyMatch((other) -> 0 != other.memberId() && brokerName.equals(other.name()));
+                fail(ErrorCode.NO_BROKER,
+                    isGroup ? brokerName + " has no leader" : "none with the name " + brokerName, nowNs);
                 return;
             }
             // After failed connects one of the others.

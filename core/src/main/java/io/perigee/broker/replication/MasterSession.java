@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * A session with a master, or with another member of a group: look-up, handshake, sequences and keep-alives. One owner at
+ * A session with a master or another member of a group: look-up, handshake, sequences and keep-alives. One owner at
  * a time. {@link #connect} may wait for the transport; {@link #poll} and {@link #send} never wait or allocate.
  */
 final class MasterSession implements AutoCloseable

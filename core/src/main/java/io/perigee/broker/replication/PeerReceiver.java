@@ -126,14 +126,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         final PeerSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
         final ErrorCode status = null == session.member ? introduce(session, templateId, buffer, offset) :
-            switch (templateId)
-            {
-                case PeerMessageDecoder.TEMPLATE_ID ->
-                    onMessage(session, messageDecoder.wrapAndApplyHeader(buffer, offset, header));
-                case LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID ->
-                    shipper.onFrame(session, templateId, buffer, offset);
-                default -> ErrorCode.REQUEST_INVALID;
-            };
+            onMemberFrame(session, templateId, buffer, offset);
         if (ErrorCode.OK != status)
         {
             end(session, status);
@@ -176,6 +169,19 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         }
 
         return null;
+    }
+
+    private ErrorCode onMemberFrame(
+        final PeerSession session, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        return switch (templateId)
+        {
+            case PeerMessageDecoder.TEMPLATE_ID ->
+                onMessage(session, messageDecoder.wrapAndApplyHeader(buffer, offset, header));
+            case LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID ->
+                shipper.onFrame(session, templateId, buffer, offset);
+            default -> ErrorCode.REQUEST_INVALID;
+        };
     }
 
     private ErrorCode introduce(

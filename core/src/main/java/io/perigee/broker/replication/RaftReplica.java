@@ -23,7 +23,7 @@ import java.util.Locale;
 /** Connects the {@link RaftNode} of a broker to its peers, its vote file and its log. Stepped by the sequencer. */
 public final class RaftReplica implements RaftNode.Effects, AutoCloseable
 {
-    /** Its text is made on the conductor's thread. */
+    // Its text is made on the conductor's thread.
     private record Transition(long term, RaftRole role, int leaderId, String reason)
     {
         @Override

@@ -8,6 +8,7 @@ import io.perigee.protocol.LogAckDecoder;
 import io.perigee.protocol.LogBytesDecoder;
 import io.perigee.protocol.LogFetchDecoder;
 import io.perigee.protocol.LogRefusalDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PeerMessageDecoder;
 import io.perigee.protocol.ReplicaAction;
 import org.agrona.MutableDirectBuffer;

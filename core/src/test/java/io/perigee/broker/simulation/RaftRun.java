@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  * One run of a seed: a Raft group under faults, from its founding on, and then without, until sends succeed, the logs
  * are equal and all messages were read. Only a minority loses data at a time.
  */
-final class RaftRun implements SeedRunner.Run
+class RaftRun implements SeedRunner.Run
 {
     /** Sets the number of members; without it, every fourth seed has 5 and the others 3. */
     private static final String NODES_PROP_NAME = "perigee.sim.nodes";

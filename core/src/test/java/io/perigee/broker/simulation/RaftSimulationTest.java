@@ -8,6 +8,8 @@ import org.junit.jupiter.api.Test;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,12 +17,15 @@ class RaftSimulationTest
 {
     private static final int SEEDS = 300;
     /** Seeds that have failed once. */
-    private static final long[] KEPT_SEEDS = {};
+    private static final long[] KEPT_SEEDS = {42, 54, 129};
 
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {
-        final Occurrences occurrences = SeedRunner.run(RaftSimulationTest.class, Seeds.all(SEEDS), RaftRun::new);
+        final LongStream seeds = LongStream.concat(
+            Seeds.all(SEEDS), Seeds.isReplay() ? LongStream.empty() : LongStream.of(KEPT_SEEDS)).distinct();
+        final Occurrences occurrences = SeedRunner.run(
+            RaftSimulationTest.class, seeds, (seed) -> Seeds.isReplay() ? new RaftRun(seed) : new Twice(seed));
 
         if (occurrences.runCount() >= SEEDS)
         {
@@ -29,6 +34,25 @@ class RaftSimulationTest
             kinds.addAll(EnumSet.range(TraceKind.BROKER_STARTED, TraceKind.BROKER_DIED_IN_STORAGE));
             kinds.addAll(EnumSet.of(TraceKind.SEGMENT_ROLLED, TraceKind.MESSAGE_RETRIED, TraceKind.DEAD_LETTER));
             assertEquals(List.of(), occurrences.missing(kinds), "these kinds of events never occurred");
+        }
+    }
+
+    /** Runs a seed on two threads, which must see the same events. */
+    private static final class Twice extends RaftRun
+    {
+        private Twice(final long seed)
+        {
+            super(seed);
+        }
+
+        @Override
+        public void run()
+        {
+            final RaftRun twin = new RaftRun(seed());
+            final CompletableFuture<Void> end = CompletableFuture.runAsync(twin::run);
+            super.run();
+            end.join();
+            assertEquals(trace().hash(), twin.trace().hash(), "the seed does not repeat its run");
         }
     }
 }

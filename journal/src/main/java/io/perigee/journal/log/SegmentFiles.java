@@ -54,7 +54,8 @@ final class SegmentFiles
             if (position != expected)
             {
                 throw new JournalException(JournalException.Kind.INVALID, directory.resolve(
-                    PositionName.of(expected)) + " is missing although later segments exist: restore it from a backup").at(expected);
+                    PositionName.of(expected)) +
+                    " is missing although later segments exist: restore it from a backup").at(expected);
             }
             positions.add(position);
         }

@@ -1,0 +1,101 @@
+package io.perigee.server.command;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.FreePorts;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("system")
+@Timeout(180)
+class RaftSystemTest
+{
+    @TempDir
+    private Path directory;
+    private final NameServerProcess nameServer =
+        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final Map<Integer, ChildCommand> members = new HashMap<>();
+    private final int firstPort = FreePorts.find("127.0.0.1", 8);
+
+    @AfterEach
+    void close()
+    {
+        members.values().forEach(ChildCommand::close);
+        nameServer.close();
+    }
+
+    @Test
+    void shouldSurviveItsLeaderAndReplaceIt() throws Exception
+    {
+        for (int id = 1; id <= 3; id++)
+        {
+            start(id, 1, 2, 3);
+        }
+        succeed("cluster", "health", "--wait", "90s");
+        succeed("topics", "create", "orders", "--queues", "1");
+        succeed("cluster", "transfer-leader", "b1", "--to", "1");
+        succeed("pub", "orders", "one");
+
+        members.get(1).close();
+        succeed("pub", "orders", "two");
+        assertTrue(run("cluster", "health").out().contains(member(1) + ": silent"));
+        succeed("cluster", "remove-member", "b1", "1");
+        succeed("cluster", "add-member", "b1", member(4));
+        assertTrue(run("cluster", "promote-member", "b1", "4").err().contains(ErrorCode.MEMBER_BEHIND.label()));
+        start(4, 2, 3, 4);
+        succeed("cluster", "health", "--wait", "60s");
+        assertTrue(succeed("cluster", "--interval", "1ms").out().contains("learner"));
+        succeed("cluster", "promote-member", "b1", "4");
+        succeed("cluster", "transfer-leader", "b1", "--to", "4");
+
+        assertEquals(List.of("one", "two"), succeed("sub", "orders", "--until-end", "--raw").lines());
+    }
+
+    private String member(final int id)
+    {
+        return id + "=127.0.0.1:" + (firstPort + 2 * (id - 1));
+    }
+
+    /** With a timeout that a busy build machine does not exceed. */
+    private void start(final int id, final int... listed) throws IOException
+    {
+        final Path home = Files.createDirectories(directory.resolve("member-" + id));
+        members.put(id, ChildCommand.start(home, List.of("perigee.raft.election.timeout=1s"),
+            "broker", "--name", "b1", "-n", nameServer.address(), "--idle", "backoff", "--id", Integer.toString(id),
+            "--members", IntStream.of(listed).mapToObj(this::member).collect(Collectors.joining(",")),
+            "--data", home.resolve("data").toString()));
+    }
+
+    private Commands.Result succeed(final String... args)
+    {
+        final Commands.Result result = run(args);
+        assertEquals(ExitCode.OK, result.exitCode(), result.out() + result.err());
+
+        return result;
+    }
+
+    private Commands.Result run(final String... args)
+    {
+        return Commands.run(
+            Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
+    }
+}
