@@ -72,18 +72,13 @@ final class BrokerTable
         return sorted;
     }
 
-    /**
-     * By name, the brokers that routes show with the id 0: masters, and of Raft groups the last leaders. A leader
-     * must have the log of the replica with the lowest id, so a stranger cannot take a name with a high term.
-     */
+    /** By name, the brokers that routes show with the id 0: masters, and of Raft groups the last leaders. */
     Map<String, BrokerEntry> masters()
     {
-        final Map<String, BrokerEntry> lowest = new HashMap<>();
         final Map<String, BrokerEntry> masters = new HashMap<>();
         for (final BrokerEntry entry : brokers.values())
         {
-            final Lineage lineage = lowest.computeIfAbsent(entry.brokerName(), (name) -> entry).lineage();
-            if (0 == entry.brokerId() || entry.leaderTerm() > 0 && lineage.id() == entry.lineage().id())
+            if (0 == entry.brokerId() || entry.leaderTerm() > 0)
             {
                 masters.merge(entry.brokerName(), entry,
                     (old, next) -> next.leaderTerm() > old.leaderTerm() ? next : old);
@@ -91,6 +86,14 @@ final class BrokerTable
         }
 
         return masters;
+    }
+
+    /** A broker with a name and another log, if it or the claimant is a member of a Raft group; otherwise null. */
+    BrokerEntry findOtherGroup(final String brokerName, final Lineage lineage, final boolean isMember)
+    {
+        return brokers.values().stream()
+            .filter((entry) -> entry.brokerName().equals(brokerName) && entry.lineage().id() != lineage.id())
+            .filter((entry) -> isMember || entry.leaderTerm() >= 0).findFirst().orElse(null);
     }
 
     /**

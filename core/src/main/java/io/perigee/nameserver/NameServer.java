@@ -185,6 +185,11 @@ public final class NameServer implements Agent
             return;
         }
 
+        if (!admitToGroup(brokerName, sender, correlationId))
+        {
+            return;
+        }
+
         final BrokerEntry entry = table.findOrAdd(brokerName, brokerRegister.brokerId());
         if (null == entry)
         {
@@ -206,6 +211,18 @@ public final class NameServer implements Agent
         {
             checkIdentity(entry);
         }
+    }
+
+    /** The name of a Raft group passes to another log only when none of its members answers any more. */
+    private boolean admitToGroup(final String brokerName, final InetSocketAddress sender, final long correlationId)
+    {
+        final BrokerEntry other = table.findOtherGroup(brokerName, lineage(), brokerRegister.leaderTerm() >= 0);
+        if (null != other && admitRival(other, sender, correlationId))
+        {
+            table.remove(brokerName, other.brokerId(), other.incarnation());
+        }
+
+        return null == other;
     }
 
     /**
