@@ -60,7 +60,7 @@ public final class BrokerLauncher implements AutoCloseable
                 lockDirectory();
                 if (ctx.replica().isMember())
                 {
-                    new VoteFile(ctx).markReplaced(StoredRole.read(ctx.journal()).epoch());
+                    new VoteFile(ctx).markReplaced(StoredRole.read(ctx.journal()).replacedEndPosition());
                 }
                 setup = new SlaveSetup(ctx);
             }
@@ -126,7 +126,8 @@ public final class BrokerLauncher implements AutoCloseable
             }
 
             ctx.noticeHandler().accept("the log is damaged at position " + ex.position() +
-                ": waiting for the records of another replica");
+                ": waiting for the records of another replica; if none has them, give up the rest with " +
+                JournalContext.ACCEPT_LOSS_FROM + "=" + ex.position());
             beginLoss();
             damage = ex;
             repair = new LogRepair(ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength());

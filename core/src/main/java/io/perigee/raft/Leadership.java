@@ -103,7 +103,7 @@ public final class Leadership
     }
 
     /**
-     * Start to hand over. The caller appends nothing while {@link #isTransferring()}, which is one timeout at most.
+     * Start to hand over. The caller appends nothing while {@link #isTransferring()}, which is two timeouts at most.
      *
      * @param memberId of a voter; 0 for the one with the longest log.
      * @return false if there is no such voter in sync.
@@ -141,6 +141,7 @@ public final class Leadership
             return 0;
         }
         isTransferSent = true;
+        transferEndNs = nowNs + config.timeoutNs();
 
         return successorId;
     }

@@ -8,7 +8,7 @@ import io.perigee.pipeline.SignalledIdleStrategy;
 public final class FlushGate
 {
     private final SignalledIdleStrategy idleStrategy;
-    /** Written by the sequencer: odd while the gate is closed. */
+    /** Odd while the gate is closed. Written by the sequencer, or by the cutter before it reports the end of a cut. */
     private volatile long turn;
     /** Written by the flusher: the last turn that it has seen between two forces. */
     private volatile long seenTurn;

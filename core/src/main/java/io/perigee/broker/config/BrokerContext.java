@@ -260,6 +260,8 @@ public final class BrokerContext extends Settings<BrokerContext>
             "a Raft group elects its leader: set neither " + ROLE + " nor " + REQUIRED_SLAVES);
         replica = new ReplicaState(own.id());
         journal.set(JournalContext.IS_SLAVE, true);
+        // A leader whose durable position stands still resigns.
+        set(FLUSH_INTERVAL, Math.min(get(FLUSH_INTERVAL), get(ELECTION_TIMEOUT)));
         set(FLUSH_MODE, AckLevel.DURABLE == get(LEVEL) ? FlushMode.SYNC : FlushMode.ASYNC);
     }
 

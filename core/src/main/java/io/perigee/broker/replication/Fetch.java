@@ -121,6 +121,7 @@ final class Fetch implements AutoCloseable
                 .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
                 .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition).limit();
             FrameChecksum.seal(session.request(), 0, LogFetchEncoder.checksumEncodingOffset());
+            damagedPosition = damagedPosition < records.position() ? -1 : damagedPosition;
 
             return length;
         };

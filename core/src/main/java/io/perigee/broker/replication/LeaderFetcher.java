@@ -7,6 +7,7 @@ import io.perigee.broker.config.BrokerPositions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.replica.StoredRole;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.Member;
@@ -133,8 +134,7 @@ final class LeaderFetcher
         stop();
         if (ErrorCode.LOG_DIVERGED == code && null != conflict)
         {
-            log.cut(conflict);
-            cutter.cut(log.endPosition());
+            cut(conflict);
             conductor.report("cutting uncommitted records from position " + log.endPosition());
         }
         else if (ErrorCode.LOG_DIVERGED == code || ErrorCode.OFFSET_TOO_SMALL == code)
@@ -150,5 +150,19 @@ final class LeaderFetcher
                 conductor.report("the leader sends a damaged record after position " + log.endPosition());
             }
         }
+    }
+
+    private void cut(final RaftLog.Conflict conflict)
+    {
+        try
+        {
+            log.cut(conflict);
+        }
+        catch (final IllegalStateException ex)
+        {
+            throw new JournalException(JournalException.Kind.CORRUPT, ex.getMessage() + ", so a majority has lost " +
+                "records: keep this directory, and start the member with an empty one", ex);
+        }
+        cutter.cut(log.endPosition());
     }
 }

@@ -83,6 +83,10 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
                 {
                     end(session, ErrorCode.NOT_IN_GROUP);
                 }
+                else if (null == session.member && nowNs - session.openedNs > BrokerContext.HANDSHAKE_TIMEOUT_NS)
+                {
+                    end(session, ErrorCode.SESSION_EXPIRED);
+                }
                 else if (session.isReplying)
                 {
                     publisher.keepAlive(session, nowNs);
@@ -110,7 +114,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     @Override
     public PeerSession newSession(final Link link)
     {
-        return new PeerSession(link);
+        return new PeerSession(link, nowNs());
     }
 
     @Override

@@ -14,8 +14,11 @@ final class PeerSession extends Session
     int formatVersion;
     boolean hasToken;
 
-    PeerSession(final Link link)
+    final long openedNs;
+
+    PeerSession(final Link link, final long openedNs)
     {
         super(link);
+        this.openedNs = openedNs;
     }
 }

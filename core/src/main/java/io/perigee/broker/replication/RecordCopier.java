@@ -75,7 +75,9 @@ final class RecordCopier
                 fetch.session().end(ErrorCode.VERSION_UNSUPPORTED);
                 break;
             }
-            if (writer.room(records.length(), 1) < 0 || !appender.copy(buffer, offset, durablePosition))
+            // A follower takes all that its leader has accepted: offsets and terms could not pass a refused message.
+            if (replica.isSlave() && writer.room(records.length(), 1) < 0 ||
+                !appender.copy(buffer, offset, durablePosition))
             {
                 // The space may be free only when the unused end of the last segment is written.
                 if (RecordLayout.nextPosition(endPosition, segmentLength) == appender.appendPosition())

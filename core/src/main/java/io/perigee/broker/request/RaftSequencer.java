@@ -193,8 +193,10 @@ public final class RaftSequencer implements Duty
 
     private int lead(final long nowNs)
     {
-        if (isLeaving && !leadership.isTransferring())
+        if (isLeaving && !leadership.isTransferring() && sequencer.isBetweenEvents())
         {
+            sequencer.coordinator().offsets().appendChanged();
+            sequencer.publish();
             leadership.transfer(0, nowNs);
         }
         final Members members = log.members();

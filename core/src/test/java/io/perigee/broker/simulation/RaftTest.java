@@ -1,9 +1,11 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.RaftLog;
 import org.junit.jupiter.api.Test;
@@ -236,5 +238,50 @@ class RaftTest extends RaftFixture
         first.storage.lose(first.log().segment(ReplicationFixture.SEGMENT_LENGTH));
 
         set.verify();
+    }
+
+    @Test
+    void shouldElectALeaderWhileAllDisksAreFull()
+    {
+        start(AckLevel.DURABLE);
+        for (final SimulatedReplica member : set.members)
+        {
+            member.hasBadDisk = true;
+            member.storage.capacityBytes(member.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY) * 21 / 20);
+        }
+        set.pass(SECOND_NS);
+        kill(leader);
+
+        set.await(() -> null != set.leader(), "no leader has started its term");
+    }
+
+    @Test
+    void shouldKeepItsNameFromAStandaloneBroker()
+    {
+        start(AckLevel.DURABLE);
+        final SimulatedReplica stranger = set.add();
+        configure(stranger.number, (ctx) -> ctx.set(BrokerContext.MEMBERS, "").set(BrokerContext.MEMBER_ID, 0));
+        set.isolate(stranger, 100 * SECOND_NS);
+        awaitNotice(stranger, ErrorCode.BROKER_NAME_TAKEN.label());
+
+        assertEquals(leader.number, set.client().admin().brokers().get(0).memberId());
+    }
+
+    @Test
+    void shouldWriteOffsetsBeforeItLeaves()
+    {
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.set(BrokerContext.OFFSETS_INTERVAL, 100 * SECOND_NS);
+        final ReplicaReader reader = set.addReader(true);
+        settle();
+        set.pass(SECOND_NS);
+        send(20);
+        set.pass(SECOND_NS);
+        reader.process().actor().stop();
+        leader.leave();
+        set.await(() -> first.isLeader() || second.isLeader(), "the leader stays");
+
+        assertEquals(set.history.queue(0).length(),
+            set.client().admin().committedOffset("group", BrokerSwarm.topicName(0), 0));
     }
 }

@@ -147,6 +147,12 @@ final class SimulatedReplica
         return isReady() && null != view.node().leadership() && !ctx.positions().term().isFollowing();
     }
 
+    /** Hand over, as a leader does that is stopped. */
+    void leave()
+    {
+        broker.endTerm();
+    }
+
     /** Let one agent stand still, as behind a slow disk. */
     void stall(final int agent, final long durationNs)
     {

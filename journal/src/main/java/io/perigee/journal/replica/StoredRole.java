@@ -76,6 +76,12 @@ public record StoredRole(State state, int brokerId, long epoch, String master)
             path + " is damaged: delete it, and start the broker with --role slave unless it was the master last");
     }
 
+    /** Of an outdated Raft member: the end of the log that a copy replaces. */
+    public long replacedEndPosition()
+    {
+        return State.OUTDATED == state ? epoch : 0;
+    }
+
     /** Store this role durably, and return it. */
     public StoredRole write(final JournalContext context)
     {
