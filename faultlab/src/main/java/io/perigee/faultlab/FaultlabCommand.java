@@ -5,6 +5,11 @@ import io.perigee.faultlab.cluster.ProducersCommand;
 import io.perigee.faultlab.cluster.RebalanceCommand;
 import io.perigee.faultlab.cluster.ReplicationCommand;
 import io.perigee.faultlab.experiment.SkippedException;
+import io.perigee.faultlab.group.FailoverCommand;
+import io.perigee.faultlab.group.PartitionCommand;
+import io.perigee.faultlab.group.PauseCommand;
+import io.perigee.faultlab.group.SteadyCommand;
+import io.perigee.faultlab.group.UdpCommand;
 import io.perigee.faultlab.live.DeviceFullCommand;
 import io.perigee.faultlab.live.EnospcCommand;
 import io.perigee.faultlab.live.HostileCommand;
@@ -34,17 +39,22 @@ import picocli.CommandLine.Spec;
         DeviceFullCommand.class,
         EioCommand.class,
         EnospcCommand.class,
+        FailoverCommand.class,
         HostileCommand.class,
         Kill9Command.class,
         MutantsCommand.class,
         NameServerCommand.class,
+        PartitionCommand.class,
+        PauseCommand.class,
         PowerLossCommand.class,
         ProducersCommand.class,
         RebalanceCommand.class,
         RecoveryCommand.class,
         ReplicationCommand.class,
         CorruptionCommand.class,
-        SimulationCommand.class},
+        SimulationCommand.class,
+        SteadyCommand.class,
+        UdpCommand.class},
     synopsisSubcommandLabel = "EXPERIMENT",
     optionListHeading = "%nOptions:%n",
     commandListHeading = "%nExperiments:%n",
@@ -76,6 +86,7 @@ public final class FaultlabCommand implements Runnable
     {
         return new CommandLine(new FaultlabCommand())
             .setUsageHelpWidth(HELP_WIDTH)
+            .setCaseInsensitiveEnumValuesAllowed(true)
             .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
             .setParameterExceptionHandler((exception, args) -> onUsage(exception))
             .setExecutionExceptionHandler((exception, failed, parsed) ->

@@ -163,13 +163,18 @@ public final class BrokerCluster implements AutoCloseable
     {
         final Path work = directory.resolve("nameservers");
         IoUtil.ensureDirectoryExists(work.toFile(), "work directory");
-        final ChildProcess nameServer = new ChildProcess("the NameServer",
-            Shell.inOwnSession(JavaCommand.of(
+        nameServers.set(index, startNameServer(HOST, firstPort + index, work.resolve("nameserver-" + index + ".out")));
+    }
+
+    /** Start a NameServer that the caller owns, and wait until it is ready. */
+    public static ChildProcess startNameServer(final String host, final int port, final Path output)
+    {
+        final ChildProcess nameServer = new ChildProcess("the NameServer", Shell.inOwnSession(JavaCommand.of(
             List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
-            BrokerSettings.MAIN_CLASS, List.of("nameserver", "--port", Integer.toString(firstPort + index)))),
-            work.resolve("nameserver-" + index + ".out"));
-        nameServers.set(index, nameServer);
+            BrokerSettings.MAIN_CLASS,
+            List.of("nameserver", "--bind", host, "--port", Integer.toString(port)))), output);
         nameServer.awaitLine("ready ", TIMEOUT);
+        return nameServer;
     }
 
     @Override

@@ -1,0 +1,4 @@
+/**
+ * Experiments with a Raft group of real processes.
+ */
+package io.perigee.faultlab.group;

@@ -1,0 +1,33 @@
+package io.perigee.faultlab.group;
+
+import io.perigee.faultlab.FaultlabCommand;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("system")
+@Timeout(180)
+class FailoverTest
+{
+    @Test
+    void shouldKeepAllMessagesWhenLeadersAreKilled(@TempDir final Path state)
+    {
+        final StringWriter out = new StringWriter();
+
+        final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
+            .execute("failover", "--runs", "2", "--rate", "100", "--state", state.toString());
+
+        assertEquals(ExitCode.OK, exitCode, out::toString);
+        assertTrue(out.toString().contains("of 2 within 1 s"), out::toString);
+        assertTrue(out.toString().contains("2 passed, 0 failed"), out::toString);
+    }
+}
