@@ -78,6 +78,8 @@ final class Standbys
     void onSessionOpen(final int newMemberCount)
     {
         memberCount = newMemberCount;
+        // Its first requests go before new links, which keep the media driver busy.
+        lastQueryNs = nextPollNs;
         pauseNs = Math.min(pauseNs, context.get(ClientContext.RECONNECT_MIN));
     }
 
