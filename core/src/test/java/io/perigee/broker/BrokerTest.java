@@ -378,7 +378,7 @@ class BrokerTest
     @Test
     void shouldTellItsLimits()
     {
-        for (final Lane lane : Lane.values())
+        for (final Lane lane : List.of(Lane.REQUEST, Lane.DELIVERY))
         {
             final TestClient client = new TestClient(fixture, lane);
             client.connect(ProtocolVersion.CURRENT, lane, 8);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.util.List;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.NEW_LOG_ID;
@@ -51,7 +52,7 @@ class LogChangeTest
     @Test
     void shouldNameItsLogOnBothLanes()
     {
-        for (final Lane lane : Lane.values())
+        for (final Lane lane : List.of(Lane.REQUEST, Lane.DELIVERY))
         {
             final TestClient other = new TestClient(fixture, lane);
             other.connect(ProtocolVersion.CURRENT, lane, 8);

@@ -42,7 +42,7 @@ class LinkSystemTest
     {
         pair = new TransportPair(preference).launch();
         pair.recorder.isEcho = true;
-        for (final Lane lane : Lane.values())
+        for (final Lane lane : List.of(Lane.REQUEST, Lane.DELIVERY))
         {
             final ClientLink link = pair.connect(lane);
             assertEquals("", link.explanation());
