@@ -130,7 +130,8 @@ public final class BrokerLauncher implements AutoCloseable
                 JournalContext.ACCEPT_LOSS_FROM + "=" + ex.position());
             beginLoss();
             damage = ex;
-            repair = new LogRepair(ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength());
+            repair = new LogRepair(
+                ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength(), true);
         }
     }
 

@@ -80,6 +80,20 @@ public final class RaftLog
         return changes.getLast().members;
     }
 
+    /** Whether the log has a record of an elected leader. */
+    public boolean isFounded()
+    {
+        for (int i = terms.size() - 1; i >= 0; i--)
+        {
+            if (0 != terms.get(i).leaderId)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /** Whether the last change of the members is not committed yet. */
     public boolean isChanging()
     {

@@ -30,8 +30,9 @@ public final class RaftNode
      * @param id        of the member.
      * @param isDurable whether records count when they are forced, or already when they are received.
      * @param timeoutNs least silence of the leader before an election.
+     * @param isCopy    whether the member recovers by copying the log, and so passes former lists of members.
      */
-    public record Config(int id, boolean isDurable, long timeoutNs)
+    public record Config(int id, boolean isDurable, long timeoutNs, boolean isCopy)
     {
     }
 
@@ -135,7 +136,7 @@ public final class RaftNode
         }
         else if (isStored && nowNs - deadlineNs >= 0)
         {
-            if (log.members().isVoter(config.id()))
+            if (mayCampaign())
             {
                 campaign(RaftRole.PRE_CANDIDATE, Type.PRE_VOTE, "no leader has sent heartbeats");
             }
@@ -194,6 +195,13 @@ public final class RaftNode
     {
         transition(RaftRole.FOLLOWER, 0, reason);
         deadlineNs += config.timeoutNs();
+    }
+
+    /** A copy came from another member, so a list in which this one votes alone is a former one. */
+    private boolean mayCampaign()
+    {
+        return log.members().isVoter(config.id()) &&
+            !(config.isCopy() && isRecovering() && 1 == log.members().all().stream().filter(Member::isVoter).count());
     }
 
     /** After a pause of this process the silence of the others proves nothing. */

@@ -325,7 +325,7 @@ class RaftNodeTest implements RaftNode.Effects
         log.onPositions(100, 100);
         vote = new Vote(2, 0, false);
         node = new RaftNode(
-            new RaftNode.Config(1, isDurable, TIMEOUT_NS), log, vote, new SplittableRandom(seed), this, nowNs);
+            new RaftNode.Config(1, isDurable, TIMEOUT_NS, false), log, vote, new SplittableRandom(seed), this, nowNs);
     }
 
     private void awaitCampaign()

@@ -99,6 +99,7 @@ final class Standbys
 
         nextPollNs = nowNs + POLL_INTERVAL_NS;
         int reached = 0;
+        int reportedCount = 0;
         for (int i = 0; i < standbys.size(); i++)
         {
             final Standby standby = standbys.get(i);
@@ -113,7 +114,10 @@ final class Standbys
                 standby.session.close();
             }
             reached += standby.session.isOpen() || leaderId == standby.member.memberId() ? 1 : 0;
+            reportedCount = Math.max(reportedCount, standby.session.isOpen() ? handshake.memberCount() : 0);
         }
+        // Members end these sessions when their number changes.
+        memberCount = reportedCount > 0 ? reportedCount : memberCount;
         refresh(nowNs, leaderId, reached >= memberCount);
 
         return null;

@@ -49,7 +49,7 @@ public final class DamageRepairs implements AutoCloseable
             repairPosition = position;
             nextRepairNs = nowNs;
             repair = new LogRepair(ctx, log.logId(), position,
-                Math.min(ctx.positions().commit().get(), ctx.positions().durable().get()));
+                Math.min(ctx.positions().commit().get(), ctx.positions().durable().get()), false);
         }
 
         final int workCount = repair.doWork(nowNs);

@@ -233,7 +233,8 @@ final class Fetch implements AutoCloseable
             {
                 case NO_BROKER -> "no NameServer has named it";
                 case NOT_AUTHORIZED -> "members on different hosts need the same " + ADMIN_TOKEN;
-                case NOT_IN_GROUP -> "it leads a group without this broker; add it with 'cluster add-member'";
+                case NOT_IN_GROUP -> "it leads a group without this broker; add a new one with 'cluster add-member', " +
+                    "and stop one that was removed";
                 case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
                 default -> code.sentence();
             } + " (" + code.label() + ")");
@@ -311,7 +312,8 @@ final class Fetch implements AutoCloseable
 
     private boolean isCurrent(final long fetchId, final int checksumField)
     {
-        if (!FrameChecksum.isValid(headerDecoder, checksumField))
+        if (!FrameChecksum.isValid(headerDecoder, checksumField) ||
+            id > 0 && headerDecoder.version() < FrameChecksum.FIRST_VERSION)
         {
             session.end(ErrorCode.FRAME_INVALID);
         }

@@ -16,6 +16,8 @@ final class FetchSession
     int brokerId;
     /** Whether a newer fetch has the same id: its slave has connected again, or is a clone. */
     boolean isSuperseded;
+    /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
+    boolean isLearner;
     long limitPosition;
     long acknowledgedPosition;
     /** Of a follower: the id of its fetch, the term that it follows, and how far it has forced its log. */
@@ -48,6 +50,11 @@ final class FetchSession
     boolean isCounted()
     {
         return 0 != brokerId && !isSuperseded && sentVisiblePosition >= 0;
+    }
+
+    boolean takesReaders(final long position)
+    {
+        return isCounted() && !isLearner && acknowledgedPosition >= position;
     }
 
     /**

@@ -75,6 +75,7 @@ final class FollowerQuorum implements FetchRule
         {
             if (fetch.isCounted())
             {
+                fetch.isLearner = !log.members().isVoter(fetch.brokerId);
                 node.leadership().onProgress(fetch.brokerId, fetch.acknowledgedPosition, fetch.durablePosition);
             }
         }

@@ -11,8 +11,10 @@ import java.nio.ByteOrder;
 /** Protects the positions and terms in the frames between replicas; records have checksums of their own. */
 final class FrameChecksum
 {
+    /** Of the schema. Older slaves send no checksums; members of a Raft group always do. */
+    static final int FIRST_VERSION = 10;
+
     private static final int BLOCK_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
-    private static final int FIRST_VERSION = 10;
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
     private FrameChecksum()

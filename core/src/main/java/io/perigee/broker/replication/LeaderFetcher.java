@@ -24,6 +24,7 @@ final class LeaderFetcher
     private final LogCutter cutter;
     private final CommitLog commitLog;
     private final MembersRecords records;
+    private final RecordWriter writer;
     private final RecordCopier copier;
     private final BrokerPositions positions;
     private final AtomicCounter lagBytes;
@@ -45,6 +46,7 @@ final class LeaderFetcher
     {
         this.commitLog = commitLog;
         this.records = records;
+        this.writer = writer;
         node = raft.node();
         log = raft.log();
         conductor = raft.conductor();
@@ -115,10 +117,10 @@ final class LeaderFetcher
 
     private int copy(final Fetch fetch)
     {
-        // Keep undispatched records in the tail window, unless they wait for a commit.
+        // Keep undispatched records in the tail window, unless they wait for a commit or for space on the disk.
         final long dispatchPosition = positions.dispatch().get();
-        final int count = copier.copy(fetch, records.next(dispatchPosition) >= log.commitPosition() ?
-            Long.MAX_VALUE : dispatchPosition + windowLength / 2);
+        final boolean isHeld = records.next(dispatchPosition) >= log.commitPosition() || writer.isStorageLimited();
+        final int count = copier.copy(fetch, isHeld ? Long.MAX_VALUE : dispatchPosition + windowLength / 2);
         log.onPositions(records.next(positions.append().get()), records.next(positions.durable().get()));
         log.commit(fetch.visiblePosition());
         // One report for each force: received records do not count at this level.

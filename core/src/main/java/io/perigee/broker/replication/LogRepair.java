@@ -24,15 +24,21 @@ public final class LogRepair implements AutoCloseable
     /**
      * @param position      of the first damaged record.
      * @param limitPosition after which nothing may be written.
+     * @param isAtLaunch    whether the broker does not run yet; a member deletes its log if that repair fails.
      */
-    public LogRepair(final BrokerContext ctx, final long logId, final long position, final long limitPosition)
+    public LogRepair(
+        final BrokerContext ctx,
+        final long logId,
+        final long position,
+        final long limitPosition,
+        final boolean isAtLaunch)
     {
         this.ctx = ctx;
         this.fetch = new Fetch(ctx);
         this.segments = new SegmentRepair(ctx.journal());
         this.logId = logId;
         this.startPosition = position;
-        this.isAtLaunch = null == ctx.positions().term();
+        this.isAtLaunch = isAtLaunch;
         this.position = position;
         this.limitPosition = limitPosition;
     }

@@ -96,8 +96,8 @@ final class MembersRecords implements RecordCopier.Listener
         }
     }
 
-    /** Append a record in the writer's term; false if there is no room now. */
-    boolean append(final Members members, final int leaderId)
+    /** Append a record in the writer's term; returns the result of the {@link RecordWriter}. */
+    long append(final Members members, final int leaderId)
     {
         final long startPosition = next(writer.appendPosition());
         final List<RaftLog.TermStart> terms = new ArrayList<>(log.lastTerms(RaftLog.KEPT_TERMS));
@@ -118,7 +118,7 @@ final class MembersRecords implements RecordCopier.Listener
             log.onMembers(endPosition - RecordLayout.recordLength(length), members);
         }
 
-        return endPosition > 0;
+        return endPosition;
     }
 
     private int write(final Members members, final List<RaftLog.TermStart> terms)

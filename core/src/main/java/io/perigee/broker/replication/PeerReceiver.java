@@ -129,7 +129,9 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     public FrameAction onRequest(
         final PeerSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
-        final ErrorCode status = null == session.member ? introduce(session, templateId, buffer, offset) :
+        final ErrorCode status =
+            header.wrap(buffer, offset).version() < FrameChecksum.FIRST_VERSION ? ErrorCode.VERSION_UNSUPPORTED :
+            null == session.member ? introduce(session, templateId, buffer, offset) :
             onMemberFrame(session, templateId, buffer, offset);
         if (ErrorCode.OK != status)
         {
@@ -277,7 +279,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         {
             return refuse(session.member, "it has the log of another group");
         }
-        if (isEmpty && 0 == frame.logId() && !session.members.equals(log.members().toString()))
+        if (!log.isFounded() && 0 == frame.logId() && !session.members.equals(log.members().toString()))
         {
             return refuse(session.member, "it lists the members " + session.members + ", not " + log.members());
         }

@@ -69,10 +69,10 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         records = new MembersRecords(ctx, commitLog, writer, members);
         log = records.log();
         votes = new VoteFile(ctx);
+        final Vote vote = votes.recover(commitLog.lastTerm(), log.endPosition());
         node = new RaftNode(
-            new RaftNode.Config(replica.brokerId(), isDurable, ctx.get(BrokerContext.ELECTION_TIMEOUT)),
-            log, votes.recover(commitLog.lastTerm(), log.endPosition()),
-            ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
+            new RaftNode.Config(replica.brokerId(), isDurable, ctx.get(BrokerContext.ELECTION_TIMEOUT), votes.isCopy()),
+            log, vote, ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
         conductor = new RaftConductor(ctx, repairs);
         cutter = new LogCutter(commitLog, positions, flushGate);
         shipper = new LogShipper(
@@ -162,8 +162,8 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         return workCount;
     }
 
-    /** Append a record with the members; false if there is no room now. The caller publishes the append position. */
-    public boolean appendMembers(final Members members)
+    /** Append a record with the members, with the result of the writer. The caller publishes the append position. */
+    public long appendMembers(final Members members)
     {
         return records.append(members, replica.brokerId());
     }

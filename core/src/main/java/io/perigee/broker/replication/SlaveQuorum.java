@@ -109,7 +109,7 @@ final class SlaveQuorum implements FetchRule
         int skipped = Math.floorMod(choice, Math.max(1, countFrom(fetches, position)));
         for (final FetchSession fetch : fetches)
         {
-            if (fetch.isCounted() && fetch.acknowledgedPosition >= position && 0 == skipped--)
+            if (fetch.takesReaders(position) && 0 == skipped--)
             {
                 return fetch.brokerId;
             }
@@ -122,7 +122,7 @@ final class SlaveQuorum implements FetchRule
         int count = 0;
         for (final FetchSession fetch : fetches)
         {
-            count += fetch.isCounted() && fetch.acknowledgedPosition >= position ? 1 : 0;
+            count += fetch.takesReaders(position) ? 1 : 0;
         }
         return count;
     }

@@ -21,6 +21,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * member may have lost data.
  * <pre>
  *   0  term i64     8  candidateId i32     12  isRecovering i32     16  memberId i32
+ *  20  isCopy i32   whether the recovery has started with a copy of another member's log
  *  24  bootId i64   of the host while acknowledged records may be in its memory only; otherwise 0
  *  32  replacedEndPosition i64   of a log that was deleted for a copy; otherwise 0
  * </pre>
@@ -37,6 +38,7 @@ public final class VoteFile implements Duty
     private final Path path;
     private final long bootId;
     private long replacedEndPosition;
+    private boolean isCopy;
     private volatile Vote wanted;
     private volatile Vote stored;
 
@@ -59,6 +61,7 @@ public final class VoteFile implements Duty
     {
         final Vote vote = read();
         replacedEndPosition = Math.max(replacedEndPosition, endPosition);
+        isCopy = true;
         write(vote, 0);
     }
 
@@ -70,6 +73,7 @@ public final class VoteFile implements Duty
         {
             return 0;
         }
+        isCopy &= vote.isRecovering();
         write(vote, AckLevel.DURABLE == ctx.get(BrokerContext.LEVEL) ? 0 : bootId);
 
         return 1;
@@ -103,6 +107,12 @@ public final class VoteFile implements Duty
         return stored;
     }
 
+    /** Whether the member recovers by a copy, as of {@link #recover}. */
+    boolean isCopy()
+    {
+        return isCopy;
+    }
+
     /** Sequencer: have a vote stored. */
     void store(final Vote vote)
     {
@@ -127,6 +137,7 @@ public final class VoteFile implements Duty
                     memberId + ", and this is member " + ctx.replica().brokerId() + ": give each its own directory");
             }
 
+            isCopy = 0 != bytes.getInt(20, LITTLE_ENDIAN);
             replacedEndPosition = bytes.getLong(32, LITTLE_ENDIAN);
             final long lastBootId = bytes.getLong(24, LITTLE_ENDIAN);
             final String loss = !file.isPresent() && file.damagedSlots() > 0 ? path + " is damaged" :
@@ -147,6 +158,7 @@ public final class VoteFile implements Duty
         buffer.putInt(8, vote.candidateId(), LITTLE_ENDIAN);
         buffer.putInt(12, vote.isRecovering() ? 1 : 0, LITTLE_ENDIAN);
         buffer.putInt(16, ctx.replica().brokerId(), LITTLE_ENDIAN);
+        buffer.putInt(20, isCopy ? 1 : 0, LITTLE_ENDIAN);
         buffer.putLong(24, exposedBootId, LITTLE_ENDIAN);
         buffer.putLong(32, replacedEndPosition, LITTLE_ENDIAN);
         try (TwoSlotFile file = open())

@@ -46,6 +46,7 @@ public final class AckStage implements Duty
     private long nextSlowTickNs;
     private Term term;
     private boolean hasStandbys;
+    private int memberCount;
 
     public AckStage(
         final BrokerContext ctx,
@@ -406,6 +407,8 @@ public final class AckStage implements Duty
     private void checkSessions(final long nowNs)
     {
         publisher.closeLingering(nowNs);
+        final int lastMemberCount = memberCount;
+        memberCount = replica.memberCount;
         for (int i = connecting.size() - 1; i >= 0; i--)
         {
             if (nowNs - connecting.get(i).blockedSinceNs > slowClientTimeoutNs)
@@ -419,6 +422,11 @@ public final class AckStage implements Duty
             if (0 != session.blockedSinceNs && nowNs - session.blockedSinceNs > slowClientTimeoutNs)
             {
                 endTooSlow(session, nowNs);
+            }
+            else if (session.isStandby && memberCount != lastMemberCount)
+            {
+                // Its client connects again, and to a new member, too.
+                end(session, ErrorCode.SESSION_EXPIRED, nowNs);
             }
             else
             {

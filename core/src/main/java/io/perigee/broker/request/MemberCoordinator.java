@@ -46,7 +46,9 @@ final class MemberCoordinator
             event.explanation = ex.getMessage();
         }
 
-        event.member = new MemberState(ownId, node.leaderId(), node.term(), node.isRecovering(), log.endPosition(),
+        // A winner of an election counts as the leader when it serves clients.
+        final int leaderId = ownId == node.leaderId() && ctx.positions().term().isFollowing() ? 0 : node.leaderId();
+        event.member = new MemberState(ownId, leaderId, node.term(), node.isRecovering(), log.endPosition(),
             log.durablePosition(), ctx.positions().commit().get(), ctx.get(BrokerContext.LEVEL),
             log.members().version(), log.members().toString(),
             log.lastTerms(SHOWN_ELECTIONS).stream().filter((start) -> 0 != start.leaderId())
@@ -80,9 +82,10 @@ final class MemberCoordinator
         {
             return refuse(event, "the change would leave no working majority");
         }
-        event.isDurable = true;
+        final long end = raft.appendMembers(changed);
+        event.isDurable = end > 0;
 
-        return raft.appendMembers(changed);
+        return end > 0 || MetadataCoordinator.refuse(event, end);
     }
 
     private Members changed(final Members members, final int action, final int id, final String address)

@@ -253,6 +253,12 @@ final class OffsetCoordinator
                 event.queueOffset = offset.currentOffset();
                 event.resetEpoch = offset.resetEpoch();
             }
+            if (ctx.replica().isMember() && !event.session.term.isFollowing())
+            {
+                // The next leader must not answer with an older offset.
+                event.isDurable = true;
+                return RecordWriter.NOT_READY != appendChanged();
+            }
         }
         else if (MINIMUM == event.argument)
         {

@@ -168,7 +168,7 @@ public final class RaftSequencer implements Duty
         writer.term(node.term());
         writer.continueAfter(replica.lastStoreTimestampMs);
         writer.readClock();
-        if (raft.appendMembers(log.members()))
+        if (raft.appendMembers(log.members()) > 0)
         {
             transition(State.COMMITTING, nowNs);
         }
@@ -179,7 +179,8 @@ public final class RaftSequencer implements Duty
 
     private int awaitCommit(final long nowNs)
     {
-        if (positions.dispatch().get() < positions.append().get())
+        // Consume queues may wait for space on a full disk, and no request must wait for them then.
+        if ((writer.isStorageLimited() ? positions.commit() : positions.dispatch()).get() < positions.append().get())
         {
             return 0;
         }

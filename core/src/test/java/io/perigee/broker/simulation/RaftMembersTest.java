@@ -193,6 +193,79 @@ class RaftMembersTest extends RaftFixture
         assertTrue(set.leader().view().node().term() < 100);
     }
 
+    @Test
+    void shouldNotLeadAloneFromTheFirstRecordsOfAGroupThatHasGrown()
+    {
+        create(1, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 1_000 * SECOND_NS);
+        send(400);
+        final SimulatedReplica founder = set.members.get(0);
+        for (int i = 0; i < 2; i++)
+        {
+            final SimulatedReplica added = set.add();
+            change(ReplicaAction.ADD_MEMBER, added);
+            change(ReplicaAction.PROMOTE, added);
+        }
+        set.awaitEqualLogs();
+        set.replaceDisk(founder);
+        set.simulation.runUntil(
+            () -> null != founder.view() && 1 == founder.view().log().members().all().size(), 10 * SECOND_NS);
+        set.isolate(founder, 2 * SECOND_NS);
+        founder.die(false, 0);
+
+        assertFalse(set.simulation.runUntil(founder::isLeader, SECOND_NS));
+        assertEquals(1, founder.view().log().members().all().size());
+        set.verify();
+    }
+
+    @Test
+    void shouldFailOverToAMemberThatWasAddedAfterTheClientHadConnected()
+    {
+        start(AckLevel.DURABLE);
+        final SimulatedReplica added = set.add();
+        change(ReplicaAction.ADD_MEMBER, added);
+        change(ReplicaAction.PROMOTE, added);
+        set.pass(SECOND_NS);
+        change(ReplicaAction.TRANSFER_LEADER, added);
+        set.nameServers.forEach((nameServer) -> nameServer.actor().pause(5 * SECOND_NS));
+        set.await(added::isLeader, "the transfer has failed");
+        publisher.finish(1);
+
+        assertTrue(set.simulation.runUntil(publisher::isDone, RaftSet.ELECTION_NS));
+    }
+
+    @Test
+    void shouldNotFoundAGroupOnALogWithListsThatDisagree()
+    {
+        create(1, AckLevel.DURABLE);
+        configure(1, (ctx) -> ctx.set(BrokerContext.MEMBERS, "").set(BrokerContext.MEMBER_ID, 0));
+        send(20);
+        set.members.get(0).close();
+        configure(1, (ctx) -> ctx.set(BrokerContext.MEMBERS, "1=10.0.0.1:9000,2=10.0.0.2:9000"));
+        set.rules.inherit(set.members.get(0).endPosition());
+        set.add();
+        set.add();
+        awaitNotice(set.members.get(0), "it lists the members");
+
+        assertFalse(set.simulation.runUntil(() -> null != set.members.get(0).view().node().leadership(), SECOND_NS));
+    }
+
+    @Test
+    void shouldRefuseFramesOfAVersionWithoutChecksums()
+    {
+        start(AckLevel.DURABLE);
+        set.tap = (senderId, receiverId, buffer, offset, length) ->
+        {
+            if (first.actor().id() == senderId && LogAckDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+            {
+                ((MutableDirectBuffer)buffer).putShort(offset + MessageHeaderDecoder.versionEncodingOffset(), (short)9);
+            }
+        };
+        send(1);
+
+        awaitNotice(first, ErrorCode.VERSION_UNSUPPORTED.label());
+    }
+
     private void assertNoMajority()
     {
         final long position = leader.view().log().commitPosition();

@@ -17,7 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
+import static io.perigee.journal.storage.StoragePages.PAGE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -243,13 +245,19 @@ class RaftTest extends RaftFixture
     @Test
     void shouldElectALeaderWhileAllDisksAreFull()
     {
-        start(AckLevel.DURABLE);
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.DISK_RESERVE, 0L)
+            .set(JournalContext.METADATA_RESERVE, 4096).set(JournalContext.QUEUE_PAGE_POOL, 2L * PAGE_LENGTH);
+        publisher.allow(Set.of(ErrorCode.STORAGE_FULL));
+        leader = set.awaitEqualLogs();
         for (final SimulatedReplica member : set.members)
         {
             member.hasBadDisk = true;
-            member.storage.capacityBytes(member.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY) * 21 / 20);
+            member.storage.capacityBytes(member.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY));
         }
+        send(500);
         set.pass(SECOND_NS);
+        assertTrue(leader.context().positions().dispatch().get() < leader.endPosition());
         kill(leader);
 
         set.await(() -> null != set.leader(), "no leader has started its term");
@@ -283,5 +291,23 @@ class RaftTest extends RaftFixture
 
         assertEquals(set.history.queue(0).length(),
             set.client().admin().committedOffset("group", BrokerSwarm.topicName(0), 0));
+    }
+
+    @Test
+    void shouldNotAnswerWithAnOffsetThatAFailoverTakesBack()
+    {
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.set(BrokerContext.OFFSETS_INTERVAL, 100 * SECOND_NS);
+        final ReplicaReader reader = set.addReader(true);
+        settle();
+        set.pass(SECOND_NS);
+        send(20);
+        set.pass(SECOND_NS);
+        reader.process().actor().stop();
+        final long offset = set.client().admin().committedOffset("group", BrokerSwarm.topicName(0), 0);
+        kill(leader);
+        set.await(() -> null != set.leader(), "no member has taken over");
+
+        assertEquals(offset, set.client().admin().committedOffset("group", BrokerSwarm.topicName(0), 0));
     }
 }

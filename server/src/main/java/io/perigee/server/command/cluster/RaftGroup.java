@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.Member;
@@ -30,7 +31,7 @@ public final class RaftGroup
     private RaftGroup(final PerigeeClient perigee, final List<BrokerInfo> registered)
     {
         name = registered.get(0).name();
-        // The leader first, so that records that it appends meanwhile are no lag.
+        // The leader first, so that its later records do not count as lag.
         for (final BrokerInfo member : registered.stream().sorted(Comparator.comparing(BrokerInfo::brokerId)).toList())
         {
             try (Admin admin = perigee.admin(member).timeout(ANSWER_TIMEOUT))
@@ -96,7 +97,9 @@ public final class RaftGroup
             return "no leader";
         }
 
-        return state.isRecovering() ? "recovering" : state.appendPosition() < best.commitPosition() ? "behind" : null;
+        final long position = AckLevel.DURABLE == state.level() ? state.durablePosition() : state.appendPosition();
+
+        return state.isRecovering() ? "recovering" : position < best.commitPosition() ? "behind" : null;
     }
 
     /** The faults of all members; empty if the group is healthy. */
