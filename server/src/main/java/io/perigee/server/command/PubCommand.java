@@ -1,5 +1,7 @@
 package io.perigee.server.command;
 
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
@@ -21,8 +23,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -98,7 +102,7 @@ final class PubCommand implements Callable<Integer>
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();
         try (PerigeeClient perigee = client.connect();
-            Publisher publisher = perigee.addPublisher(topic, checkBroker(perigee), 0))
+            Publisher publisher = addPublisher(perigee))
         {
             connect(perigee, publisher);
             final int maxLengthBytes = publisher.maxMessageLengthBytes();
@@ -151,10 +155,23 @@ final class PubCommand implements Callable<Integer>
         }
     }
 
-    /** Returns the name of the broker to publish to, empty for any. */
-    private String checkBroker(final PerigeeClient perigee)
+    /** For a Raft group it is idempotent, so that a change of the leader fails no message. */
+    private Publisher addPublisher(final PerigeeClient perigee)
     {
-        final Set<String> brokers = BrokerAdmins.names(perigee, topic);
+        final List<BrokerInfo> found;
+        try (Admin admin = perigee.admin())
+        {
+            found = BrokerAdmins.brokers(admin, topic);
+        }
+        final String name = checkBroker(new TreeSet<>(found.stream().map(BrokerInfo::name).toList()));
+
+        return found.stream().anyMatch((other) -> 0 != other.memberId()) ?
+            perigee.addIdempotentPublisher(topic, name, 0) : perigee.addPublisher(topic, name, 0);
+    }
+
+    /** Returns the name of the broker to publish to, empty for any. */
+    private String checkBroker(final Set<String> brokers)
+    {
         if (null != broker && !brokers.contains(broker))
         {
             throw new CommandException(ErrorCode.NO_BROKER, "broker '" + broker + "' does not have topic '" + topic +
