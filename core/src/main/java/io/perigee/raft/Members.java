@@ -65,6 +65,13 @@ public record Members(List<Member> all, int lastId, int version)
         return null != member && member.isVoter();
     }
 
+    /** Whether another list has the same ids and addresses. */
+    public boolean hasAddressesOf(final Members other)
+    {
+        return all.size() == other.all.size() &&
+            all.stream().allMatch((member) -> other.all.stream().anyMatch(member::isSame));
+    }
+
     /** These members with one that is new or changed. */
     public Members with(final Member member)
     {

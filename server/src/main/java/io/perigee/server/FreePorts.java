@@ -43,6 +43,12 @@ public final class FreePorts
         throw new TransportException(ErrorCode.ADDRESS_IN_USE, "no " + count + " free UDP ports in a row at " + host);
     }
 
+    /** Whether this machine has an address. */
+    public static boolean isLocal(final String host)
+    {
+        return isFree(host, 0);
+    }
+
     private static boolean isFree(final String host, final int port)
     {
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(InetAddress.getByName(host), port)))

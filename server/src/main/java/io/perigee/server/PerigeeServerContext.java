@@ -154,6 +154,8 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
             replaceDefault(BROKER_PORT, own.port());
             replaceDefault(AeronServerContext.BIND_HOST, own.host());
             replaceDefault(AeronServerContext.ADVERTISED_HOST, own.host());
+            require(FreePorts.isLocal(get(AeronServerContext.BIND_HOST)), "member " + own + " cannot run here: " +
+                get(AeronServerContext.BIND_HOST) + " is no address of this machine; check --id and --members");
         }
     }
 

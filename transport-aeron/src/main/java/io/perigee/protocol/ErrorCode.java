@@ -39,7 +39,8 @@ public enum ErrorCode
     BROKER_UNREACHABLE(1002, "the broker did not answer", "Check that it runs and that its address can be reached."),
     /** A NameServer answered, but no broker is registered. */
     NO_BROKER(1003, "no broker is registered with the NameServer",
-        "Start a broker, or wait until it has registered. If only slaves run, promote one."),
+        "Start a broker, or wait until it has registered. If only slaves run, promote one. " +
+        "A new Raft group needs all its members."),
     /** The topic does not exist. */
     TOPIC_NOT_FOUND(1004, "the topic does not exist", "Create the topic first; sending to it does not create it."),
     /** The topic exists already, with another number of queues. */

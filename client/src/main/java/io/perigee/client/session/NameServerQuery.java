@@ -249,6 +249,7 @@ public final class NameServerQuery
     /** A NameServer that was just started does not have all brokers yet, so the others are queried, too. */
     private void onDenial(final ErrorCode status)
     {
+        polled.reason = "it has no route";
         if (null == source || polled == source)
         {
             source = null;

@@ -251,7 +251,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     {
         require(!get(MEMBERS).isEmpty(), MEMBER_ID + " needs " + MEMBERS);
         final Member own = Members.parse(get(MEMBERS)).find(get(MEMBER_ID));
-        require(null != own, MEMBER_ID, "one of the ids in " + get(MEMBERS));
+        require(null != own, MEMBER_ID, "one of the ids in " + get(MEMBERS) + " (--id)");
         final String address = transport.address().host() + ':' + transport.address().requestPort();
         require(own.address().equals(address), "member " + own + " cannot run at " + address +
             ": give each broker its own id, and leave its port and advertised host to the list");

@@ -11,6 +11,7 @@ import io.perigee.raft.RaftMessage;
 import io.perigee.transport.Lane;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The session that a member keeps open to another one. Its own votes, heartbeats and acknowledgements go out here, and
@@ -19,6 +20,9 @@ import java.util.List;
  */
 final class Peer
 {
+    /** A member that refuses a session does so within this time. */
+    private static final long ACCEPTED_NS = TimeUnit.SECONDS.toNanos(1);
+
     final Member member;
     final Fetch fetch;
     /** Set by the sequencer, which does not use the peer any more. */
@@ -30,6 +34,7 @@ final class Peer
     private final MasterSession session;
     private volatile boolean isOpen;
     private long sessionCount;
+    private long openedNs;
 
     Peer(final BrokerContext ctx, final Member member)
     {
@@ -55,9 +60,14 @@ final class Peer
     {
         if (isOpen)
         {
+            if (nowNs - openedNs > ACCEPTED_NS)
+            {
+                fetch.reportReturn();
+            }
             return 0;
         }
 
+        openedNs = nowNs;
         fetch.reportEnd();
         final int workCount = session.isOpen() ? session.poll(nowNs) : session.connect(nowNs);
         if (session.isOpen())

@@ -85,7 +85,7 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         {
             conductor.report("the log is empty: waiting for a leader, or for all members to found the group");
         }
-        else if (!log.members().all().equals(Members.parse(ctx.get(BrokerContext.MEMBERS)).all()))
+        else if (!log.members().hasAddressesOf(Members.parse(ctx.get(BrokerContext.MEMBERS))))
         {
             conductor.report("the log lists the members " + log.members() + ": update " + BrokerContext.MEMBERS);
         }

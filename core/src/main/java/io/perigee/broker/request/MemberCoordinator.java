@@ -95,7 +95,7 @@ final class MemberCoordinator
         {
             final Member added = Member.parse(id + "=" + address).asVoter(false);
             require(null == known ? id > members.lastId() : known.isSame(added),
-                "a new member needs an id above " + members.lastId());
+                "ids are never reused: a new member needs one above " + members.lastId());
             return null == known ? members.with(added) : members;
         }
         if (ReplicaAction.REMOVE_MEMBER == action)

@@ -184,7 +184,7 @@ final class BrokerAdmins implements AutoCloseable
             }
         }
 
-        if (results.isEmpty())
+        if (results.isEmpty() && count > 0)
         {
             throw silent.isEmpty() || 1 == count ? failure :
                 new CommandException(ErrorCode.BROKER_UNREACHABLE, silence());

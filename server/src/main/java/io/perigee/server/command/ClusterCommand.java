@@ -111,8 +111,10 @@ final class ClusterCommand implements Callable<Integer>
             {
                 faults = faults(perigee);
             }
-            terminal.out().println(options.isJson() ? new JsonText().beginObject().field("healthy", faults.isEmpty())
-                .field("faults", String.join("; ", faults)).endObject().toString() :
+            final JsonText json =
+                new JsonText().beginObject().field("healthy", faults.isEmpty()).name("faults").beginArray();
+            faults.forEach(json::value);
+            terminal.out().println(options.isJson() ? json.endArray().endObject().toString() :
                 faults.isEmpty() ? "healthy" : String.join(System.lineSeparator(), faults));
 
             return faults.isEmpty() ? ExitCode.OK : ExitCode.PARTIAL;
@@ -267,8 +269,10 @@ final class ClusterCommand implements Callable<Integer>
         }
 
         final ClusterTable table = new ClusterTable();
+        final List<String> served = registered.keySet().stream()
+            .filter((name) -> !groups.containsKey(name) || null != groups.get(name).leader()).toList();
         try (BrokerAdmins brokers = new BrokerAdmins(
-            registered.keySet(), (name) -> (groups.containsKey(name) ?
+            served, (name) -> (groups.containsKey(name) ?
                 perigee.admin(name) : perigee.admin(registered.get(name))).timeout(ANSWER_TIMEOUT)))
         {
             final Map<String, Sample> before = brokers.request(Sample::of);

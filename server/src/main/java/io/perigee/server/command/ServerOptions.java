@@ -24,6 +24,8 @@ import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ListResourceBundle;
 import java.util.Locale;
 import java.util.ResourceBundle;
@@ -174,7 +176,9 @@ final class ServerOptions
         final ShutdownSignal end = terminal.shutdownSignal().child();
         context.faultHandler(end::request)
             .cancellation(end::isRequested)
-            .noticeHandler(terminal.err()::println)
+            .noticeHandler((notice) -> terminal.err().println(
+                0 == context.get(BrokerContext.MEMBER_ID) ? notice :
+                Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + notice))
             .warningHandler((warning) -> terminal.err().println("warning " + warning));
         try (PerigeeServer server = PerigeeServer.launch(context))
         {

@@ -68,6 +68,24 @@ class RaftSystemTest
         succeed("cluster", "transfer-leader", "b1", "--to", "4");
 
         assertEquals(List.of("one", "two"), succeed("sub", "orders", "--until-end", "--raw").lines());
+
+        members.get(2).close();
+        members.get(3).close();
+        Commands.Result table = run("cluster", "--interval", "1ms");
+        while (!table.out().contains("no leader"))
+        {
+            table = run("cluster", "--interval", "1ms");
+        }
+        assertEquals(ExitCode.PARTIAL, table.exitCode());
+    }
+
+    @Test
+    void shouldRefuseAMemberWithTheAddressOfAnotherMachine()
+    {
+        final Commands.Result result = run("broker", "--id", "1", "--members", "1=192.0.2.1:10911",
+            "--data", directory.toString());
+
+        assertTrue(result.err().contains("192.0.2.1 is no address of this machine"), result.err());
     }
 
     private String member(final int id)

@@ -34,15 +34,12 @@ public final class RaftGroup
         // The leader first, so that its later records do not count as lag.
         for (final BrokerInfo member : registered.stream().sorted(Comparator.comparing(BrokerInfo::brokerId)).toList())
         {
-            try (Admin admin = perigee.admin(member).timeout(ANSWER_TIMEOUT))
-            {
-                states.put(member.memberId(), admin.members(ReplicaAction.QUERY, 0, ""));
-            }
-            catch (final PerigeeException ignore)
-            {
-                // It is shown as silent.
-            }
+            query(perigee, member, ANSWER_TIMEOUT);
         }
+        // The first query also starts the client, which takes long on a busy host.
+        registered.stream().filter((member) -> !states.containsKey(member.memberId()) &&
+            states.values().stream().anyMatch((state) -> member.memberId() == state.leaderId()))
+            .findAny().ifPresent((leader) -> query(perigee, leader, Admin.TIMEOUT_DEFAULT));
         best = states.values().stream().max(Comparator.comparing(MemberState::isLeader)
             .thenComparing(MemberState::term).thenComparing(MemberState::appendPosition)).orElse(null);
         members = null != best ? Members.parse(best.members()).all() : registered.stream().map((member) ->
@@ -94,7 +91,7 @@ public final class RaftGroup
         }
         if (null == leader() || state.leaderId() != best.memberId())
         {
-            return "no leader";
+            return 0 == state.leaderId() ? "no leader" : "follows " + state.leaderId();
         }
 
         final long position = AckLevel.DURABLE == state.level() ? state.durablePosition() : state.appendPosition();
@@ -114,5 +111,17 @@ public final class RaftGroup
     {
         return members.stream().filter(Member::isVoter).mapToInt(Member::id)
             .filter((id) -> null == fault(id) && id != best.memberId()).findFirst().orElse(0);
+    }
+
+    private void query(final PerigeeClient perigee, final BrokerInfo member, final Duration timeout)
+    {
+        try (Admin admin = perigee.admin(member).timeout(timeout))
+        {
+            states.put(member.memberId(), admin.members(ReplicaAction.QUERY, 0, ""));
+        }
+        catch (final PerigeeException ignore)
+        {
+            // It is shown as silent.
+        }
     }
 }

@@ -36,7 +36,7 @@ public final class ClusterTable
         "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "VISIBLE", "BEHIND BYTES", "BEHIND MS", "SLAVES",
         "REQUIRED");
     private final Table members = new Table(
-        "BROKER", "ROLE", "ID", "TERM", "APPEND", "DURABLE", "COMMIT", "BEHIND BYTES", "LEVEL");
+        "BROKER", "ROLE", "ID", "ADDRESS", "TERM", "APPEND", "DURABLE", "COMMIT", "BEHIND BYTES", "LEVEL");
     private final Table elections = new Table("BROKER", "TERM", "LEADER", "ELECTED");
     private final long nowMs = System.currentTimeMillis();
     private boolean isReplicated;
@@ -94,7 +94,7 @@ public final class ClusterTable
             final Object behind = null == group.leader() ? null :
                 cell.apply((own) -> Math.max(0, group.leader().appendPosition() - own.appendPosition()));
 
-            members.row(group.name(), role, member.id(), cell.apply(MemberState::term),
+            members.row(group.name(), role, member.id(), member.address(), cell.apply(MemberState::term),
                 cell.apply(MemberState::appendPosition), cell.apply(MemberState::durablePosition),
                 cell.apply(MemberState::commitPosition), behind, level);
             brokers.row(group.name(), cluster, role, member.address(), shown.version, shown.topics, shown.messages,
