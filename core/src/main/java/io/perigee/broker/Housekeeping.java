@@ -120,7 +120,8 @@ public final class Housekeeping implements Duty
         repairedBlocks.setRelease(blocks);
         errorHandler.onError(new JournalException(JournalException.Kind.INVALID,
             "blocks of consume queues were damaged or gone and have been built again from the log, nothing is lost: " +
-            "check the device, and watch the counter \"consume queue blocks repaired\""));
+            "this is normal after a copy of the log; otherwise check the device, and watch the counter " +
+            "\"consume queue blocks repaired\""));
         return 1;
     }
 
