@@ -235,7 +235,7 @@ final class Fetch implements AutoCloseable
                 case NOT_AUTHORIZED -> "members on different hosts need the same " + ADMIN_TOKEN;
                 case NOT_IN_GROUP -> "it leads a group without this broker; add a new one with 'cluster add-member', " +
                     "and stop one that was removed";
-                case MEMBERS_DISAGREE -> "it refuses this broker, and its output has the reason";
+                case MEMBERS_DISAGREE -> "it has another name, or refuses this broker and prints the reason";
                 case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
                 default -> code.sentence();
             } + " (" + code.label() + ")");

@@ -292,8 +292,8 @@ final class MasterSession implements AutoCloseable
     {
         isMaster = reply.brokerId() <= 0;
         final boolean isSource = ctx.replica().isMember() ? reply.memberCount() > 0 : isMaster;
-        final ErrorCode status = !ctx.get(BrokerContext.NAME).equals(reply.brokerName()) || !isSource ?
-            ErrorCode.BROKER_UNREACHABLE :
+        final ErrorCode stranger = ctx.replica().isMember() ? ErrorCode.MEMBERS_DISAGREE : ErrorCode.BROKER_UNREACHABLE;
+        final ErrorCode status = !ctx.get(BrokerContext.NAME).equals(reply.brokerName()) || !isSource ? stranger :
             headerDecoder.version() < FIRST_SCHEMA_VERSION ?
             ErrorCode.VERSION_UNSUPPORTED : ErrorCode.of(reply.status());
         if (ErrorCode.OK != status)

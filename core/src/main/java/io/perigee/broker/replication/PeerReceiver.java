@@ -284,12 +284,19 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             return refuse(session.member, "it lists the members " + session.members + ", not " + log.members());
         }
 
+        final boolean isListed = null != log.members().find(session.member.id());
+        if (isEmpty && !isListed)
+        {
+            return refuse(session.member, "this broker has no log yet, and " + BrokerContext.MEMBERS + " lacks it");
+        }
+
         if (isOtherLog && RaftMessage.Type.BEAT == message.type)
         {
             conductor.copyFrom(session.member, StoredRole.State.COPYING, "leads the group: adopting its log");
         }
-        else if (!conductor.isRestarting())
+        else if (!conductor.isRestarting() && (isListed || 0 != frame.logId()))
         {
+            // A sender that is not listed may be a newer member, but then it has the log.
             message.term = frame.term();
             message.lastTerm = frame.lastTerm();
             message.position = frame.position();

@@ -1,6 +1,7 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.replication.ForgedFrames;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
@@ -264,6 +265,37 @@ class RaftMembersTest extends RaftFixture
         send(1);
 
         awaitNotice(first, ErrorCode.VERSION_UNSUPPORTED.label());
+    }
+
+    @Test
+    void shouldNotJoinALeaderThatItsListLacks()
+    {
+        start(AckLevel.DURABLE);
+        configure(first.number, (ctx) -> ctx.set(BrokerContext.MEMBERS,
+            first.number + "=" + RaftSet.address(first) + ",9=10.0.0.9:9000"));
+        set.replaceDisk(first);
+        awaitNotice(first, "has no log yet");
+
+        assertNoMajority();
+    }
+
+    @Test
+    void shouldIgnoreTheTermOfAStranger()
+    {
+        start(AckLevel.DURABLE);
+        final long term = leader.view().node().term();
+        final SimulatedReplica stranger = set.add();
+        set.tap = (senderId, receiverId, buffer, offset, length) ->
+        {
+            if (stranger.actor().id() == senderId &&
+                PeerMessageDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+            {
+                ForgedFrames.raiseTerm((MutableDirectBuffer)buffer, offset);
+            }
+        };
+        set.pass(3 * SECOND_NS);
+
+        assertEquals(term, leader.view().node().term());
     }
 
     private void assertNoMajority()
