@@ -366,11 +366,19 @@ final class SimulatedReplica
     private int invoke()
     {
         int workCount = registration.doWork();
-        for (int i = 0; null != broker && i < 2 * broker.agentCount(); i++)
+        final int agentCount = null == broker ? 0 : broker.agentCount();
+        // Time stands still in a step, so an idle agent stays idle until another one has worked.
+        int idleAgents = 0;
+        for (int i = 0; null != broker && i < 2 * agentCount; i++)
         {
-            final int agent = random.nextInt(broker.agentCount());
+            final int agent = random.nextInt(agentCount);
+            if (0 != (idleAgents & 1 << agent))
+            {
+                continue;
+            }
             final int done = stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : broker.invoke(agent);
             workCount += done;
+            idleAgents = done > 0 ? 0 : idleAgents | 1 << agent;
             if (done > 0 || RaftSet.SEQUENCER == agent)
             {
                 afterAgent.run();
