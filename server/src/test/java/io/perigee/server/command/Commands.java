@@ -9,6 +9,8 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
 /**
  * Runs commands in this process and returns their output.
  */
@@ -28,6 +30,9 @@ final class Commands
 
     static Result run(final String... args)
     {
+        // A test that repeats a command must end at its timeout.
+        assertFalse(Thread.currentThread().isInterrupted(), "the test was interrupted");
+
         return runWithInput("", args);
     }
 
