@@ -273,21 +273,12 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         }
 
         message.type = TYPES[frame.kind()];
-        final boolean isEmpty = 0 == log.endPosition() && null == node.leadership();
         final boolean isOtherLog = 0 != frame.logId() && logId != frame.logId();
-        if (isOtherLog && !isEmpty)
-        {
-            return refuse(session.member, "it has the log of another group");
-        }
-        if (!log.isFounded() && 0 == frame.logId() && !session.members.equals(log.members().toString()))
-        {
-            return refuse(session.member, "it lists the members " + session.members + ", not " + log.members());
-        }
-
         final boolean isListed = null != log.members().find(session.member.id());
-        if (isEmpty && !isListed)
+        final String difference = logDifference(session, frame.logId(), isListed);
+        if (null != difference)
         {
-            return refuse(session.member, "this broker has no log yet, and " + BrokerContext.MEMBERS + " lacks it");
+            return refuse(session.member, difference);
         }
 
         if (isOtherLog && RaftMessage.Type.BEAT == message.type)
@@ -306,6 +297,21 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         }
 
         return ErrorCode.OK;
+    }
+
+    /** Why the sender belongs to another group; null if it does not. Its log id is 0 while its log is empty. */
+    private String logDifference(final PeerSession session, final long senderLogId, final boolean isListed)
+    {
+        if (0 == senderLogId && !log.isFounded() && !session.members.equals(log.members().toString()))
+        {
+            return "it lists the members " + session.members + ", not " + log.members();
+        }
+        if (0 == log.endPosition() && null == node.leadership())
+        {
+            return isListed ? null : "this broker has no log yet, and " + BrokerContext.MEMBERS + " lacks it";
+        }
+
+        return 0 == senderLogId || logId == senderLogId ? null : "it has the log of another group";
     }
 
     /** Records have 32 bits for a term. */
