@@ -173,8 +173,9 @@ class RaftRun implements SeedRunner.Run
                 member.rot(random.nextBoolean());
             }
         }
-        else if (swarm.hasRetention() && random.nextBoolean())
+        else if (swarm.hasRetention() && random.nextBoolean() && set.history.acknowledgedCount() > 0)
         {
+            // Not before the first send: a leader without space starts without its initial topics.
             final SimulatedStorageIo storage = member.storage;
             member.record(TraceKind.DISK_FULL);
             member.hasBadDisk = true;
