@@ -310,4 +310,22 @@ class RaftTest extends RaftFixture
 
         assertEquals(offset, set.client().admin().committedOffset("group", BrokerSwarm.topicName(0), 0));
     }
+
+    @Test
+    void shouldReuseTheQueueOffsetsOfRecordsThatWereCut()
+    {
+        start(AckLevel.DURABLE);
+        final long endPosition = leader.endPosition();
+        set.isolate(leader, SECOND_NS);
+        publisher.finish(20);
+        set.await(() -> leader.endPosition() > endPosition, "the leader has appended nothing");
+        publisher.process().crash();
+        publisher.finish(0);
+        awaitNotice(leader, "cutting");
+        change(ReplicaAction.TRANSFER_LEADER, leader);
+        set.await(leader::isLeader, "the transfer has failed");
+        send(60);
+
+        set.verify();
+    }
 }
