@@ -1,6 +1,8 @@
 package io.perigee.client;
 
+import io.perigee.journal.record.PropertiesCodec;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -12,6 +14,7 @@ public final class OutgoingMessage
 {
     private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
+    private MutableDirectBuffer ownProperties;
     private PublishedTopic topic;
     private int queueId;
     private int userFlag;
@@ -158,6 +161,28 @@ public final class OutgoingMessage
         propertiesOffset = offset;
         propertiesLength = length;
         return this;
+    }
+
+    /**
+     * Add a property, which is a header of the message. It is copied, and stays until {@link #clear()}. Allocates
+     * nothing for ASCII text once the message has had properties of that length.
+     *
+     * @param name  not empty; of two properties with one name the later counts.
+     * @param value of the property.
+     * @return this.
+     * @throws IllegalArgumentException if the name is empty, or all properties take more than 32,767 bytes.
+     */
+    public OutgoingMessage property(final CharSequence name, final CharSequence value)
+    {
+        if (null == ownProperties)
+        {
+            ownProperties = new ExpandableArrayBuffer();
+        }
+        if (ownProperties != properties)
+        {
+            ownProperties.putBytes(0, properties, propertiesOffset, propertiesLength);
+        }
+        return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
     }
 
     /**

@@ -1,17 +1,14 @@
 package io.perigee.client;
 
-import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.charset.StandardCharsets;
 
 /**
  * A copy of a stored message.
  */
 public final class StoredMessage
 {
-    private static final byte[] UNIQUE_ID = "UNIQ_KEY".getBytes(StandardCharsets.UTF_8);
+    private static final String UNIQUE_ID = "UNIQ_KEY";
 
     private final String topic;
     private final BrokerInfo broker;
@@ -76,13 +73,7 @@ public final class StoredMessage
      */
     public String uniqueId()
     {
-        final boolean isValid =
-            PropertiesCodec.isValid(record.buffer(), record.propertiesOffset(), record.propertiesLength());
-        final int offset = isValid ? PropertiesCodec.find(
-            record.buffer(), record.propertiesOffset(), record.propertiesLength(), UNIQUE_ID) :
-            PropertiesCodec.NOT_FOUND;
-        return offset < 0 ? null : record.buffer().getStringWithoutLengthUtf8(
-            offset, PropertiesCodec.valueLength(record.buffer(), offset));
+        return record.property(UNIQUE_ID);
     }
 
     /**

@@ -21,6 +21,8 @@ class AllocationTest
     private final Fixture fixture = new Fixture();
     private final FakeBroker broker = fixture.broker;
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[100]);
+    private final OutgoingMessage message = new OutgoingMessage();
+    private final StringBuilder trace = new StringBuilder();
     private long acknowledged;
     private long received;
 
@@ -81,10 +83,12 @@ class AllocationTest
     {
         for (int i = 0; i < ROUNDS; i++)
         {
-            for (int j = 0; j < BATCH - 1; j++)
+            for (int j = 0; j < BATCH - 2; j++)
             {
                 publisher.offer(body, 0, 100);
             }
+            trace.setLength(0);
+            publisher.offer(message.clear().property("trace", trace.append(i)).body(body, 0, 100));
             publisher.tryClaim(100, claim);
             claim.commit();
             publisher.poll();

@@ -58,7 +58,7 @@ public final class PropertiesCodec
     }
 
     /**
-     * Write one more property.
+     * Write one more property; without allocation if name and value are ASCII.
      *
      * @param buffer to write to.
      * @param offset start of the region.
@@ -69,21 +69,23 @@ public final class PropertiesCodec
      * @throws IllegalArgumentException if it would be more than {@link #MAX_LENGTH} bytes, or the name is empty.
      */
     public static int append(
-        final MutableDirectBuffer buffer, final int offset, final int length, final String name, final String value)
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int length,
+        final CharSequence name,
+        final CharSequence value)
     {
         if (name.isEmpty())
         {
             throw new IllegalArgumentException("the name of a property is empty");
         }
-        final byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
-        final byte[] valueBytes = value.getBytes(StandardCharsets.UTF_8);
-        final long newLength = (long)length + 2 * PREFIX_LENGTH + nameBytes.length + valueBytes.length;
+        final long newLength = (long)length + 2 * PREFIX_LENGTH + utf8Length(name) + utf8Length(value);
         if (newLength > MAX_LENGTH)
         {
             throw new IllegalArgumentException("the properties take more than " + MAX_LENGTH + " bytes, with " + name);
         }
-        final int valueOffset = put(buffer, offset + length, nameBytes);
-        put(buffer, valueOffset, valueBytes);
+        final int valueOffset = put(buffer, offset + length, name);
+        put(buffer, valueOffset, value);
         return (int)newLength;
     }
 
@@ -188,11 +190,31 @@ public final class PropertiesCodec
         return u16(buffer, valueOffset - PREFIX_LENGTH);
     }
 
-    private static int put(final MutableDirectBuffer buffer, final int offset, final byte[] bytes)
+    private static int put(final MutableDirectBuffer buffer, final int offset, final CharSequence text)
     {
-        buffer.putShort(offset, (short)bytes.length, LITTLE_ENDIAN);
-        buffer.putBytes(offset + PREFIX_LENGTH, bytes);
-        return offset + PREFIX_LENGTH + bytes.length;
+        final int length = isAscii(text) ? buffer.putStringWithoutLengthAscii(offset + PREFIX_LENGTH, text) :
+            buffer.putStringWithoutLengthUtf8(offset + PREFIX_LENGTH, text.toString());
+        buffer.putShort(offset, (short)length, LITTLE_ENDIAN);
+
+        return offset + PREFIX_LENGTH + length;
+    }
+
+    private static int utf8Length(final CharSequence text)
+    {
+        return isAscii(text) ? text.length() : text.toString().getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    private static boolean isAscii(final CharSequence text)
+    {
+        for (int i = 0; i < text.length(); i++)
+        {
+            if (text.charAt(i) > Byte.MAX_VALUE)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     private static int next(final DirectBuffer buffer, final int cursor, final int limit)

@@ -1,6 +1,9 @@
 package io.perigee.journal.record;
 
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.charset.StandardCharsets;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -238,6 +241,35 @@ public final class RecordView
     public int bodyLength()
     {
         return RecordLayout.bodyLength(buffer, offset);
+    }
+
+    /**
+     * Value of a property, which is a header of the message.
+     *
+     * @return null if there is none.
+     */
+    public String property(final String name)
+    {
+        final UnsafeBuffer value = new UnsafeBuffer(0, 0);
+        return property(name.getBytes(StandardCharsets.UTF_8), value) ?
+            value.getStringWithoutLengthUtf8(0, value.capacity()) : null;
+    }
+
+    /**
+     * Find a property without allocation.
+     *
+     * @param name  in UTF-8.
+     * @param value wraps the UTF-8 bytes of the value afterwards.
+     * @return false if there is none.
+     */
+    public boolean property(final byte[] name, final DirectBuffer value)
+    {
+        final int valueOffset = PropertiesCodec.find(buffer, propertiesOffset(), propertiesLength(), name);
+        if (PropertiesCodec.NOT_FOUND != valueOffset)
+        {
+            value.wrap(buffer, valueOffset, PropertiesCodec.valueLength(buffer, valueOffset));
+        }
+        return PropertiesCodec.NOT_FOUND != valueOffset;
     }
 
     /**
