@@ -121,19 +121,27 @@ final class ClientOptions
 
     PerigeeClient connect()
     {
+        loadSettings();
+        return connect(nameServers());
+    }
+
+    /** Connect to other NameServers than those of the options, with the settings that are loaded. */
+    static PerigeeClient connect(final String nameServers)
+    {
+        return PerigeeClient.connect(
+            new ClientContext().set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS).nameServers(nameServers));
+    }
+
+    void loadSettings()
+    {
         ConfigFile.apply(configFile);
+    }
 
-        final ClientContext context = new ClientContext().set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS);
-        if (null != nameServer)
-        {
-            context.nameServers(nameServer);
-        }
-        else if (isVariableSet() && !isSettingSet())
-        {
-            context.nameServers(System.getenv(NAMESERVER_VARIABLE).replace(';', ','));
-        }
-
-        return PerigeeClient.connect(context);
+    /** Call it after {@link #loadSettings()}. */
+    String nameServers()
+    {
+        return null != nameServer ? nameServer : isVariableSet() && !isSettingSet() ?
+            System.getenv(NAMESERVER_VARIABLE).replace(';', ',') : new ClientContext().get(ClientContext.NAMESERVERS);
     }
 
     private static boolean isVariableSet()

@@ -5,9 +5,12 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
+import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.message.LineSource;
+import io.perigee.server.command.message.MessageTemplate;
+import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -23,11 +26,15 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -40,9 +47,20 @@ final class PubCommand implements Callable<Integer>
 {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final String STANDARD_INPUT = "-";
+    /** Other tools write NAME:VALUE. */
+    private static final Pattern HEADER = Pattern.compile("([^=:]+)(?:=|: ?)(.*)", Pattern.DOTALL);
+
+    /**
+     * A connected publisher.
+     *
+     * @param publisher         that the caller closes.
+     * @param areSeveralBrokers whether other brokers have its topic, too.
+     */
+    record Target(Publisher publisher, boolean areSeveralBrokers)
+    {
+    }
 
     private final Terminal terminal;
-    private boolean areSeveral;
 
     @Spec
     private CommandSpec spec;
@@ -83,6 +101,14 @@ final class PubCommand implements Callable<Integer>
     @Option(names = "--key", paramLabel = "K", description = "Key of the message.")
     private String key;
 
+    @Option(
+        names = "--key-separator", paramLabel = "S",
+        description = "Take the key of each message from its text before the first S; \\t is a tab.")
+    private String keySeparator;
+
+    @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of the message; repeatable.")
+    private List<String> headers = List.of();
+
     @Option(names = "--quiet", description = "Print only the summary.")
     private boolean isQuiet;
 
@@ -98,20 +124,74 @@ final class PubCommand implements Callable<Integer>
         {
             throw new ParameterException(spec.commandLine(), "BODY, --lines and --file exclude each other");
         }
+        if (null != keySeparator && (null != key || keySeparator.isEmpty()))
+        {
+            throw new ParameterException(spec.commandLine(),
+                null == key ? "--key-separator is empty" : "--key and --key-separator exclude each other");
+        }
+        final MessageTemplate template = new MessageTemplate(
+            tag, headers(), key, null == keySeparator ? null : keySeparator.replace("\\t", "\t"), queueId);
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();
-        try (PerigeeClient perigee = client.connect();
-            Publisher publisher = addPublisher(perigee))
+        try (PerigeeClient perigee = client.connect())
         {
-            connect(perigee, publisher);
-            final int maxLengthBytes = publisher.maxMessageLengthBytes();
-            try (LineSource source = new LineSource(isWhole() ?
-                LineReader.ofWhole(in, maxLengthBytes) : new LineReader(in, maxLengthBytes)))
-            {
-                return publish(publisher, source);
-            }
+            return publish(connect(perigee, topic, broker), in, template);
         }
+    }
+
+    /**
+     * Connect a publisher. For a Raft group it is idempotent, so that a change of the leader fails no message.
+     *
+     * @param broker null for any.
+     */
+    static Target connect(final PerigeeClient perigee, final String topic, final String broker)
+    {
+        final List<BrokerInfo> found;
+        try (Admin admin = perigee.admin())
+        {
+            found = BrokerAdmins.brokers(admin, topic);
+        }
+        final Set<String> brokers = new TreeSet<>(found.stream().map(BrokerInfo::name).toList());
+        if (null != broker && !brokers.contains(broker))
+        {
+            throw new CommandException(ErrorCode.NO_BROKER, "broker '" + broker + "' does not have topic '" + topic +
+                "'", "These brokers have it: " + String.join(", ", brokers));
+        }
+
+        final String name = null == broker ? "" : broker;
+        final Publisher publisher = found.stream().anyMatch((other) -> 0 != other.memberId()) ?
+            perigee.addIdempotentPublisher(topic, name, 0) : perigee.addPublisher(topic, name, 0);
+        try
+        {
+            publisher.awaitConnected(CONNECT_TIMEOUT);
+            return new Target(publisher, brokers.size() > 1);
+        }
+        catch (final PerigeeException ex)
+        {
+            publisher.close();
+            throw TopicErrors.explain(ex, perigee, topic);
+        }
+    }
+
+    private Map<String, String> headers()
+    {
+        final Map<String, String> values = new LinkedHashMap<>();
+        for (final String header : headers)
+        {
+            final Matcher matcher = HEADER.matcher(header);
+            if (!matcher.matches())
+            {
+                throw new ParameterException(spec.commandLine(), "the header '" + header + "' is not NAME=VALUE");
+            }
+            if (MessageConst.STRING_HASH_SET.contains(matcher.group(1)))
+            {
+                throw new ParameterException(
+                    spec.commandLine(), "the header name " + matcher.group(1) + " is reserved; choose another one");
+            }
+            values.put(matcher.group(1), matcher.group(2));
+        }
+        return values;
     }
 
     private boolean isWhole()
@@ -137,65 +217,23 @@ final class PubCommand implements Callable<Integer>
         return terminal.in();
     }
 
-    private int publish(final Publisher publisher, final LineSource source)
+    private int publish(final Target target, final InputStream in, final MessageTemplate template)
     {
-        final MessageTemplate template = new MessageTemplate(tag, key, queueId, publisher.topic().queueCount());
-        final boolean isStored =
-            new PublishRun(terminal, publisher, template, areSeveral, isQuiet, client.isJson()).run(source);
-        reportLoss(publisher.lastSessionEnd());
-        return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED :
-            isStored ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private void reportLoss(final ErrorCode code)
-    {
-        if (ErrorCode.OK != code)
+        try (Publisher publisher = target.publisher())
         {
-            terminal.err().println("the connection was lost meanwhile: " + code.label() + " " + code.sentence());
-        }
-    }
+            final int queueCount = publisher.topic().queueCount();
+            if (null != queueId && (queueId < 0 || queueId >= queueCount))
+            {
+                throw TopicErrors.noSuchQueue(topic, queueId, queueCount);
+            }
 
-    /** For a Raft group it is idempotent, so that a change of the leader fails no message. */
-    private Publisher addPublisher(final PerigeeClient perigee)
-    {
-        final List<BrokerInfo> found;
-        try (Admin admin = perigee.admin())
-        {
-            found = BrokerAdmins.brokers(admin, topic);
-        }
-        final String name = checkBroker(new TreeSet<>(found.stream().map(BrokerInfo::name).toList()));
-
-        return found.stream().anyMatch((other) -> 0 != other.memberId()) ?
-            perigee.addIdempotentPublisher(topic, name, 0) : perigee.addPublisher(topic, name, 0);
-    }
-
-    /** Returns the name of the broker to publish to, empty for any. */
-    private String checkBroker(final Set<String> brokers)
-    {
-        if (null != broker && !brokers.contains(broker))
-        {
-            throw new CommandException(ErrorCode.NO_BROKER, "broker '" + broker + "' does not have topic '" + topic +
-                "'", "These brokers have it: " + String.join(", ", brokers));
-        }
-        areSeveral = brokers.size() > 1;
-        return null == broker ? "" : broker;
-    }
-
-    private void connect(final PerigeeClient perigee, final Publisher publisher)
-    {
-        try
-        {
-            publisher.awaitConnected(CONNECT_TIMEOUT);
-        }
-        catch (final PerigeeException ex)
-        {
-            throw TopicErrors.explain(ex, perigee, topic);
-        }
-
-        final int queueCount = publisher.topic().queueCount();
-        if (null != queueId && (queueId < 0 || queueId >= queueCount))
-        {
-            throw TopicErrors.noSuchQueue(topic, queueId, queueCount);
+            final int maxLengthBytes = publisher.maxMessageLengthBytes();
+            try (LineSource source = new LineSource(isWhole() ?
+                LineReader.ofWhole(in, maxLengthBytes) : new LineReader(in, maxLengthBytes), template, queueCount))
+            {
+                return new PublishRun(terminal, publisher, target.areSeveralBrokers(), isQuiet, client.isJson())
+                    .run(source);
+            }
         }
     }
 }

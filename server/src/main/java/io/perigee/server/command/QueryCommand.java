@@ -249,7 +249,7 @@ final class QueryCommand implements Callable<Integer>
         @Option(
             names = "--time", paramLabel = "TIME", required = true, converter = TimeConverter.class,
             description = "For each queue the first message that was stored at this time or later, such as " +
-                "2026-11-22T18:31:16.956Z, or milliseconds since 1970.")
+                "2026-11-22T18:31:16.956Z, -10m, or milliseconds since 1970.")
         private Instant time;
     }
 }

@@ -12,12 +12,33 @@ import java.util.regex.Pattern;
 /**
  * Where to start in each queue of a topic.
  *
- * @param offset {@link Admin#EARLIEST}, {@link Admin#LATEST} or an offset; unused with a time.
- * @param time   of the first message, or null.
+ * @param offset    {@link Admin#EARLIEST}, {@link Admin#LATEST} or an offset; unused with a time.
+ * @param time      of the first message, or null.
+ * @param lastCount number of messages before {@link Admin#LATEST}.
  */
-record StartPoint(long offset, Instant time)
+record StartPoint(long offset, Instant time, long lastCount)
 {
     private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
+    private static final Pattern LAST = Pattern.compile("-\\d{1,18}");
+
+    private static StartPoint parse(final String text, final String furtherForms)
+    {
+        try
+        {
+            return switch (text.toLowerCase(Locale.ROOT))
+            {
+                case "earliest" -> new StartPoint(Admin.EARLIEST, null, 0);
+                case "latest" -> new StartPoint(Admin.LATEST, null, 0);
+                default -> OFFSET.matcher(text).matches() ? new StartPoint(Long.parseLong(text), null, 0) :
+                    new StartPoint(0, new TimeConverter().convert(text), 0);
+            };
+        }
+        catch (final TypeConversionException ex)
+        {
+            throw new TypeConversionException(
+                "'" + text + "' is not earliest, latest, an offset, " + furtherForms + "or " + TimeConverter.EXAMPLES);
+        }
+    }
 
     /**
      * Parses a start point of the command line.
@@ -27,29 +48,20 @@ record StartPoint(long offset, Instant time)
         @Override
         public StartPoint convert(final String text)
         {
-            switch (text.toLowerCase(Locale.ROOT))
-            {
-                case "earliest":
-                    return new StartPoint(Admin.EARLIEST, null);
-                case "latest":
-                    return new StartPoint(Admin.LATEST, null);
-                default:
-                    return OFFSET.matcher(text).matches() ?
-                        new StartPoint(Long.parseLong(text), null) : new StartPoint(0, time(text));
-            }
+            return parse(text, "");
         }
+    }
 
-        private static Instant time(final String text)
+    /**
+     * Also parses -N, the last N messages.
+     */
+    static final class ReadConverter implements ITypeConverter<StartPoint>
+    {
+        @Override
+        public StartPoint convert(final String text)
         {
-            try
-            {
-                return new TimeConverter().convert(text);
-            }
-            catch (final TypeConversionException ex)
-            {
-                throw new TypeConversionException(
-                    "'" + text + "' is not earliest, latest, an offset, or a time like 2026-11-22T18:31:16Z");
-            }
+            return LAST.matcher(text).matches() ?
+                new StartPoint(Admin.LATEST, null, -Long.parseLong(text)) : parse(text, "-N, ");
         }
     }
 }

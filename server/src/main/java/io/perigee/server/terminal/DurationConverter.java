@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public final class DurationConverter implements CommandLine.ITypeConverter<Duration>
 {
-    private static final Pattern PATTERN = Pattern.compile("(\\d{1,9})(us|ms|s|m|h)");
+    private static final Pattern PATTERN = Pattern.compile("(\\d{1,9}(?!d)|\\d{1,5})(us|ms|s|m|h|d)");
     private static final long NANOS_PER_MICRO = 1_000;
     private static final String[] UNITS = {"ms", "s", "m", "h", "d"};
     /** How many of a unit the next one has. */
@@ -49,6 +49,7 @@ public final class DurationConverter implements CommandLine.ITypeConverter<Durat
             case "ms" -> Duration.ofMillis(amount);
             case "m" -> Duration.ofMinutes(amount);
             case "h" -> Duration.ofHours(amount);
+            case "d" -> Duration.ofDays(amount);
             default -> Duration.ofSeconds(amount);
         };
     }

@@ -103,6 +103,12 @@ public final class LineReader implements AutoCloseable
         return isLine ? line.toByteArray() : null;
     }
 
+    /** Whether a result of {@link #next()} was longer than the limit. Any thread. */
+    public boolean isCut(final byte[] result)
+    {
+        return result.length > maxLengthBytes;
+    }
+
     @Override
     public void close()
     {

@@ -74,7 +74,7 @@ class ClusterSystemTest
         assertEquals(states(started), states(restarted));
         assertEquals(started.get(4), restarted.get(4));
         assertNotEquals(started.get(3), restarted.get(3));
-        assertEquals("hello\n", run(ExitCode.OK, "sub", "orders", "--until-end", "--raw", "-n", nameServers).out());
+        assertEquals("hello\n", run(ExitCode.OK, "sub", "orders", "--until", "end", "--raw", "-n", nameServers).out());
 
         run(ExitCode.OK, "cluster", "stop", "--dir", cluster());
         assertEquals(List.of("n1 dead", "n2 dead", "b1 dead", "b2 dead"),

@@ -170,14 +170,14 @@ class CommandSystemTest
     void shouldConsumeUntilEnd()
     {
         run(ExitCode.OK, "topics", "create", "ending", "--queues", "2");
-        assertEquals("", run(ExitCode.OK, "sub", "ending", "--until-end", "--raw").out());
+        assertEquals("", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw").out());
         for (final String body : new String[]{"a", "b", "c"})
         {
             run(ExitCode.OK, "pub", "ending", body, "--queue", "1", "--tag", body, "--quiet");
         }
-        assertEquals("a\nb\nc\n", run(ExitCode.OK, "sub", "ending", "--until-end", "--raw").out());
-        assertEquals("b\n", run(ExitCode.OK, "sub", "ending", "--until-end", "--raw", "--tag", "b").out());
-        run(ExitCode.PARTIAL, "sub", "ending", "--until-end", "--raw", "--count", "4");
+        assertEquals("a\nb\nc\n", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw").out());
+        assertEquals("b\n", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw", "--tag", "b").out());
+        run(ExitCode.PARTIAL, "sub", "ending", "--until", "end", "--raw", "--count", "4");
     }
 
     @Test

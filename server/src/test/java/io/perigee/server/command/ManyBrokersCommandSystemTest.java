@@ -101,7 +101,7 @@ class ManyBrokersCommandSystemTest
             "b2          0      0     0         0",
             "b2          1      0     2         2"), run(ExitCode.OK, "topics", "describe", "orders").lines());
 
-        final List<String> lines = run(ExitCode.OK, "sub", "orders", "--until-end").lines();
+        final List<String> lines = run(ExitCode.OK, "sub", "orders", "--until", "end").lines();
         assertEquals(3, lines.size());
         assertTrue(lines.stream().anyMatch((line) -> line.matches("b1 orders/0 offset 0  .*  one")), lines::toString);
         assertTrue(lines.stream().anyMatch((line) -> line.matches("b2 orders/1 offset 1  .*  three")), lines::toString);
@@ -198,7 +198,7 @@ class ManyBrokersCommandSystemTest
 
     private void shouldReportLostBroker()
     {
-        final Commands.Result consumed = run(ExitCode.PARTIAL, "sub", "orders", "--until-end", "--raw");
+        final Commands.Result consumed = run(ExitCode.PARTIAL, "sub", "orders", "--until", "end", "--raw");
         assertEquals(List.of("one"), consumed.lines());
         assertEquals("broker b2 did not answer" + System.lineSeparator(), consumed.err());
         assertTrue(run(ExitCode.UNREACHABLE, "topics", "create", "trades").err()

@@ -35,7 +35,7 @@ class PerigeeCommandTest
     void shouldPrintCompletionOfEveryVerb()
     {
         final String script = Commands.run("completion").out();
-        for (final String word : new String[]{"demo", "topics", "reset-offset", "perf", "--until-end"})
+        for (final String word : new String[]{"demo", "topics", "reset-offset", "perf", "--until"})
         {
             assertTrue(script.contains(word), word);
         }
@@ -105,10 +105,10 @@ class PerigeeCommandTest
     @Test
     void shouldRejectInvalidStartPoint()
     {
-        for (final String from : new String[]{"middle", "-1", "2026-11-22"})
+        for (final String from : new String[]{"middle", "-1x", "2026-11-22"})
         {
             assertUsageError("invalid value for option '--from': '" + from +
-                "' is not earliest, latest, an offset, or a time like 2026-11-22T18:31:16Z",
+                "' is not earliest, latest, an offset, -N, or a time like 2026-11-22T18:31:16Z or -10m",
                 "See 'perigee sub --help'.", "sub", "demo", "--from", from);
         }
     }
@@ -234,7 +234,7 @@ class PerigeeCommandTest
 
     @ParameterizedTest
     @CsvSource({"1us, 1000", "5ms, 5000000", "10s, 10000000000", "2m, 120000000000",
-        "1h, 3600000000000"})
+        "1h, 3600000000000", "2d, 172800000000000"})
     void shouldParseDurations(final String text, final long expectedNs)
     {
         assertEquals(expectedNs, new DurationConverter().convert(text).toNanos());

@@ -89,7 +89,7 @@ class ProducerRestartSystemTest
             assertEquals(i, offsets.get(i));
         }
         final Commands.Result read =
-            Commands.run("sub", TOPIC, "--until-end", "--raw", "--nameserver", nameServer.address());
+            Commands.run("sub", TOPIC, "--until", "end", "--raw", "--nameserver", nameServer.address());
         assertEquals(ExitCode.OK, read.exitCode(), read.err());
         assertEquals(sent, read.lines());
     }

@@ -67,7 +67,7 @@ class RaftSystemTest
         succeed("cluster", "promote-member", "b1", "4");
         succeed("cluster", "transfer-leader", "b1", "--to", "4");
 
-        assertEquals(List.of("one", "two"), succeed("sub", "orders", "--until-end", "--raw").lines());
+        assertEquals(List.of("one", "two"), succeed("sub", "orders", "--until", "end", "--raw").lines());
 
         members.get(2).close();
         members.get(3).close();

@@ -167,7 +167,7 @@ class ReplicationSystemTest
 
     private List<String> messages()
     {
-        final Commands.Result read = run("sub", "orders", "--until-end", "--raw");
+        final Commands.Result read = run("sub", "orders", "--until", "end", "--raw");
         assertEquals(ExitCode.OK, read.exitCode(), read.err());
         return read.lines();
     }

@@ -99,7 +99,7 @@ class RetrySystemTest
         while (!failing.equals(dead) || calls.size() < COUNT)
         {
             final Commands.Result read =
-                Commands.run("sub", "%DLQ%desk", "--until-end", "--raw", "--nameserver", nameServer.address());
+                Commands.run("sub", "%DLQ%desk", "--until", "end", "--raw", "--nameserver", nameServer.address());
             dead.addAll(ExitCode.OK == read.exitCode() ? read.lines() : List.of());
             Thread.sleep(50);
         }

@@ -5,43 +5,43 @@ import io.perigee.server.terminal.JsonText;
 
 import java.io.PrintStream;
 import java.time.Instant;
+import java.util.Map;
 
 /**
- * Prints consumed messages of a topic: a line each, a JSON object each, or only the bodies.
+ * Prints consumed messages of a topic: a line each, a JSON object each, or by a format.
  */
 public final class MessagePrinter
 {
     private final PrintStream out;
     private final String topic;
     private final boolean areBrokersNamed;
-    private final boolean isRaw;
+    private final MessageFormat format;
     private final boolean isJson;
     private long count;
 
     /**
      * @param areBrokersNamed whether a line starts with the name of the broker.
+     * @param format          null for lines or JSON.
      */
     public MessagePrinter(
         final PrintStream out,
         final String topic,
         final boolean areBrokersNamed,
-        final boolean isRaw,
+        final MessageFormat format,
         final boolean isJson)
     {
         this.out = out;
         this.topic = topic;
         this.areBrokersNamed = areBrokersNamed;
-        this.isRaw = isRaw;
+        this.format = format;
         this.isJson = isJson;
     }
 
     public void print(final String broker, final RecordView message)
     {
-        if (isRaw)
+        if (null != format)
         {
-            final byte[] body = MessageText.bodyBytes(message);
-            out.write(body, 0, body.length);
-            out.write('\n');
+            format.print(out, topic, broker, message);
         }
         else if (isJson)
         {
@@ -51,10 +51,11 @@ public final class MessagePrinter
         {
             final String key = MessageText.keys(message);
             final String tag = MessageText.properties(message).get(MessageText.TAGS_PROPERTY);
+            final Map<String, String> headers = MessageText.headers(message);
             out.println(MessageText.printable((areBrokersNamed ? broker + " " : "") + topic + "/" + message.queueId() +
                 " offset " + message.queueOffset() + "  " + Instant.ofEpochMilli(message.storeTimestampMs()) +
                 (key.isEmpty() ? "" : "  key=" + key) + (null == tag ? "" : "  tag=" + tag) + "  " +
-                MessageText.body(message)));
+                (headers.isEmpty() ? "" : headers + "  ") + MessageText.body(message)));
         }
         count++;
     }

@@ -84,6 +84,11 @@ public final class MessageText
         return text(message.buffer(), message.keysOffset(), message.keysLength());
     }
 
+    static byte[] keyBytes(final RecordView message)
+    {
+        return copy(message.buffer(), message.keysOffset(), message.keysLength());
+    }
+
     static String body(final RecordView message)
     {
         final byte[] bytes = bodyBytes(message);
@@ -109,6 +114,14 @@ public final class MessageText
                 message.buffer(), message.propertiesOffset(), message.propertiesLength(), properties);
         }
         return properties;
+    }
+
+    /** The properties that the application has set. */
+    static Map<String, String> headers(final RecordView message)
+    {
+        final Map<String, String> headers = properties(message);
+        headers.keySet().removeIf(MessageConst.STRING_HASH_SET::contains);
+        return headers;
     }
 
     /** Appends the fields of a message to a JSON object. */

@@ -10,6 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Prints messages that a search has found.
@@ -25,13 +26,15 @@ public final class QueryResultTable
     /** The first column is the name of the broker. */
     public static String text(final String brokerColumn, final List<StoredMessage> messages)
     {
-        final Table table = new Table(brokerColumn, "QUEUE", "OFFSET", "POSITION", "STORED", "ID", "KEYS", "BODY");
+        final boolean hasHeaders = messages.stream().anyMatch((message) -> null != headers(message.record()));
+        final Table table = new Table(
+            brokerColumn, "QUEUE", "OFFSET", "POSITION", "STORED", "ID", "KEYS", hasHeaders ? "HEADERS" : "=", "BODY");
         for (final StoredMessage message : messages)
         {
             final RecordView record = message.record();
             table.row(message.broker().name(), record.queueId(), record.queueOffset(), record.position(),
                 Instant.ofEpochMilli(record.storeTimestampMs()), MessageText.printable(id(message)),
-                0 == record.keysLength() ? null : MessageText.printable(message.keys()), body(record));
+                0 == record.keysLength() ? null : MessageText.printable(message.keys()), headers(record), body(record));
         }
         return table.text(false);
     }
@@ -54,6 +57,12 @@ public final class QueryResultTable
     {
         return null != message.uniqueId() ? message.uniqueId() :
             MessageDecoder.createMessageId(MessageReader.address(message.broker()), message.record().position());
+    }
+
+    private static String headers(final RecordView record)
+    {
+        final Map<String, String> headers = MessageText.headers(record);
+        return headers.isEmpty() ? null : MessageText.printable(headers.toString());
     }
 
     private static String body(final RecordView record)

@@ -1,5 +1,6 @@
-package io.perigee.server.command;
+package io.perigee.server.command.message;
 
+import io.perigee.client.OutgoingMessage;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.LineReader;
@@ -9,9 +10,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Semaphore;
 
 /**
- * Lines of a stream, for a publisher that must not block. A thread reads a bounded number of lines ahead.
+ * Lines of a stream as messages, for a publisher that must not block. A thread reads a bounded number of lines ahead.
  */
-final class LineSource implements AutoCloseable
+public final class LineSource implements MessageSource, AutoCloseable
 {
     private static final int MAX_LINES = 4096;
     private static final int MAX_BYTES = 16 * 1024 * 1024;
@@ -20,20 +21,24 @@ final class LineSource implements AutoCloseable
     private final ArrayBlockingQueue<byte[]> lines = new ArrayBlockingQueue<>(MAX_LINES);
     private final Semaphore bytes = new Semaphore(MAX_BYTES);
     private final LineReader reader;
+    private final MessageTemplate template;
+    private final int queueCount;
     private final Thread thread;
     private volatile IOException failure;
     private boolean isAtEnd;
 
-    LineSource(final LineReader reader)
+    public LineSource(final LineReader reader, final MessageTemplate template, final int queueCount)
     {
         this.reader = reader;
+        this.template = template;
+        this.queueCount = queueCount;
         this.thread = new Thread(this::read, "perigee-lines");
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** The next line, or null if there is none now. */
-    byte[] poll()
+    @Override
+    public OutgoingMessage poll()
     {
         final byte[] line = isAtEnd ? null : lines.poll();
         if (END == line)
@@ -47,14 +52,16 @@ final class LineSource implements AutoCloseable
             return null;
         }
 
-        if (null != line)
+        if (null == line)
         {
-            bytes.release(line.length);
+            return null;
         }
-        return line;
+        bytes.release(line.length);
+        return template.with(line, queueCount, reader.isCut(line));
     }
 
-    boolean isAtEnd()
+    @Override
+    public boolean isAtEnd()
     {
         return isAtEnd;
     }

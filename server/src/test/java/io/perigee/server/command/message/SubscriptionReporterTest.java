@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.message;
 
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;

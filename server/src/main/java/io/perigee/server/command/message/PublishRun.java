@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.message;
 
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
@@ -7,6 +7,7 @@ import io.perigee.client.common.MessageReader;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Terminal;
@@ -18,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Publishes all messages of a source, and prints and counts their results.
  */
-final class PublishRun implements AckHandler
+public final class PublishRun implements AckHandler
 {
     private static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -27,7 +28,6 @@ final class PublishRun implements AckHandler
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
     private final Terminal terminal;
     private final Publisher publisher;
-    private final MessageTemplate template;
     private final boolean isBrokerNamed;
     private final boolean isQuiet;
     private final boolean isJson;
@@ -38,30 +38,28 @@ final class PublishRun implements AckHandler
     /**
      * @param isBrokerNamed whether results start with the name of the broker.
      */
-    PublishRun(
+    public PublishRun(
         final Terminal terminal,
         final Publisher publisher,
-        final MessageTemplate template,
         final boolean isBrokerNamed,
         final boolean isQuiet,
         final boolean isJson)
     {
         this.terminal = terminal;
         this.publisher = publisher;
-        this.template = template;
         this.isBrokerNamed = isBrokerNamed;
         this.isQuiet = isQuiet;
         this.isJson = isJson;
         publisher.ackHandler(this);
     }
 
-    /** Returns whether all messages were stored. */
-    boolean run(final LineSource source)
+    /** Returns the exit code. */
+    public int run(final MessageSource source)
     {
         while (!source.isAtEnd() && !terminal.shutdownSignal().isRequested())
         {
-            final byte[] body = source.poll();
-            if (null == body)
+            final OutgoingMessage message = source.poll();
+            if (null == message)
             {
                 // Prints results while the input is idle.
                 terminal.out().flush();
@@ -69,14 +67,21 @@ final class PublishRun implements AckHandler
             }
             else
             {
-                send(body);
+                send(message);
             }
         }
         awaitResults();
         terminal.out().println(isJson ?
             new JsonText().beginObject().field("published", stored).field("failed", failed).endObject() :
             "published " + stored + " messages, " + failed + " failed");
-        return 0 == failed;
+
+        final ErrorCode loss = publisher.lastSessionEnd();
+        if (ErrorCode.OK != loss)
+        {
+            terminal.err().println("the connection was lost meanwhile: " + loss.label() + " " + loss.sentence());
+        }
+        return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED :
+            0 == failed ? ExitCode.OK : ExitCode.FAILED;
     }
 
     @Override
@@ -103,9 +108,8 @@ final class PublishRun implements AckHandler
         }
     }
 
-    private void send(final byte[] body)
+    private void send(final OutgoingMessage message)
     {
-        final OutgoingMessage message = template.with(body);
         final long startNs = System.nanoTime();
         offered++;
         long result = publisher.offer(message);
@@ -125,12 +129,11 @@ final class PublishRun implements AckHandler
 
         if (result > 0)
         {
-            template.taken();
             publisher.poll();
         }
         else
         {
-            onRejected(result, body.length);
+            onRejected(result, message.bodyLength());
         }
     }
 
@@ -141,8 +144,9 @@ final class PublishRun implements AckHandler
             final boolean isBody = bodyLength > publisher.maxMessageLengthBytes();
             final int limit = isBody ? publisher.maxMessageLengthBytes() : publisher.maxAttributesLengthBytes();
             fail(ErrorCode.MESSAGE_TOO_LARGE, (isBody ? "message " + offered + " is" :
-                "key and tag of message " + offered + " are") + " longer than the limit of " + limit + " bytes (" +
-                Sizes.text(limit) + ", " + (isBody ? "maxMessageLengthBytes" : "maxAttributesLengthBytes") + ")", 1);
+                "key, tag and headers of message " + offered + " are") + " longer than the limit of " + limit +
+                " bytes (" + Sizes.text(limit) + ", " +
+                (isBody ? "maxMessageLengthBytes" : "maxAttributesLengthBytes") + ")", 1);
         }
         else
         {

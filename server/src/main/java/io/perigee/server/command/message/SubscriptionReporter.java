@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.message;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
@@ -8,7 +8,7 @@ import java.io.PrintStream;
 /**
  * Reports changes of a subscriber's connection.
  */
-final class SubscriptionReporter implements SubscriptionListener
+public final class SubscriptionReporter implements SubscriptionListener
 {
     private final PrintStream err;
     private final String prefix;
@@ -18,7 +18,7 @@ final class SubscriptionReporter implements SubscriptionListener
     /**
      * @param prefix of each line.
      */
-    SubscriptionReporter(final PrintStream err, final String prefix)
+    public SubscriptionReporter(final PrintStream err, final String prefix)
     {
         this.err = err;
         this.prefix = prefix;

@@ -1,0 +1,254 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.QueueOffsets;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.message.SubscriptionReporter;
+import io.perigee.server.command.message.TopicReader;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Terminal;
+import io.perigee.server.terminal.TimeConverter;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * Arguments of verbs that read a part of a topic.
+ */
+final class ReadOptions
+{
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    private Set<String> brokerNames;
+    private boolean isBrokerMissing;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic to read; it must exist.")
+    private String topic;
+
+    @Option(
+        names = "--from", paramLabel = "WHERE", converter = StartPoint.ReadConverter.class, defaultValue = "earliest",
+        description = "earliest, latest, a time such as 2026-11-22T18:31:16Z or -10m, an offset of each queue, or -N " +
+            "for the last N messages of each queue. Default: ${DEFAULT-VALUE}.")
+    private StartPoint from;
+
+    @Option(
+        names = "--until", paramLabel = "end|TIME", converter = EndConverter.class,
+        description = "Exit after the messages that were stored before the command started, or before a time.")
+    private Long untilMs;
+
+    @Option(names = "--queue", paramLabel = "N", description = "Read only this queue; repeatable.")
+    private List<Integer> queueIds = List.of();
+
+    @Option(names = "--tag", paramLabel = "T", description = "Read only messages with this tag; repeatable.")
+    private List<String> tags = List.of();
+
+    String topic()
+    {
+        return topic;
+    }
+
+    /** Whether {@link #open} has left out a broker. */
+    boolean isBrokerMissing()
+    {
+        return isBrokerMissing;
+    }
+
+    boolean areBrokersNamed()
+    {
+        return brokerNames.size() > 1 || isBrokerMissing;
+    }
+
+    void check(final boolean hasGroup)
+    {
+        if (queueIds.stream().anyMatch((queueId) -> queueId < 0))
+        {
+            throw new ParameterException(spec.commandLine(), "--queue is at least 0, not " + queueIds);
+        }
+        if (hasGroup && from.lastCount() > 0)
+        {
+            throw new ParameterException(spec.commandLine(),
+                "--from -" + from.lastCount() + " does not go with --group: move a group with 'groups reset-offset'");
+        }
+    }
+
+    /** Read no messages that are stored from now on. */
+    void limitToStored()
+    {
+        untilMs = null == untilMs || untilMs > System.currentTimeMillis() ? TopicReader.NEVER : untilMs;
+    }
+
+    /**
+     * Connect to all brokers of the topic that answer.
+     *
+     * @param settings completes the subscription of each broker.
+     */
+    TopicReader open(final Terminal terminal, final PerigeeClient perigee, final UnaryOperator<Subscription> settings)
+    {
+        final Map<String, Subscriber> subscribers = new TreeMap<>();
+        final TopicReader reader = new TopicReader(topic, subscribers, tags);
+        try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
+        {
+            brokerNames = brokers.areSeveral() ?
+                brokers.request((admin) -> admin.describeTopic(topic)).keySet() : Set.copyOf(brokers.names());
+            final Map<TopicReader.Queue, Long> starts = from.lastCount() > 0 ? offsets(brokers, this::start) : Map.of();
+            limit(reader, perigee, brokers);
+            isBrokerMissing = ExitCode.OK != brokers.report(terminal);
+            brokerNames.forEach((broker) -> subscribers.put(broker, perigee.addSubscriber(settings.apply(
+                subscription().broker(broker)
+                .listener(new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : ""))))));
+            subscribers.values().forEach((subscriber) -> connect(perigee, subscriber));
+            starts.forEach(reader::seek);
+            return reader;
+        }
+        catch (final RuntimeException ex)
+        {
+            reader.close();
+            throw ex instanceof PerigeeException failure ? TopicErrors.explain(failure, perigee, topic) : ex;
+        }
+    }
+
+    Subscription subscription()
+    {
+        final Subscription subscription = new Subscription().topic(topic);
+        queueIds.forEach(subscription::queue);
+        // A filtering broker reports the end of a queue late if its last messages have other tags.
+        if (null == untilMs)
+        {
+            subscription.tags(tags.toArray(new String[0]));
+        }
+
+        if (null != from.time())
+        {
+            return subscription.fromTime(from.time().toEpochMilli());
+        }
+        return Admin.EARLIEST == from.offset() ? subscription.fromEarliest() :
+            Admin.LATEST == from.offset() ? subscription.fromLatest() : subscription.fromOffset(from.offset());
+    }
+
+    private void limit(final TopicReader reader, final PerigeeClient perigee, final BrokerAdmins brokers)
+    {
+        if (null == untilMs)
+        {
+            return;
+        }
+
+        if (TopicReader.NEVER == untilMs || untilMs <= System.currentTimeMillis())
+        {
+            reader.endAt(offsets(brokers, this::end));
+            return;
+        }
+        reader.endAt(untilMs, () ->
+        {
+            try (BrokerAdmins later = new BrokerAdmins(brokerNames, perigee::admin))
+            {
+                final Map<TopicReader.Queue, Long> ends = offsets(later, this::end);
+                later.checkAllAnswered("the time of --until has come");
+                return ends;
+            }
+        });
+    }
+
+    private Map<TopicReader.Queue, Long> offsets(
+        final BrokerAdmins brokers, final BiFunction<Admin, Integer, Long> lookup)
+    {
+        final Map<TopicReader.Queue, Long> offsets = new HashMap<>();
+        brokers.request((admin) ->
+        {
+            final Map<Integer, Long> ofBroker = new HashMap<>();
+            final int queueCount = admin.describeTopic(topic).queueCount();
+            for (int queueId = 0; queueId < queueCount; queueId++)
+            {
+                if (queueIds.isEmpty() || queueIds.contains(queueId))
+                {
+                    ofBroker.put(queueId, lookup.apply(admin, queueId));
+                }
+            }
+            return ofBroker;
+        }).forEach((broker, ofBroker) ->
+            ofBroker.forEach((queueId, offset) -> offsets.put(new TopicReader.Queue(broker, queueId), offset)));
+        return offsets;
+    }
+
+    private long start(final Admin admin, final int queueId)
+    {
+        final QueueOffsets offsets = admin.queueOffsets(topic, queueId);
+        return Math.max(offsets.minOffset(), offsets.maxOffset() - from.lastCount());
+    }
+
+    private long end(final Admin admin, final int queueId)
+    {
+        return TopicReader.NEVER == untilMs ?
+            admin.queueOffsets(topic, queueId).maxOffset() : admin.searchOffset(topic, queueId, untilMs).queueOffset();
+    }
+
+    private void connect(final PerigeeClient perigee, final Subscriber subscriber)
+    {
+        try
+        {
+            subscriber.awaitConnected(CONNECT_TIMEOUT);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.QUEUE_NOT_FOUND != ex.code())
+            {
+                throw ex;
+            }
+            try (Admin admin = perigee.admin())
+            {
+                throw TopicErrors.noSuchQueue(
+                    topic, Collections.max(queueIds), admin.describeTopic(topic).queueCount());
+            }
+        }
+    }
+
+    /**
+     * Parses a time in milliseconds since the epoch; the end of the topic is {@link TopicReader#NEVER}.
+     */
+    static final class EndConverter implements ITypeConverter<Long>
+    {
+        @Override
+        public Long convert(final String text)
+        {
+            // An operator who writes a number means an offset, as in --from.
+            if (text.matches("-?\\d+"))
+            {
+                throw invalid(text);
+            }
+            try
+            {
+                return "end".equalsIgnoreCase(text) ?
+                    TopicReader.NEVER : new TimeConverter().convert(text).toEpochMilli();
+            }
+            catch (final TypeConversionException ex)
+            {
+                throw invalid(text);
+            }
+        }
+
+        private static TypeConversionException invalid(final String text)
+        {
+            return new TypeConversionException("'" + text + "' is not end, or " + TimeConverter.EXAMPLES);
+        }
+    }
+}

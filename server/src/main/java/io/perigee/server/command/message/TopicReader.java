@@ -1,0 +1,146 @@
+package io.perigee.server.command.message;
+
+import io.perigee.client.Subscriber;
+import io.perigee.journal.record.RecordView;
+import org.agrona.CloseHelper;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Reads a topic at all its brokers, up to an optional end. In a group it commits the messages before the end.
+ */
+public final class TopicReader implements AutoCloseable
+{
+    /** A time that is never reached. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /**
+     * A queue of the topic.
+     *
+     * @param broker  name of its broker.
+     * @param queueId at that broker.
+     */
+    public record Queue(String broker, int queueId)
+    {
+    }
+
+    private final String topic;
+    private final Map<String, Subscriber> subscribers;
+    private final List<String> tags;
+    private long untilMs = NEVER;
+    private Supplier<Map<Queue, Long>> endLookup;
+    private Map<Queue, Long> ends;
+
+    /**
+     * @param subscribers by broker; closed with the reader.
+     * @param tags        to hand out; empty for all.
+     */
+    public TopicReader(final String topic, final Map<String, Subscriber> subscribers, final List<String> tags)
+    {
+        this.topic = topic;
+        this.subscribers = subscribers;
+        this.tags = tags;
+    }
+
+    /** End before these offsets. */
+    public void endAt(final Map<Queue, Long> offsets)
+    {
+        ends = offsets;
+    }
+
+    /**
+     * End before a time.
+     *
+     * @param lookup of its offsets; called when the time has come.
+     */
+    public void endAt(final long timeMs, final Supplier<Map<Queue, Long>> lookup)
+    {
+        untilMs = timeMs;
+        endLookup = lookup;
+    }
+
+    /** Continue a queue at an offset. */
+    public void seek(final Queue queue, final long offset)
+    {
+        final Subscriber subscriber = subscribers.get(queue.broker());
+        subscriber.seek(subscriber.topicId(topic), queue.queueId(), offset);
+    }
+
+    /**
+     * Hand out messages with the name of their broker.
+     *
+     * @param limit of the messages of the next broker.
+     * @return number of messages that were read, including those that are left out.
+     */
+    public int poll(final BiConsumer<String, RecordView> handler, final IntSupplier limit)
+    {
+        if (null == ends && System.currentTimeMillis() >= untilMs)
+        {
+            ends = endLookup.get();
+        }
+
+        int count = 0;
+        for (final Map.Entry<String, Subscriber> entry : subscribers.entrySet())
+        {
+            count += entry.getValue().poll(
+                (message) -> onMessage(entry.getKey(), message, handler), limit.getAsInt());
+        }
+        return count;
+    }
+
+    public boolean isAtEnd()
+    {
+        return null != ends && ends.keySet().stream().allMatch(this::isAtEnd);
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(subscribers.values());
+    }
+
+    /** The queues, once their ends are known. */
+    Set<Queue> queues()
+    {
+        return ends.keySet();
+    }
+
+    boolean isAtEnd(final Queue queue)
+    {
+        final Subscriber subscriber = subscribers.get(queue.broker());
+        final long nextOffset = subscriber.nextOffset(subscriber.topicId(topic), queue.queueId());
+        // Another member of the group reads the queue if there is no offset.
+        return nextOffset >= ends.get(queue) || nextOffset < 0 && subscriber.isConnected();
+    }
+
+    /** Make room for further messages, if the subscriptions leave that to the application. */
+    void release(final String broker, final RecordView message)
+    {
+        subscribers.get(broker).returnCredit(message.topicId(), message.queueId(), message.length());
+    }
+
+    private void onMessage(final String broker, final RecordView message, final BiConsumer<String, RecordView> handler)
+    {
+        final boolean isPastEnd = null == ends ? message.storeTimestampMs() >= untilMs :
+            message.queueOffset() >= ends.getOrDefault(new Queue(broker, message.queueId()), 0L);
+        if (isPastEnd)
+        {
+            return;
+        }
+
+        if (tags.isEmpty() || tags.stream().anyMatch((tag) -> tag.hashCode() == message.tagHash()))
+        {
+            handler.accept(broker, message);
+        }
+        else
+        {
+            release(broker, message);
+        }
+        subscribers.get(broker).commit(message.queueId(), message.queueOffset() + 1);
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * How commands publish, consume and replay messages.
+ */
+package io.perigee.server.command.message;

@@ -1,0 +1,202 @@
+package io.perigee.server.command;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.journal.JournalContext;
+import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Headers, ranges and formats of {@code pub}, {@code sub} and {@code replay}. Arguments are separated by spaces. */
+@Tag("system")
+@Timeout(60)
+class MessageToolsSystemTest
+{
+    @TempDir
+    private static Path directory;
+    private static PerigeeServer server;
+
+    @BeforeAll
+    static void launch()
+    {
+        final PerigeeServerContext context = new PerigeeServerContext()
+            .set(JournalContext.DIRECTORY, directory)
+            .set(PerigeeServerContext.PORT, 0)
+            .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
+            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
+            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF);
+        List.of("headers", "timed", "future", "merged", "replayed").forEach((topic) -> context.topic(topic, 1));
+        List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
+        server = PerigeeServer.launch(context);
+        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
+    }
+
+    @AfterAll
+    static void close()
+    {
+        server.close();
+    }
+
+    @Test
+    void shouldCarryHeaders()
+    {
+        run("K\tbuy\t1\n", "pub headers --key-separator \\t --tag T -H venue=Z\u00fcrich=1 -H id:7");
+
+        final String line = run("sub headers --count 1");
+        assertTrue(line.endsWith("  key=K  tag=T  {id=7, venue=Z\u00fcrich=1}  buy\t1\n"), line);
+        final String table = run("query --topic headers --key K");
+        assertTrue(table.contains("HEADERS") && table.contains("{id=7, venue=Z\u00fcrich=1}"), table);
+        assertEquals("b0/headers/0@0|K|1|T|5|4b|Sw==|7||id=7,venue=Z\u00fcrich=1|7<id\nZ\u00fcrich=1<venue\n%A\n",
+            run("sub headers --count 1 -f " +
+            "%b/%t/%p@%o|%k|%K|%g|%V|%k{hex}|%k{base64}|%h{id}|%h{no}|%h|%h{%v<%k\\n}%%\\x41\\n"));
+
+        final List<String> values = new ArrayList<>();
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Subscriber subscriber = client.addSubscriber(new Subscription().topic("headers")))
+        {
+            while (values.isEmpty())
+            {
+                subscriber.poll((it) -> values.addAll(Arrays.asList(it.property("venue"), it.property("no"))), 1);
+            }
+        }
+        assertEquals(Arrays.asList("Z\u00fcrich=1", null), values);
+    }
+
+    @Test
+    void shouldPrintLastMessagesOfEachQueue()
+    {
+        run("a\nb\nc\n", "pub last --queue 0");
+        run("d\n", "pub last --queue 1");
+
+        assertEquals(List.of("b", "c", "d"), run("sub last --from -2 --until end --raw").lines().sorted().toList());
+    }
+
+    @Test
+    void shouldNeitherPrintNorCommitAfterTime()
+    {
+        run("a\nb\n", "pub timed");
+        final Instant between = Instant.ofEpochMilli(pass(2));
+        run("c\n", "pub timed");
+
+        assertEquals("a\nb\n", run("sub timed --group g --raw --from -1h --until " + between));
+        assertEquals("c\n", run("sub timed --group g --raw --until end"));
+        assertEquals("", run("sub timed --raw --until -1h"));
+    }
+
+    @Test
+    void shouldWaitForTimeInFuture()
+    {
+        run("a\n", "pub future");
+        final Instant until = Instant.ofEpochMilli(System.currentTimeMillis() + 700);
+
+        assertEquals("a\n", run("sub future --raw --until " + until));
+        assertTrue(!Instant.now().isBefore(until));
+    }
+
+    @Test
+    void shouldReplayQueuesInStoredOrder()
+    {
+        // Several times the credit of each queue.
+        final String lines =
+            IntStream.range(0, 6_000).mapToObj((i) -> i + "x".repeat(100) + "\n").collect(Collectors.joining());
+        run(lines, "pub many --quiet");
+        run(lines, "pub many --quiet --queue 0 --tag other");
+        run("end\n", "pub many --queue 1 --tag last");
+
+        assertEquals("published 12001 messages, 0 failed\n", run("replay many --to merged --speed max"));
+        assertTrue((lines + lines + "end\n").equals(run("sub merged --until end --raw")));
+        assertEquals("published 1 messages, 0 failed\n", run("replay many --to many --speed max --tag last"));
+    }
+
+    @Test
+    void shouldReplayWithRecordedSpacing()
+    {
+        run("a\n", "pub recorded --queue 2 --key K --tag T -H n=1");
+        pass(200);
+        run("b\n", "pub recorded --queue 0");
+
+        final long startMs = System.currentTimeMillis();
+        run("replay recorded --to replayed --speed 0.5x --to-nameserver " + server.nameServer());
+
+        final List<Long> recorded = times("recorded");
+        assertTrue(times("replayed").get(1) - startMs >= 2 * (recorded.get(1) - recorded.get(0)));
+        assertEquals("K,T,n=1,a;", run("sub replayed --count 1 --tag T -f %k,%g,%h,%v;"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+        "pub t x -H venue | the header 'venue' is not NAME=VALUE",
+        "pub t x -H TAGS=a | the header name TAGS is reserved",
+        "pub t x --key k --key-separator : | --key and --key-separator exclude each other",
+        "sub t --from -3 --group g | --from -3 does not go with --group",
+        "sub t --until 17 | '17' is not end, or a time like",
+        "sub t -f %y | '%y' is no field or escape",
+        "sub t -f %v{rot13} | '%v{rot13}' is no field or escape",
+        "sub t -f 100% | '%' is no field or escape",
+        "sub t -f %v --raw | --format goes with neither",
+        "replay t | missing required option: '--to=TARGET'",
+        "replay t --to u --speed 0x | '0x' is not a speed"})
+    void shouldRejectInvalidArguments(final String command, final String sentence)
+    {
+        final Commands.Result result = Commands.run(command.split(" "));
+
+        assertEquals(ExitCode.USAGE, result.exitCode());
+        assertTrue(result.err().contains(sentence), result.err());
+    }
+
+    private static List<Long> times(final String topic)
+    {
+        return run("sub " + topic + " --until end -f %d\\n").lines().map(Long::valueOf)
+            .sorted(Comparator.naturalOrder()).toList();
+    }
+
+    /** Wait until the clock has advanced, and return its time. */
+    private static long pass(final long durationMs)
+    {
+        final long endMs = System.currentTimeMillis() + durationMs;
+        while (System.currentTimeMillis() < endMs)
+        {
+            Thread.yield();
+        }
+        return endMs;
+    }
+
+    private static String run(final String command)
+    {
+        return run("", command);
+    }
+
+    private static String run(final String input, final String command)
+    {
+        final Commands.Result result =
+            Commands.runWithInput(input, (command + " -n " + server.nameServer()).split(" "));
+        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        return result.out();
+    }
+}
