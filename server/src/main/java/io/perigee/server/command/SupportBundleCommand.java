@@ -1,0 +1,146 @@
+package io.perigee.server.command;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.bundle.ServerFiles;
+import io.perigee.server.command.bundle.SupportBundle;
+import io.perigee.server.terminal.BuildVersion;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Failures;
+import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Terminal;
+import io.perigee.transport.aeron.driver.MediaDriverContext;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+import static io.perigee.journal.JournalContext.DIRECTORY;
+
+/**
+ * {@code perigee support-bundle}: collects files and the output of other verbs for a bug report.
+ */
+@Command(
+    name = "support-bundle",
+    description = "Collect logs, counters and checks of a server in a zip file, without messages and secrets.",
+    footer = {"", "Also works for a server that is dead. Exits with 0 if the file was written."})
+final class SupportBundleCommand implements Callable<Integer>
+{
+    private final Terminal terminal;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Option(
+        names = "--data", paramLabel = "DIR",
+        description = "Data directory. Default: that of --config, or data/dev of the checkout or distribution.")
+    private Path dataDirectory;
+
+    @Option(names = "--out", paramLabel = "FILE", description = "File to create. Default: perigee-support-TIME.zip.")
+    private Path file = Path.of(
+        "perigee-support-" + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + ".zip");
+
+    SupportBundleCommand(final Terminal terminal)
+    {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call()
+    {
+        final boolean areSettingsValid = loadSettings();
+        final PerigeeServerContext context = new PerigeeServerContext();
+        ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
+        final String data = context.get(DIRECTORY).toString();
+        final List<String> secrets = Stream.of(BrokerContext.ADMIN_TOKEN, ClientContext.ADMIN_TOKEN)
+            .map((secret) -> System.getProperty(secret.name(), "")).toList();
+
+        try (SupportBundle bundle = new SupportBundle(file, secrets, terminal.shutdownSignal()))
+        {
+            // First, because the media driver of a client deletes the counters of a dead server.
+            new ServerFiles(bundle).collect(context.get(DIRECTORY), context.get(MediaDriverContext.DIRECTORY));
+            bundle.add("version.txt", () -> String.join("\n", new BuildVersion().getVersion()) + "\njava " +
+                Runtime.version() + "\ncollected " + Instant.now() + "\n");
+            if (areSettingsValid)
+            {
+                bundle.add("settings.txt", () -> context.toString().replace(" perigee.", "\nperigee.") + "\n");
+            }
+            else
+            {
+                bundle.omit("settings.txt", "the settings are not valid");
+            }
+            addVerb(bundle, "journal-ls.txt", "journal", "ls", data);
+            addVerb(bundle, "journal-verify.txt", "journal", "verify", data);
+            addServers(bundle, context);
+            bundle.missing().forEach(terminal.err()::println);
+        }
+
+        terminal.out().println(client.isJson() ?
+            new JsonText().beginObject().field("file", file.toString()).endObject() : "wrote " + file);
+        return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED : ExitCode.OK;
+    }
+
+    /** Invalid settings may be why the server is dead. Their error may quote a secret, and stays out of the bundle. */
+    private boolean loadSettings()
+    {
+        try
+        {
+            client.loadSettings();
+            return true;
+        }
+        catch (final CommandException ex)
+        {
+            terminal.err().println("the settings are left out: " + ex.getMessage());
+            return false;
+        }
+    }
+
+    private void addServers(final SupportBundle bundle, final PerigeeServerContext context)
+    {
+        final String ofBroker = context.get(PerigeeServerContext.NAMESERVERS);
+        final String nameServers = client.areNameServersGiven() ? client.nameServers() :
+            ofBroker.isEmpty() ? "127.0.0.1:" + context.get(PerigeeServerContext.PORT) : ofBroker;
+        addVerb(bundle, "doctor.txt", "doctor", "--data", context.get(DIRECTORY).toString(), "-n", nameServers);
+
+        try (PerigeeClient perigee = ClientOptions.connect(nameServers); Admin admin = perigee.admin())
+        {
+            admin.replicas("");
+        }
+        catch (final RuntimeException ex)
+        {
+            bundle.omit("cluster, topics, groups and stat", Failures.translate(ex).getMessage());
+            return;
+        }
+
+        for (final String verb : List.of("cluster", "topics", "groups", "stat"))
+        {
+            addVerb(bundle, verb + ".txt", verb, "-n", nameServers);
+        }
+    }
+
+    private void addVerb(final SupportBundle bundle, final String name, final String... args)
+    {
+        bundle.add(name, () ->
+        {
+            final ByteArrayOutputStream output = new ByteArrayOutputStream();
+            final PrintStream stream = new PrintStream(output, false, StandardCharsets.UTF_8);
+            final int exitCode = PerigeeCommand.execute(
+                new Terminal(InputStream.nullInputStream(), stream, stream, terminal.shutdownSignal()), args);
+            return output.toString(StandardCharsets.UTF_8) + "exit code " + exitCode + "\n";
+        });
+    }
+}
