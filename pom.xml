@@ -47,6 +47,7 @@
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.10.1</asm.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>3.2.4</jackson.version>
     <config.version>1.4.9</config.version>
@@ -110,6 +111,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm</artifactId>
+        <version>${asm.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -41,7 +41,7 @@ final class SimulatedFile implements StorageFile
     public void write(final long position, final ByteBuffer source)
     {
         checkAlive();
-        storageIo.onWrite(node.unallocatedBytes((int)position, source.remaining()), path);
+        storageIo.onWrite(source.remaining(), node.unallocatedBytes((int)position, source.remaining()), path);
         node.write((int)position, source);
     }
 

@@ -27,6 +27,7 @@ public class SimulatedStorageIo implements StorageIo
     private long capacityBytes = Long.MAX_VALUE;
     private long usedBytes;
     private long writeCount;
+    private long writtenBytes;
     private long forceCount;
     private long directoryForceCount;
     private long forcesUntilFailure;
@@ -113,11 +114,7 @@ public class SimulatedStorageIo implements StorageIo
         return copy;
     }
 
-    /**
-     * All files.
-     *
-     * @return paths, sorted.
-     */
+    /** All files, sorted. */
     public List<Path> files()
     {
         return entries.keySet().stream().filter((path) -> !entries.get(path).isDirectory()).toList();
@@ -236,6 +233,11 @@ public class SimulatedStorageIo implements StorageIo
     public long writeCount()
     {
         return writeCount;
+    }
+
+    public long writtenBytes()
+    {
+        return writtenBytes;
     }
 
     /** Number of calls of {@link StorageFile#force}. */
@@ -420,7 +422,7 @@ public class SimulatedStorageIo implements StorageIo
         return generation;
     }
 
-    void onWrite(final long newlyAllocatedBytes, final Path file)
+    void onWrite(final int lengthBytes, final long newlyAllocatedBytes, final Path file)
     {
         if (newlyAllocatedBytes > capacityBytes - usedBytes)
         {
@@ -428,6 +430,7 @@ public class SimulatedStorageIo implements StorageIo
         }
         usedBytes += newlyAllocatedBytes;
         writeCount++;
+        writtenBytes += lengthBytes;
         rememberMapped();
     }
 
@@ -448,7 +451,7 @@ public class SimulatedStorageIo implements StorageIo
         return node;
     }
 
-    private void rememberMapped()
+    protected void rememberMapped()
     {
         entries.values().forEach(SimulatedNode::rememberMapped);
     }
