@@ -32,6 +32,10 @@
       <artifactId>disruptor</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.perigee</groupId>
       <artifactId>perigee-journal</artifactId>
       <version>${project.version}</version>

@@ -2,8 +2,8 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="10"
-                   semanticVersion="0.10"
+                   version="11"
+                   semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
   <types>
@@ -37,6 +37,7 @@
     <field name="sessionTimeoutMs" id="5" type="int32" description="Silence after which either side ends the session"/>
     <field name="previousSessionId" id="8" type="int64" sinceVersion="2" description="Session that the client had on this lane before, 0 if none"/>
     <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
+    <field name="traces" id="40" type="int32" sinceVersion="11" description="1: the client answers Trace"/>
     <data name="clientId" id="6" type="text"/>
     <data name="clientVersion" id="7" type="text"/>
   </sbe:message>
@@ -56,6 +57,7 @@
     <field name="brokerId" id="20" type="int32" sinceVersion="9" description="0 for a master"/>
     <field name="memberCount" id="30" type="int32" sinceVersion="10" description="Of the Raft group; 0 without one"/>
     <field name="leaderId" id="31" type="int32" sinceVersion="10" description="Member that leads it; 0 if none is known"/>
+    <field name="traceInterval" id="40" type="int32" sinceVersion="11" description="A producer sends Trace before one in this many sends; 0: never"/>
     <data name="brokerName" id="9" type="text"/>
     <data name="explanation" id="10" type="text"/>
   </sbe:message>
@@ -673,5 +675,35 @@
     </group>
     <data name="members" id="15" type="text" description="ID=HOST:PORT, with /learner if it is one, separated by commas"/>
     <data name="explanation" id="16" type="text" description="Of a refusal"/>
+  </sbe:message>
+
+  <!-- Latency by stage. -->
+  <sbe:message name="Trace" id="100" sinceVersion="11" description="Times of a sampled message, in ns on the monotonic clock of the side that has read them">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="position" id="3" type="int64" description="Of the message; 0 on the request lane"/>
+    <field name="sentNs" id="4" type="int64" description="When the producer or broker has written this frame; a consumer returns the value"/>
+    <field name="receivedNs" id="5" type="int64" description="When the consumer has read the broker's frame"/>
+    <field name="handledNs" id="6" type="int64" description="When its handler has returned from the message"/>
+  </sbe:message>
+
+  <sbe:message name="LatencyQuery" id="101" sinceVersion="11" description="Requests a part of the histogram of a stage; answered by LatencyReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="fromNs" id="3" type="int64" description="Lowest latency of the part"/>
+    <field name="stage" id="4" type="int32" description="Counted from 0"/>
+  </sbe:message>
+
+  <sbe:message name="LatencyReply" id="102" sinceVersion="11" description="Samples of a stage since the start of the broker">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="nextNs" id="4" type="int64" description="Start of the next part; 0 after the last one"/>
+    <field name="stageCount" id="5" type="int32" description="0 if the broker takes no samples"/>
+    <group name="buckets" id="6" dimensionType="groupSizeEncoding">
+      <field name="latencyNs" id="7" type="int64"/>
+      <field name="samples" id="8" type="int64"/>
+    </group>
+    <data name="stageName" id="9" type="text" description="Empty if there is no such stage"/>
   </sbe:message>
 </sbe:messageSchema>

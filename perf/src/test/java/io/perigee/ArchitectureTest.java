@@ -135,6 +135,7 @@ class ArchitectureTest
             .layer("checkpoint").definedBy("io.perigee.broker.checkpoint")
             .layer("session").definedBy("io.perigee.broker.session")
             .layer("metadata").definedBy("io.perigee.broker.metadata")
+            .layer("latency").definedBy("io.perigee.broker.latency")
             .layer("delay").definedBy("io.perigee.broker.delay")
             .whereLayer("broker").mayNotBeAccessedByAnyLayer()
             .whereLayer("request").mayOnlyBeAccessedByLayers("broker")
@@ -146,6 +147,7 @@ class ArchitectureTest
             .whereLayer("session").mayOnlyBeAccessedByLayers("broker", "request", "delivery", "search", "replication")
             .whereLayer("metadata").mayOnlyBeAccessedByLayers(
                 "broker", "request", "append", "delivery", "search", "checkpoint")
+            .whereLayer("latency").mayNotAccessAnyLayer()
             .whereLayer("delay").mayOnlyBeAccessedByLayers("broker", "request", "checkpoint", "metadata"));
     }
 

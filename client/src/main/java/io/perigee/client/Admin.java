@@ -272,6 +272,13 @@ public interface Admin extends AutoCloseable
     String protocolVersion();
 
     /**
+     * The latency of sampled messages by stage, since the start of the broker.
+     *
+     * @return the stages in the order of the pipeline; none if the broker takes no samples.
+     */
+    List<StageLatency> stageLatencies();
+
+    /**
      * Search for messages by a key.
      *
      * @param key              one of the keys that the producer gave.

@@ -110,6 +110,10 @@ public final class FrameGuard
         texts(MemberRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.BLOCK_LENGTH, 1);
         texts(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.BLOCK_LENGTH, 2);
         group(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.ElectionsDecoder.sbeBlockLength(), 0);
+        texts(TraceDecoder.TEMPLATE_ID, TraceDecoder.BLOCK_LENGTH, 0);
+        texts(LatencyQueryDecoder.TEMPLATE_ID, LatencyQueryDecoder.BLOCK_LENGTH, 0);
+        texts(LatencyReplyDecoder.TEMPLATE_ID, LatencyReplyDecoder.BLOCK_LENGTH, 1);
+        group(LatencyReplyDecoder.TEMPLATE_ID, LatencyReplyDecoder.BucketsDecoder.sbeBlockLength(), 0);
 
         texts(RouteQueryDecoder.TEMPLATE_ID, RouteQueryDecoder.BLOCK_LENGTH, 1);
         texts(RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.BLOCK_LENGTH, 0);
@@ -122,6 +126,8 @@ public final class FrameGuard
         texts(IdentityReplyDecoder.TEMPLATE_ID, IdentityReplyDecoder.BLOCK_LENGTH, 0);
         texts(ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, 1);
 
+        grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
+        grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());
         grown(10, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.memberCountEncodingOffset());
         grown(10, SendAckDecoder.TEMPLATE_ID, SendAckDecoder.levelEncodingOffset());

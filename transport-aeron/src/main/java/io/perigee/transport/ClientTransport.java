@@ -14,6 +14,12 @@ public interface ClientTransport extends AutoCloseable
      */
     ClientLink connect(BrokerAddress address, Lane lane);
 
+    /** False if a broker is known to run on another host, so that its monotonic clock is not that of the client. */
+    default boolean mayShareClock(final BrokerAddress address)
+    {
+        return true;
+    }
+
     /**
      * Release everything, with all links.
      */

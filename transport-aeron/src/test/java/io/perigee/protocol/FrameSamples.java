@@ -178,6 +178,11 @@ final class FrameSamples
         final MemberReplyEncoder member = begin(new MemberReplyEncoder());
         member.electionsCount(1).next();
         add(member.members("1=a:1").explanation("none"), new MemberReplyDecoder());
+        add(begin(new TraceEncoder()), new TraceDecoder());
+        add(begin(new LatencyQueryEncoder()), new LatencyQueryDecoder());
+        final LatencyReplyEncoder latency = begin(new LatencyReplyEncoder());
+        latency.bucketsCount(1).next();
+        add(latency.stageName("sent"), new LatencyReplyDecoder());
     }
 
     private void addNameServerFrames()

@@ -10,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
+import io.perigee.protocol.LatencyQueryEncoder;
 import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
 import io.perigee.protocol.ReplicaRequestEncoder;
@@ -154,5 +155,13 @@ final class AdminProxy extends RequestProxy
 
         return () -> search(
             kind, topicId, 0, key, beginTimestampMs, endTimestampMs, 0, Math.min(maxCount, Admin.MAX_FOUND));
+    }
+
+    long latencyQuery(final int stage, final long fromNs)
+    {
+        return write(new LatencyQueryEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .fromNs(fromNs)
+            .stage(stage)
+            .encodedLength());
     }
 }

@@ -9,6 +9,7 @@ import io.perigee.client.MessageLocation;
 import io.perigee.client.Names;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
+import io.perigee.client.StageLatency;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -37,6 +38,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 import static io.perigee.client.ClientContext.ADMIN_TOKEN;
+import static io.perigee.client.admin.PendingRequest.check;
 
 /**
  * Administers one broker. Requests that were not answered when a session is lost are written again in the next one: all
@@ -245,6 +247,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public void requireSlaves(final int count)
     {
         await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)), count + " slaves");
+    }
+
+    @Override
+    public List<StageLatency> stageLatencies()
+    {
+        return LatencyRequests.collect(requests, (writer) -> awaitDone(add(writer)));
     }
 
     @Override
@@ -480,17 +488,6 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
                 deadline.check(connection.fault(), connection.explanation());
                 deadline.idle(workCount);
             }
-        }
-
-        return request;
-    }
-
-    static PendingRequest check(final PendingRequest request, final String detail)
-    {
-        if (ErrorCode.OK != request.status())
-        {
-            throw new PerigeeException(
-                request.status(), request.explanation().isEmpty() ? detail : request.explanation());
         }
 
         return request;

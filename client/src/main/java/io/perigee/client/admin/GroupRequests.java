@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import static io.perigee.client.admin.PendingRequest.check;
+
 /**
  * Describes and resets consumer groups, with as many requests as that takes.
  */
@@ -40,7 +42,7 @@ final class GroupRequests
             groupCount = first.groupCount();
             if (ErrorCode.GROUP_NOT_FOUND != first.status())
             {
-                groups.add(complete(BrokerAdmin.check(first, "group id " + groupId)));
+                groups.add(complete(check(first, "group id " + groupId)));
             }
         }
 
@@ -49,14 +51,14 @@ final class GroupRequests
 
     Group describe(final String group)
     {
-        return complete(BrokerAdmin.check(send(group, 0, 0), group));
+        return complete(check(send(group, 0, 0), group));
     }
 
     /** Id of a group, 0 if there is none of that name. */
     int id(final String group)
     {
         final String name = Names.checkGroup(group);
-        return BrokerAdmin.check(sender.apply(() -> requests.groupDescribe(name)), group).groupId();
+        return check(sender.apply(() -> requests.groupDescribe(name)), group).groupId();
     }
 
     /** Move a group in all queues of a topic. */
@@ -70,7 +72,7 @@ final class GroupRequests
         for (int i = 0; i < queueOffsets.length; i++)
         {
             final int queueId = i;
-            BrokerAdmin.check(
+            check(
                 sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets[queueId],
                     queueId == queueOffsets.length - 1)), topic.name() + "/" + queueId);
         }
@@ -82,7 +84,7 @@ final class GroupRequests
         PendingRequest last = first;
         while (rows.size() < last.rowCount() && !last.groupRows().isEmpty())
         {
-            last = BrokerAdmin.check(send("", first.groupId(), rows.size()), first.groupName());
+            last = check(send("", first.groupId(), rows.size()), first.groupName());
             rows.addAll(last.groupRows());
         }
         return new Group(

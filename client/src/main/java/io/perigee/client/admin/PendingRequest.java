@@ -3,9 +3,11 @@ package io.perigee.client.admin;
 import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.MessageLocation;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
+import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageQueryReplyDecoder;
@@ -43,6 +45,7 @@ final class PendingRequest implements AdminRequest
     private Admin.Backlog backlog;
     private Admin.Replica replica;
     private MemberState member;
+    private LatencyRequests.Part latency;
 
     /**
      * @param writer writes the request, and returns its sequence, or a negative transport result.
@@ -50,6 +53,18 @@ final class PendingRequest implements AdminRequest
     PendingRequest(final LongSupplier writer)
     {
         this.writer = writer;
+    }
+
+    /** Return a request that has succeeded, or throw its error. */
+    static PendingRequest check(final PendingRequest request, final String detail)
+    {
+        if (ErrorCode.OK != request.status())
+        {
+            throw new PerigeeException(
+                request.status(), request.explanation().isEmpty() ? detail : request.explanation());
+        }
+
+        return request;
     }
 
     @Override
@@ -236,6 +251,17 @@ final class PendingRequest implements AdminRequest
     {
         member = MemberState.decode(reply);
         onDone(ErrorCode.of(reply.status()), reply.explanation());
+    }
+
+    LatencyRequests.Part latency()
+    {
+        return latency;
+    }
+
+    void onLatency(final LatencyReplyDecoder reply)
+    {
+        latency = LatencyRequests.Part.decode(reply);
+        onDone(ErrorCode.OK, "");
     }
 
     void onReplica(final ReplicaReplyDecoder reply)

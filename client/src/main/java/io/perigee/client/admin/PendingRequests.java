@@ -5,6 +5,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
@@ -113,6 +114,12 @@ final class PendingRequests
                 final MemberReplyDecoder reply =
                     new MemberReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(reply.requestSequence()).onMember(reply);
+            }
+            case LatencyReplyDecoder.TEMPLATE_ID ->
+            {
+                final LatencyReplyDecoder reply =
+                    new LatencyReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+                find(reply.requestSequence()).onLatency(reply);
             }
             case ErrorReplyDecoder.TEMPLATE_ID ->
             {

@@ -87,6 +87,7 @@ final class SendProxy
     {
         final int length = (int)message.payloadLength();
         final int sliceLength = Math.min(length, maxSliceLength());
+        session.tracer().beforeSend();
         final long sequence = session.claim(SEND_OVERHEAD + sliceLength);
         if (sequence > 0)
         {
@@ -118,6 +119,7 @@ final class SendProxy
     /** Write everything but the body, and leave the claim open. */
     long claim(final int topicId, final OutgoingMessage header, final int length)
     {
+        session.tracer().beforeSend();
         final long sequence = session.claim(SEND_OVERHEAD + length);
         if (sequence > 0)
         {
@@ -179,6 +181,7 @@ final class SendProxy
     {
         final int length = batch.lengthBytes();
         final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - BATCH_OVERHEAD);
+        session.tracer().beforeSend();
         final long sequence = session.claim(BATCH_OVERHEAD + sliceLength);
         if (sequence > 0)
         {

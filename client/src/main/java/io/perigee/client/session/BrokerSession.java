@@ -52,6 +52,7 @@ public final class BrokerSession
     private final ClientContext context;
     private final Lane lane;
     private final SessionHandshake handshake;
+    private final SessionTracer tracer;
     private final long keepAliveIntervalNs;
     private final SessionFrameHandler handler;
     private final FrameHandler onFrame = this::onFrame;
@@ -81,6 +82,7 @@ public final class BrokerSession
         this.context = context;
         this.lane = lane;
         this.handshake = new SessionHandshake(context, lane);
+        this.tracer = new SessionTracer(this, context.nanoClock());
         this.keepAliveIntervalNs = context.get(KEEP_ALIVE_INTERVAL);
         this.handler = handler;
     }
@@ -90,6 +92,7 @@ public final class BrokerSession
     {
         link = context.transport().connect(address, lane);
         handshake.begin();
+        tracer.sharesClock = context.transport().mayShareClock(address);
         sessionId = 0;
         nextOutSequence = 1;
         nextInSequence = 1;
@@ -257,6 +260,16 @@ public final class BrokerSession
         return handshake;
     }
 
+    public SessionTracer tracer()
+    {
+        return tracer;
+    }
+
+    long pollTimeNs()
+    {
+        return pollTimeNs;
+    }
+
     /** Longest frame, 0 without an open session. */
     public int maxFrameLengthBytes()
     {
@@ -267,6 +280,7 @@ public final class BrokerSession
     void adopt(final BrokerSession other)
     {
         handshake.adopt(other.handshake);
+        tracer.sharesClock = other.tracer.sharesClock;
         link = other.link;
         sessionId = other.sessionId;
         nextOutSequence = other.nextOutSequence;

@@ -41,6 +41,7 @@ public final class SessionHandshake
     private int brokerId;
     private int memberCount;
     private int leaderId;
+    private int traceInterval;
     private boolean isStandby;
     private long timeoutNs;
     private int maxInFlight;
@@ -86,6 +87,7 @@ public final class SessionHandshake
             .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(context.get(SESSION_TIMEOUT)))
             .previousSessionId(previousSessionId)
             .standby(isStandby ? 1 : 0)
+            .traces(1)
             .clientId(context.get(CLIENT_ID))
             .clientVersion(CLIENT_VERSION);
         link.commit();
@@ -214,6 +216,12 @@ public final class SessionHandshake
         memberCount = notice.memberCount();
     }
 
+    /** Sends for each one whose latency the broker measures; 0 for none. */
+    int traceInterval()
+    {
+        return traceInterval;
+    }
+
     /** Of the broker's Raft group; 0 without one. */
     int memberCount()
     {
@@ -236,6 +244,7 @@ public final class SessionHandshake
         brokerId = other.brokerId;
         schemaVersion = other.schemaVersion;
         memberCount = other.memberCount;
+        traceInterval = other.traceInterval;
         maxInFlight = other.maxInFlight;
         maxMessageLengthBytes = other.maxMessageLengthBytes;
         maxAttributesLengthBytes = other.maxAttributesLengthBytes;
@@ -255,6 +264,7 @@ public final class SessionHandshake
         schemaVersion = headerDecoder.version();
         memberCount = Math.max(0, replyDecoder.memberCount());
         leaderId = Math.max(0, replyDecoder.leaderId());
+        traceInterval = Math.max(0, replyDecoder.traceInterval());
         maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), Math.max(1, replyDecoder.maxInFlight()));
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));

@@ -15,6 +15,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.TraceDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
@@ -168,6 +169,10 @@ final class DeliverySession implements SessionFrameHandler
             case PullEndDecoder.TEMPLATE_ID:
                 endDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 onPullEnd();
+                break;
+
+            case TraceDecoder.TEMPLATE_ID:
+                session.tracer().onTrace(buffer, offset);
                 break;
 
             case ErrorReplyDecoder.TEMPLATE_ID:
@@ -333,6 +338,7 @@ final class DeliverySession implements SessionFrameHandler
         }
 
         delivered++;
+        session.tracer().onHandled(view.position());
         if (subscription.returnsCredit())
         {
             queue.pull().onKept(length);

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.journal.log.LogFlusher;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -30,6 +31,7 @@ public final class Flusher implements Duty
     private final Position append;
     private final Position durable;
     private final AtomicCounter forces;
+    private final LatencyTracer tracer;
     private final boolean isSync;
     private final long intervalNs;
     private final long urgentLength;
@@ -45,6 +47,7 @@ public final class Flusher implements Duty
         this.append = positions.append();
         this.durable = positions.durable();
         this.forces = ctx.counters().forces();
+        this.tracer = ctx.tracer();
         this.isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         this.intervalNs = ctx.get(FLUSH_INTERVAL);
         this.urgentLength = ctx.journal().get(SEGMENT_LENGTH) / URGENT_DIVISOR;
@@ -84,6 +87,7 @@ public final class Flusher implements Duty
         }
         nextFlushNs = nowNs + intervalNs;
         logFlusher.force(appendPosition);
+        tracer.onDurable(appendPosition);
         durable.set(appendPosition);
         forces.increment();
         return 1;

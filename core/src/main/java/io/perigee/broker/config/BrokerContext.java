@@ -1,6 +1,7 @@
 package io.perigee.broker.config;
 
 import io.perigee.broker.Broker;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
@@ -101,6 +102,9 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> AUTO_CREATE_QUEUES = count(
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");
+    public static final Setting<Integer> TRACE_INTERVAL = count(
+        "perigee.broker.trace.interval", 127, 0, 1_000_000,
+        "The latency of one in this many messages is measured at each stage; 0 measures none.");
     public static final Setting<String> ADMIN_TOKEN = secret(
         "perigee.broker.admin.token",
         "Token that clients on other hosts need to change topics, groups and brokers; without one they cannot.");
@@ -174,6 +178,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     private Consumer<ErrorCode> terminationHook;
     private BrokerCounters counters;
     private BrokerPositions positions;
+    private LatencyTracer tracer;
     private ReplicaState replica;
     private StoredRole storedRole;
     private MasterAccess masterAccess;
@@ -215,6 +220,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         sessionIds.set(get(INCARNATION) << 20);
         counters = new BrokerCounters(counterFactory);
         positions = new BrokerPositions(counterFactory);
+        tracer = new LatencyTracer(nanoClock);
 
         return this;
     }
@@ -406,6 +412,11 @@ public final class BrokerContext extends Settings<BrokerContext>
     public BrokerPositions positions()
     {
         return positions;
+    }
+
+    public LatencyTracer tracer()
+    {
+        return tracer;
     }
 
     public ReplicaState replica()

@@ -3,6 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.Term;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.session.SessionPublisher;
@@ -16,6 +17,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullStopDecoder;
+import io.perigee.protocol.TraceDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
@@ -37,6 +39,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final CreditDecoder creditDecoder = new CreditDecoder();
     private final PullDecoder pullDecoder = new PullDecoder();
     private final PullStopDecoder stopDecoder = new PullStopDecoder();
+    private final TraceDecoder trace = new TraceDecoder();
+    private final LatencyTracer tracer;
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
@@ -70,6 +74,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.pullAdapter = new PullAdapter(ctx, topics, log);
         this.prefetcher = new Prefetcher(ctx, singlePrefetches, prefetches, log.newReader(), hotTail);
         this.shipper = shipper;
+        this.tracer = ctx.tracer();
         this.positions = ctx.positions();
         this.term = positions.term();
         this.maxPulls = ctx.get(MAX_PULLS);
@@ -172,6 +177,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 }
                 break;
 
+            case TraceDecoder.TEMPLATE_ID:
+                trace.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                if (session.isTraced)
+                {
+                    tracer.onHandled(trace.sentNs(), trace.receivedNs(), trace.handledNs());
+                }
+                break;
+
             default:
                 final ErrorCode status = shipper.onFrame(session, templateId, buffer, offset);
                 if (ErrorCode.OK != status)
@@ -211,6 +224,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             return;
         }
         final PullSession pull = pullAdapter.open(session, pullDecoder, count >= maxPulls);
+        pull.nextSample = tracer.dispatchedCount();
         session.pulls.put(pull.id(), pull);
         pulls.add(pull, nowNs());
     }

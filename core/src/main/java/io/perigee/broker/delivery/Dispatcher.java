@@ -3,6 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.PlainMessages;
 import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
@@ -30,6 +31,7 @@ public final class Dispatcher implements Duty
     private final ReplicaState replica;
     private final Position dispatch;
     private final PlainMessages plainMessages;
+    private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
     private long batch;
     private boolean isRecordPending;
@@ -50,6 +52,7 @@ public final class Dispatcher implements Duty
         this.replica = ctx.replica();
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
+        this.tracer = ctx.tracer();
         plainPosition = startPosition;
         plainMessages.set(plainPosition, lastPosition);
         reader.seek(startPosition);
@@ -82,6 +85,7 @@ public final class Dispatcher implements Duty
         dispatch.set(isRecordPending ? reader.position() : reader.cursor());
         if (workCount > 0)
         {
+            tracer.onDispatched(dispatch.get());
             wakePassedQueues();
         }
 

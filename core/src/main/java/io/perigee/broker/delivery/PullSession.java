@@ -58,6 +58,8 @@ final class PullSession
     long damagedPosition = NULL_POSITION;
     /** Place in the {@link LongPolls} of its queue. */
     int longPollIndex;
+    /** Number of the first latency sample that counts for it: older ones have not waited for delivery. */
+    long nextSample;
 
     /** Whether the catch-up reader serves it, not the tail reader. */
     boolean isCatchingUp = true;

@@ -3,6 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.journal.JournalContext;
@@ -14,6 +15,7 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.PullEndEncoder;
 import io.perigee.protocol.RecordPartEncoder;
 import io.perigee.protocol.RecordsEncoder;
+import io.perigee.protocol.TraceEncoder;
 import io.perigee.transport.Link;
 import org.agrona.MutableDirectBuffer;
 
@@ -41,11 +43,13 @@ final class RecordPublisher
     private final LogShipper shipper;
     private final ReplicaState replica;
     private final BrokerPositions positions;
+    private final LatencyTracer tracer;
     private final long segmentMask;
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final RecordsEncoder recordsEncoder = new RecordsEncoder();
     private final RecordPartEncoder partEncoder = new RecordPartEncoder();
     private final PullEndEncoder endEncoder = new PullEndEncoder();
+    private final TraceEncoder traceEncoder = new TraceEncoder();
     private final long[] slicePositions = new long[MAX_SLICES];
     private final int[] sliceLengths = new int[MAX_SLICES];
     private int sliceCount;
@@ -64,6 +68,7 @@ final class RecordPublisher
         this.shipper = shipper;
         this.replica = ctx.replica();
         this.positions = ctx.positions();
+        this.tracer = ctx.tracer();
         this.segmentMask = ctx.journal().get(JournalContext.SEGMENT_LENGTH) - 1;
     }
 
@@ -152,6 +157,10 @@ final class RecordPublisher
      */
     boolean send(final long nextOffset, final long maxOffset)
     {
+        if (recordCount > 0)
+        {
+            trace();
+        }
         if (totalLength > maxLength)
         {
             pull.nextOffset = nextOffset - 1;
@@ -243,6 +252,34 @@ final class RecordPublisher
     void release()
     {
         reader.release();
+    }
+
+    /** Measure the first sample in the frame. The consumer gets its position first, and returns its own times. */
+    private void trace()
+    {
+        final long sample = tracer.find(pull.nextSample, pull.queue().topicId(), pull.queue().queueId(),
+            slicePositions[0], slicePositions[sliceCount - 1] + sliceLengths[sliceCount - 1]);
+        final DeliverySession session = pull.session();
+        if (LatencyTracer.NONE == sample ||
+            session.isTraced && !claim(session, MessageHeaderEncoder.ENCODED_LENGTH + TraceEncoder.BLOCK_LENGTH))
+        {
+            return;
+        }
+
+        pull.nextSample = sample + 1;
+        final long sentNs = tracer.onSent(sample);
+        if (session.isTraced)
+        {
+            final Link link = session.link();
+            traceEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+                .sessionId(session.id)
+                .sequence(session.nextSendSequence++)
+                .position(tracer.position(sample))
+                .sentNs(sentNs)
+                .receivedNs(0)
+                .handledNs(0);
+            link.commit();
+        }
     }
 
     /** A slave never lets a client skip messages: its master may have them. */

@@ -29,6 +29,9 @@ public final class BrokerEvent
     int topicId;
     int queueId;
     int userFlag;
+    /** Whether the latency of the message is measured, and when it was received then. */
+    boolean isSampled;
+    long receivedNs;
 
     /** Where the payload lies in the slab, if it is not in {@link #largePayload}. */
     long slabPosition;
@@ -84,7 +87,7 @@ public final class BrokerEvent
     long endPosition;
     /** Position of the first record. */
     long position;
-    /** Queue offset of the first record, or the offset that was asked for. */
+    /** Queue offset of the first record, the offset that was asked for, or the lowest latency that was. */
     long queueOffset;
     int recordLength;
     int status;
@@ -111,6 +114,7 @@ public final class BrokerEvent
     {
         session = newSession;
         kind = null;
+        isSampled = false;
         requestSequence = 0;
         largePayload = null;
         payloadLength = 0;

@@ -48,5 +48,7 @@ enum EventKind
     /** Query or change the Raft group. */
     MEMBER,
     /** Search for messages. */
-    MESSAGE_QUERY
+    MESSAGE_QUERY,
+    /** A part of a stage's histogram is requested; the stage stands in the place of the queue id. */
+    LATENCY_QUERY
 }

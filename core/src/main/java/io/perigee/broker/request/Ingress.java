@@ -1,16 +1,21 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.TraceSampler;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayDeque;
@@ -33,6 +38,12 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private final AtomicCounter ringFull;
     private final AtomicCounter sessionCount;
     private final int maxInFlight;
+    private final NanoClock clock;
+    private final LatencyTracer tracer;
+    private final int traceInterval;
+    private final TraceSampler sampler = new TraceSampler();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final TraceDecoder trace = new TraceDecoder();
     private final ArrayDeque<ClientSession> closing = new ArrayDeque<>();
     /** Time without the pauses of this process, which are no fault of the senders of large messages. */
     private long servedNs;
@@ -52,6 +63,9 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         this.ringFull = ctx.counters().ringFull();
         this.sessionCount = ctx.counters().sessions();
         this.maxInFlight = ctx.get(MAX_IN_FLIGHT);
+        this.clock = ctx.nanoClock();
+        this.tracer = ctx.tracer();
+        this.traceInterval = ctx.get(BrokerContext.TRACE_INTERVAL);
     }
 
     @Override
@@ -128,6 +142,15 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         {
             return FrameAction.ABORT;
         }
+        if (TraceDecoder.TEMPLATE_ID == templateId)
+        {
+            // It has waited for room as long as the message after it.
+            if (session.isTraced)
+            {
+                tracer.onReceived(trace.wrapAndApplyHeader(buffer, offset, header).sentNs());
+            }
+            return FrameAction.CONTINUE;
+        }
 
         final BrokerEvent event = claim(session);
         event.requestSequence = session.nextReceiveSequence;
@@ -149,6 +172,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
         else if (null != event.kind)
         {
+            event.isSampled = event.isSend() && !event.isRepeated && sampler.isSampled(traceInterval, nowNs());
+            event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
             session.claimed++;
             ring.publish();
         }

@@ -8,6 +8,7 @@ import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.config.Term;
+import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
@@ -38,6 +39,7 @@ public final class LogSequencer implements Duty
     private final FlushGate flushGate;
     private final BrokerPositions positions;
     private final ReplicaState replica;
+    private final LatencyTracer tracer;
     private final Position append;
     private final Position durable;
     private final Position commit;
@@ -72,6 +74,7 @@ public final class LogSequencer implements Duty
         this.flushGate = flushGate;
         this.positions = ctx.positions();
         this.replica = ctx.replica();
+        this.tracer = ctx.tracer();
         this.append = positions.append();
         this.durable = positions.durable();
         this.commit = positions.commit();
@@ -163,6 +166,7 @@ public final class LogSequencer implements Duty
         }
 
         uncommitted.apply(position);
+        tracer.onCommitted(position);
         commit.set(position);
 
         return 1;
@@ -278,6 +282,7 @@ public final class LogSequencer implements Duty
                     workCount += MessageAppender.UNFINISHED == result ? 1 : 0;
                     break;
                 }
+                trace(event);
             }
             else if (!answer(event))
             {
@@ -289,6 +294,14 @@ public final class LogSequencer implements Duty
         }
 
         return workCount;
+    }
+
+    private void trace(final BrokerEvent event)
+    {
+        if (event.isSampled && ErrorCode.OK.status() == event.status)
+        {
+            tracer.onAppended(event.receivedNs, event.topicId, event.queueId, event.position, event.endPosition);
+        }
     }
 
     /** Messages that wait for slaves may fill half of the tail window. */
@@ -347,7 +360,7 @@ public final class LogSequencer implements Duty
 
         event.round = switch (event.kind)
         {
-            case CLOSE, OFFSET_COMMIT, REPLICA, MEMBER -> 0;
+            case CLOSE, OFFSET_COMMIT, REPLICA, MEMBER, LATENCY_QUERY -> 0;
             default -> leadership.requestRound();
         };
 
@@ -397,6 +410,7 @@ public final class LogSequencer implements Duty
         }
         publish();
         term.end(commit.get());
+        tracer.onTermEnd();
     }
 
     private int cut()

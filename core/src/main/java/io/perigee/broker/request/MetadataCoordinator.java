@@ -86,7 +86,7 @@ public final class MetadataCoordinator
     {
         final boolean isServed = switch (event.kind)
         {
-            case TOPIC_DESCRIBE, GROUP_DESCRIBE, OFFSET_QUERY, MESSAGE_QUERY -> true;
+            case TOPIC_DESCRIBE, GROUP_DESCRIBE, OFFSET_QUERY, MESSAGE_QUERY, LATENCY_QUERY -> true;
             case REPLICA, MEMBER -> ReplicaAction.QUERY == event.action;
             case BROKER_ALTER -> event.permission < 0;
             default -> false;

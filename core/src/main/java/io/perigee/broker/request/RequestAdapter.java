@@ -11,6 +11,7 @@ import io.perigee.protocol.GroupDescribeDecoder;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.GroupPollDecoder;
 import io.perigee.protocol.GroupQueryDecoder;
+import io.perigee.protocol.LatencyQueryDecoder;
 import io.perigee.protocol.LeaseRequestDecoder;
 import io.perigee.protocol.MemberRequestDecoder;
 import io.perigee.protocol.MemberState;
@@ -55,6 +56,7 @@ public final class RequestAdapter
     private final MessageQueryDecoder messageQuery = new MessageQueryDecoder();
     private final ReplicaRequestDecoder replica = new ReplicaRequestDecoder();
     private final AuthorizeDecoder authorize = new AuthorizeDecoder();
+    private final LatencyQueryDecoder latency = new LatencyQueryDecoder();
     private final SearchRequestPool searchRequests;
     private final Authorization authorization;
 
@@ -103,6 +105,7 @@ public final class RequestAdapter
             case ReplicaRequestDecoder.TEMPLATE_ID -> read(event, replica.wrapAndApplyHeader(buffer, offset, header));
             case MemberRequestDecoder.TEMPLATE_ID ->
                 read(event, new MemberRequestDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case LatencyQueryDecoder.TEMPLATE_ID -> read(event, latency.wrapAndApplyHeader(buffer, offset, header));
             case AuthorizeDecoder.TEMPLATE_ID -> authorization.onToken(
                 event.session, authorize.wrapAndApplyHeader(buffer, offset, header).token());
             default ->
@@ -284,6 +287,13 @@ public final class RequestAdapter
         event.kind = EventKind.REPLICA;
         event.action = request.action();
         event.requiredSlaves = request.requiredSlaves();
+    }
+
+    private static void read(final BrokerEvent event, final LatencyQueryDecoder query)
+    {
+        event.kind = EventKind.LATENCY_QUERY;
+        event.queueId = query.stage();
+        event.queueOffset = Math.max(0, query.fromNs());
     }
 
     private static void read(final BrokerEvent event, final MemberRequestDecoder request)

@@ -2,12 +2,15 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.latency.Stage;
+import io.perigee.broker.latency.StageHistogram;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.GroupInfoEncoder;
 import io.perigee.protocol.GroupMembersEncoder;
 import io.perigee.protocol.GroupReplyEncoder;
+import io.perigee.protocol.LatencyReplyEncoder;
 import io.perigee.protocol.LeaseReplyEncoder;
 import io.perigee.protocol.MemberReplyEncoder;
 import io.perigee.protocol.MemberState;
@@ -42,6 +45,10 @@ public final class ResponsePublisher
     private static final int MAX_SHOWN_LENGTH = 150;
     /** Of a character in UTF-8. */
     private static final int MAX_CHARACTER_LENGTH = 3;
+    private static final Stage[] STAGES = Stage.values();
+    /** Buckets of a histogram that fit a frame, and those that are read for it, because empty ones take time, too. */
+    private static final int MAX_BUCKETS = 56;
+    private static final int MAX_READ_BUCKETS = 512;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendAckEncoder sendAckEncoder = new SendAckEncoder();
@@ -53,6 +60,7 @@ public final class ResponsePublisher
     private final OffsetReplyEncoder offsetReplyEncoder = new OffsetReplyEncoder();
     private final MessageQueryReplyEncoder messageQueryReplyEncoder = new MessageQueryReplyEncoder();
     private final ReplicaReplyEncoder replicaReplyEncoder = new ReplicaReplyEncoder();
+    private final LatencyReplyEncoder latencyReplyEncoder = new LatencyReplyEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TEXT_FRAME_LENGTH]);
     private final TopicTable topics;
     private final AckLevel level;
@@ -197,6 +205,7 @@ public final class ResponsePublisher
             case TOPIC_CREATE, TOPIC_ALTER, TOPIC_DELETE, TOPIC_DESCRIBE, BROKER_ALTER -> topicReply(session, row);
             case REPLICA -> replicaReply(session, row);
             case MEMBER -> memberReply(session, row);
+            case LATENCY_QUERY -> latencyReply(session, row);
             case LEASE -> leaseReply(session, row);
             case GROUP_QUERY -> groupInfo(session, row);
             case GROUP_JOIN, GROUP_DELETE, GROUP_DESCRIBE, GROUP_POLL -> groupReply(session, row);
@@ -377,6 +386,47 @@ public final class ResponsePublisher
             .explanation(shortened(row.explanation));
 
         return offerScratch(session, reply.encodedLength());
+    }
+
+    private boolean latencyReply(final ClientSession session, final Reply row)
+    {
+        final int stageCount = ctx.get(BrokerContext.TRACE_INTERVAL) > 0 ? STAGES.length : 0;
+        final Stage stage = row.queueId >= 0 && row.queueId < stageCount ? STAGES[row.queueId] : null;
+        final LatencyReplyEncoder.BucketsEncoder buckets = latencyReplyEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .requestSequence(row.requestSequence)
+            .stageCount(stageCount)
+            .bucketsCount(MAX_BUCKETS);
+        final long nextNs = null == stage ? 0 : putBuckets(buckets, ctx.tracer().histogram(stage), row.queueOffset);
+        buckets.resetCountToIndex();
+        latencyReplyEncoder.nextNs(nextNs).stageName(null == stage ? "" : stage.label());
+
+        return offerScratch(session, latencyReplyEncoder.encodedLength());
+    }
+
+    /** Returns the start of the next part, or 0. */
+    private static long putBuckets(
+        final LatencyReplyEncoder.BucketsEncoder buckets, final StageHistogram histogram, final long fromNs)
+    {
+        long latencyNs = fromNs;
+        for (int read = 0, count = 0; !histogram.isPastEnd(latencyNs); read++)
+        {
+            if (MAX_READ_BUCKETS == read || MAX_BUCKETS == count)
+            {
+                return latencyNs;
+            }
+            final long samples = histogram.samples(latencyNs);
+            if (samples > 0)
+            {
+                buckets.next().latencyNs(histogram.middle(latencyNs)).samples(samples);
+                count++;
+            }
+            latencyNs = histogram.next(latencyNs);
+        }
+
+        return 0;
     }
 
     private boolean offerScratch(final ClientSession session, final int bodyLength)

@@ -157,7 +157,8 @@ public final class SlaveSequencer implements Duty
     {
         return switch (event.kind)
         {
-            case CLOSE, TOPIC_DESCRIBE, GROUP_DESCRIBE, GROUP_QUERY, OFFSET_QUERY, MESSAGE_QUERY, REPLICA -> true;
+            case CLOSE, TOPIC_DESCRIBE, GROUP_DESCRIBE, GROUP_QUERY, OFFSET_QUERY, MESSAGE_QUERY, REPLICA,
+                LATENCY_QUERY -> true;
             case GROUP_JOIN, GROUP_POLL, LEASE, OFFSET_COMMIT ->
                 isMasterLost && term == event.session.term && !event.isDurable;
             case BROKER_ALTER -> event.permission < 0;

@@ -23,6 +23,8 @@ public abstract class Session
     long previousId;
     public int maxInFlight;
     long timeoutNs;
+    /** Whether both sides exchange Trace frames. */
+    public boolean isTraced;
 
     /** Receiver: sequence of the next frame. */
     public long nextReceiveSequence = 1;

@@ -72,6 +72,7 @@ public final class SessionPublisher
             .brokerId(session.term.isFollowing() ? ctx.replica().brokerId() : 0)
             .memberCount(ctx.replica().memberCount)
             .leaderId(ctx.replica().leaderId)
+            .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
             .brokerName(ctx.get(NAME))
             .explanation(ErrorCode.OK == status ? "" : status.sentence());
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())

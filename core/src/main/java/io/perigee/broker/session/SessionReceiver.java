@@ -197,6 +197,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         session.id = ctx.nextSessionId();
         session.incarnation = connectDecoder.incarnation();
         session.previousId = connectDecoder.previousSessionId();
+        session.isTraced = 1 == connectDecoder.traces() && ctx.get(BrokerContext.TRACE_INTERVAL) > 0;
         session.timeoutNs =
             ctx.sessionTimeoutNs(MILLISECONDS.toNanos(connectDecoder.sessionTimeoutMs()));
         if (!onConnect(session, connectDecoder, status))

@@ -1,11 +1,14 @@
 package io.perigee.server.command;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.StageLatency;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.machine.NetworkChecks;
+import io.perigee.server.command.print.LatencyTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
@@ -18,15 +21,19 @@ import io.perigee.transport.aeron.AeronCounters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 
 /**
  * {@code perigee stat}: prints counters of the brokers on this host. Reads them from the directories of the media
  * drivers, without load on the brokers.
  */
-@Command(name = "stat", description = "Show the counters of the brokers on this host.")
+@Command(name = "stat", description = "Show the counters of the brokers on this host, or the latency by stage.")
 final class StatCommand implements Callable<Integer>
 {
     /** Type of Aeron's counters for a whole driver. Some of them are versions. */
@@ -56,6 +63,34 @@ final class StatCommand implements Callable<Integer>
         }
 
         return watch.repeat(terminal, client.isJson(), () -> showAll(brokers));
+    }
+
+    @Command(
+        name = "latency",
+        description = "Show how long sampled messages spend in each stage: since the start of each broker, or with " +
+            "--watch in each interval.")
+    int latency(@Mixin final ClientOptions options, @Mixin final WatchOptions repetition)
+    {
+        final Map<String, List<StageLatency>> before = new HashMap<>();
+        return options.watch(terminal, repetition, (brokers) ->
+        {
+            final Map<String, List<StageLatency>> now = brokers.request(Admin::stageLatencies);
+            if (now.values().stream().allMatch(List::isEmpty))
+            {
+                throw new CommandException(ErrorCode.CONFIGURATION_INVALID, "no broker measures latencies",
+                    "Start the brokers with " + BrokerContext.TRACE_INTERVAL + " above 0.");
+            }
+            final Map<String, List<StageLatency>> added = new TreeMap<>(now);
+            added.replaceAll((broker, stages) -> since(before.put(broker, stages), stages));
+
+            return LatencyTable.text(added, brokers.column(), options.isJson());
+        });
+    }
+
+    private static List<StageLatency> since(final List<StageLatency> before, final List<StageLatency> now)
+    {
+        return null == before || before.size() != now.size() ? now :
+            IntStream.range(0, now.size()).mapToObj((i) -> now.get(i).since(before.get(i))).toList();
     }
 
     private int showAll(final List<BrokerInfo> brokers)

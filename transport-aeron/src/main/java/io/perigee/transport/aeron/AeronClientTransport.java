@@ -105,6 +105,12 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     @Override
+    public boolean mayShareClock(final BrokerAddress address)
+    {
+        return bootId.high() == address.bootIdHigh() && bootId.low() == address.bootIdLow();
+    }
+
+    @Override
     public synchronized void close()
     {
         if (!isClosed)
@@ -143,7 +149,7 @@ public final class AeronClientTransport implements ClientTransport
     private boolean isIpc(final BrokerAddress address)
     {
         final ChannelPreference preference = context.get(CHANNEL);
-        final boolean isSameHost = bootId.high() == address.bootIdHigh() && bootId.low() == address.bootIdLow();
+        final boolean isSameHost = mayShareClock(address);
         final String obstacle;
         if (ChannelPreference.UDP == preference)
         {

@@ -1,0 +1,4 @@
+/**
+ * Latency by stage: sampled messages are followed through the pipeline.
+ */
+package io.perigee.broker.latency;
