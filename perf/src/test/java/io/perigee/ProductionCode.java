@@ -102,7 +102,8 @@ final class ProductionCode
     /** Types of the broker that other modules may use. */
     static final DescribedPredicate<JavaClass> BROKER_API = topLevelNames("io.perigee.broker.", Set.of(
         "Broker", "BrokerTopics", "config.BrokerContext", "config.BrokerCounters", "config.FailureCode",
-        "config.FlushMode", "config.MasterAccess", "BrokerLauncher"))
+        "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
+        "latency.StageHistogram"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */

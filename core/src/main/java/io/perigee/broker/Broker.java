@@ -94,6 +94,7 @@ public final class Broker implements AutoCloseable
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
+    private BrokerMonitor monitor;
     private LinkAcceptor requestAcceptor;
     private LinkAcceptor deliveryAcceptor;
     private final long startPosition;
@@ -229,6 +230,11 @@ public final class Broker implements AutoCloseable
     public BrokerTopics topics()
     {
         return new BrokerTopics(metadata.topics());
+    }
+
+    public BrokerMonitor monitor()
+    {
+        return monitor;
     }
 
     /** The registration of this broker; the caller adds the transport and the NameServers. */
@@ -406,6 +412,7 @@ public final class Broker implements AutoCloseable
             new LargePayloadPool(ctx.get(BrokerContext.LARGE_MESSAGES), ctx.maxPayloadLength());
         final WakeQueue wakeQueue = new WakeQueue(ctx.get(BrokerContext.MAX_QUEUES), topics);
         final AppendBudget space = new AppendBudget();
+        monitor = new BrokerMonitor(ctx, metadata, commitLog, space);
         final SearchRequestPool searchRequests = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         final FlushGate flushGate = new FlushGate(threads.flusherIdle());

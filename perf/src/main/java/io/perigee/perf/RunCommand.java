@@ -26,7 +26,7 @@ final class RunCommand extends RigCommand
 {
     private static final int DEFAULT_RUNS = 5;
     private static final List<String> DISTURBANCES =
-        List.of("roll", "retention", "replay", "topics", "connects", "polls", "copy");
+        List.of("roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
     private static final String BOUNDED = "p999";
     private static final double MAX_RATIO = 1.5;
 
@@ -38,7 +38,8 @@ final class RunCommand extends RigCommand
         description = "measure with and without this work of the broker, in turn: roll (segments of 64 MiB are " +
             "filled), retention (segments are also deleted), replay (a group reads the log from its " +
             "start), topics (there are 10,000 more topics), connects (a client connects and leaves every " +
-            "100 ms), polls (10,000 other queues have long polls), copy (an empty slave copies a long log)")
+            "100 ms), polls (10,000 other queues have long polls), copy (an empty slave copies a long log), " +
+            "scrapes (the lag of 10,000 other queues is scraped every second)")
     private String during;
 
     @Option(names = "--replay-bytes", paramLabel = "BYTES", defaultValue = "5GiB", converter = Converters.Bytes.class,

@@ -4,7 +4,10 @@ import io.perigee.nameserver.NameServer;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.metrics.HttpEndpoint;
+import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
@@ -21,6 +24,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
@@ -38,10 +42,13 @@ public final class NameServerProcess implements AutoCloseable
     private final String address;
     private final AutoCloseable agents;
     private final AutoCloseable log;
+    private final HttpEndpoint http;
 
-    private NameServerProcess(final String address, final AutoCloseable agents, final AutoCloseable log)
+    private NameServerProcess(
+        final String address, final AutoCloseable agents, final AutoCloseable log, final HttpEndpoint http)
     {
         this.address = address;
+        this.http = http;
         this.agents = agents;
         this.log = log;
     }
@@ -57,10 +64,47 @@ public final class NameServerProcess implements AutoCloseable
         context.conclude();
         final DatagramPort port = bind(new UdpDatagramTransport(), context);
         final ServerLog log = new ServerLog(SystemEpochClock.INSTANCE);
+        final HttpEndpoint http;
+        try
+        {
+            http = startHttp(context, context.get(PORT), log, (warning) -> log.line("warning " + warning));
+        }
+        catch (final CommandException ex)
+        {
+            port.close();
+            throw ex;
+        }
         final AutoCloseable openLog = log.open(logWriter, "perigee " + BuildVersion.current() + " nameserver pid " +
             ProcessHandle.current().pid());
-        return new NameServerProcess(context.get(BIND_HOST) + ":" + context.get(PORT), start(log, new CompositeAgent(
-            newNameServer(context, port, new NameServerCounters(), log), log.agent())), openLog);
+        final NameServerCounters counters = new NameServerCounters();
+        final AutoCloseable agents =
+            start(log, new CompositeAgent(newNameServer(context, port, counters, log), log.agent()));
+        if (null != http)
+        {
+            http.serve(() -> null, (out) -> ProcessMetrics.write(out, counters));
+        }
+
+        return new NameServerProcess(context.get(BIND_HOST) + ":" + context.get(PORT), agents, openLog, http);
+    }
+
+    /** Returns null without an endpoint. A default port that another program uses must not prevent the start. */
+    static HttpEndpoint startHttp(
+        final PerigeeServerContext context, final int udpPort, final ServerLog log, final Consumer<String> warnings)
+    {
+        final InetSocketAddress address = context.httpAddress(udpPort);
+        try
+        {
+            return null == address ? null : HttpEndpoint.start(address, log);
+        }
+        catch (final CommandException ex)
+        {
+            if (!context.get(PerigeeServerContext.HTTP_ADDRESS).isEmpty())
+            {
+                throw ex;
+            }
+            warnings.accept(ex.getMessage() + ". " + ex.hint());
+            return null;
+        }
     }
 
     static DatagramPort bind(final UdpDatagramTransport datagrams, final PerigeeServerContext context)
@@ -110,9 +154,15 @@ public final class NameServerProcess implements AutoCloseable
         return address;
     }
 
+    /** Where it serves metrics, as HOST:PORT; null if it does not. */
+    public String httpAddress()
+    {
+        return null == http ? null : http.address();
+    }
+
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(agents, log);
+        CloseHelper.quietCloseAll(http, agents, log);
     }
 }

@@ -10,6 +10,10 @@ import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.metrics.BrokerMetrics;
+import io.perigee.server.metrics.CounterMetrics;
+import io.perigee.server.metrics.HttpEndpoint;
+import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.BrokerAddress;
@@ -65,6 +69,7 @@ public final class PerigeeServer implements AutoCloseable
     private AeronServerTransport transport;
     private Broker broker;
     private RegistrationAgent registration;
+    private HttpEndpoint http;
     private volatile CommandException fault;
     private boolean isClosed;
 
@@ -111,6 +116,12 @@ public final class PerigeeServer implements AutoCloseable
     public BrokerAddress address()
     {
         return transport.address();
+    }
+
+    /** Where it serves metrics, as HOST:PORT; null if it does not. */
+    public String httpAddress()
+    {
+        return null == http ? null : http.address();
     }
 
     public String driverDirectory()
@@ -204,7 +215,10 @@ public final class PerigeeServer implements AutoCloseable
         launched.add(port);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
-        final BrokerContext brokerContext = brokerContext().noticeHandler(this::onNotice);
+        http = NameServerProcess.startHttp(context, context.get(BROKER_PORT), log, this::warn);
+        launched.add(http);
+        final CounterMetrics counters = new CounterMetrics(transport.counters());
+        final BrokerContext brokerContext = brokerContext().counterFactory(counters).noticeHandler(this::onNotice);
         final List<InetSocketAddress> nameServers = nameServers();
         if (!context.hasNameServer())
         {
@@ -226,11 +240,37 @@ public final class PerigeeServer implements AutoCloseable
             .incarnation(new SecureRandom().nextLong())
             .warningHandler(this::warn)
             .errorHandler((refusal) -> warn(refusal.getMessage())));
+        final NameServerCounters nameServer = null == port ? null : new NameServerCounters(transport.counters());
         launched.add(NameServerProcess.start(log, null == port ? new CompositeAgent(registration, log.agent()) :
-            new CompositeAgent(NameServerProcess.newNameServer(
-                context, port, new NameServerCounters(transport.counters()), log), registration, log.agent())));
+            new CompositeAgent(
+                NameServerProcess.newNameServer(context, port, nameServer, log), registration, log.agent())));
+        if (null != http)
+        {
+            serveMetrics(counters, nameServer);
+        }
         launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
+    }
+
+    private void serveMetrics(final CounterMetrics counters, final NameServerCounters nameServer)
+    {
+        final BrokerMetrics metrics = new BrokerMetrics(context.get(BrokerContext.NAME), broker, counters,
+            context.get(JournalContext.DIRECTORY).toFile(), driverDirectory());
+        http.serve(this::problem, (out) ->
+        {
+            ProcessMetrics.write(out, nameServer);
+            metrics.write(out);
+        });
+        // Once more, so that it is closed before the broker that it reads.
+        launched.add(http);
+    }
+
+    /** Why clients cannot use this server now; null if they can. */
+    private String problem()
+    {
+        return null != fault ? fault.getMessage() :
+            isMember() && 0 == broker.leaderId() ? "the Raft group has no leader that this member can reach" :
+            isReady() ? null : "the broker is reading its log";
     }
 
     /** A leader that is stopped spares its group the election timeout. */
@@ -303,7 +343,6 @@ public final class PerigeeServer implements AutoCloseable
                 .setAll(context)
                 .set(JournalContext.NEW_LOG_ID, new SecureRandom().nextLong(1, Long.MAX_VALUE)))
             .transport(transport)
-            .counterFactory(transport.counters())
             .errorHandler(log)
             .terminationHook((code) -> onFault(code, code.sentence()));
         context.topics().forEach(brokerContext::initialTopic);

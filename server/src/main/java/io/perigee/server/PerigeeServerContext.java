@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.text;
@@ -35,9 +37,16 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     public static final Setting<Integer> BROKER_PORT = count(
         "perigee.broker.port", 10_911, 0, 65_534,
         "UDP port of a broker without a NameServer in its process; it takes the next one, too. 0 chooses free ones.");
+    public static final Setting<String> HTTP_ADDRESS = text(
+        "perigee.http.address", "",
+        "HOST:PORT, HOST or :PORT of /metrics and /health, or off. By default 127.0.0.1, and the TCP port with the " +
+        "number of the server's UDP port.");
 
     private static final int PORT_COUNT = 3;
     private static final int BROKER_PORT_COUNT = 2;
+    private static final String NO_HTTP = "off";
+    private static final Pattern HTTP_FORM = Pattern.compile("(\\[[^]]+]|[^:]*)(?::(\\d{1,5}))?");
+    private static final int MAX_PORT = 65_535;
 
     private final Map<String, Integer> topics = new TreeMap<>();
     private Consumer<String> noticeHandler = (notice) -> {};
@@ -65,6 +74,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
         require(ThreadingMode.INVOKER != get(BrokerContext.THREADING), BrokerContext.THREADING, "shared or dedicated");
         require(!new InetSocketAddress(host, get(PORT)).isUnresolved(), AeronServerContext.BIND_HOST,
             "an address or a name of this machine");
+        httpAddress(0);
         if (hasNameServer())
         {
             set(PORT, 0 == get(PORT) ? FreePorts.find(host, PORT_COUNT) : get(PORT));
@@ -76,6 +86,24 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
         }
 
         return set(JournalContext.DIRECTORY, get(JournalContext.DIRECTORY).toAbsolutePath().normalize());
+    }
+
+    /** Address of the HTTP endpoint of a server with a UDP port; null for none. */
+    InetSocketAddress httpAddress(final int udpPort)
+    {
+        if (NO_HTTP.equals(get(HTTP_ADDRESS)))
+        {
+            return null;
+        }
+        final Matcher parts = HTTP_FORM.matcher(get(HTTP_ADDRESS));
+        require(parts.matches() && !parts.group(1).matches("\\d+"), HTTP_ADDRESS, "HOST:PORT, HOST, :PORT or off");
+        final int port = null == parts.group(2) ? udpPort : Integer.parseInt(parts.group(2));
+        require(port <= MAX_PORT, HTTP_ADDRESS, "an address with a port up to " + MAX_PORT);
+        final InetSocketAddress address = new InetSocketAddress(
+            parts.group(1).isEmpty() ? AeronServerContext.BIND_HOST.defaultText() : parts.group(1), port);
+        require(!address.isUnresolved(), HTTP_ADDRESS, "an address or a name of this machine");
+
+        return address;
     }
 
     /** Whether the server has a NameServer of its own. */

@@ -208,6 +208,7 @@ final class RecordPublisher
         session.nextSendSequence++;
         pull.nextOffset = nextOffset;
         pull.sentBytes += totalLength;
+        pull.queue().sentMessages += recordCount;
         pull.isUnconfirmed = false;
         return true;
     }
@@ -344,6 +345,7 @@ final class RecordPublisher
             pull.partOffset = 0;
             pull.nextOffset++;
             pull.sentBytes += recordLength;
+            pull.queue().sentMessages++;
         }
         return true;
     }

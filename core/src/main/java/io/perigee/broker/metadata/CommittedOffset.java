@@ -2,7 +2,7 @@ package io.perigee.broker.metadata;
 
 /**
  * Offset that a group has committed in one queue. A commit of the member moves the current offset at once; it is final
- * when the record that stores it is committed in the log. Single-threaded.
+ * when the record that stores it is committed in the log. Single-threaded, but any thread may read the current offset.
  */
 public final class CommittedOffset
 {
@@ -10,7 +10,7 @@ public final class CommittedOffset
     private final int topicId;
     private final int queueId;
     private int resetEpoch;
-    private long currentOffset = Group.NO_OFFSET;
+    private volatile long currentOffset = Group.NO_OFFSET;
     private int committedEpoch;
     private long committedOffset = Group.NO_OFFSET;
 
@@ -20,6 +20,9 @@ public final class CommittedOffset
     public CommittedOffset nextChanged;
     /** Whether it is in the list of {@link ChangedOffsets}. */
     public boolean isChanged;
+    /** The last message whose store time was read for the lag, and that time. The monitor only. */
+    public long datedOffset = Group.NO_OFFSET;
+    public long datedTimestampMs;
 
     CommittedOffset(final int groupId, final int topicId, final int queueId)
     {

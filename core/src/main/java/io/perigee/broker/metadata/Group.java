@@ -4,7 +4,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A consumer group and its offsets. One owner.
@@ -18,6 +20,7 @@ public final class Group
     private final String name;
     private final Long2ObjectHashMap<CommittedOffset> byQueue = new Long2ObjectHashMap<>();
     private final List<CommittedOffset> offsets = new ArrayList<>(0);
+    private final Collection<CommittedOffset> sharedOffsets = new ConcurrentLinkedQueue<>();
     private final MutableInteger offsetCount;
 
     /**
@@ -48,6 +51,12 @@ public final class Group
         return offsets;
     }
 
+    /** The same for other threads, which may iterate while the offsets change. */
+    public Iterable<CommittedOffset> sharedOffsets()
+    {
+        return sharedOffsets;
+    }
+
     /**
      * Offset of the group in a queue.
      *
@@ -76,6 +85,7 @@ public final class Group
             offset = new CommittedOffset(id, topicId, queueId);
             byQueue.put(key, offset);
             offsets.add(offset);
+            sharedOffsets.add(offset);
             offsetCount.increment();
         }
 
@@ -90,6 +100,7 @@ public final class Group
 
     void removeOffsets(final int topicId)
     {
+        sharedOffsets.removeIf((offset) -> topicId == offset.topicId());
         offsets.removeIf((offset) ->
         {
             final boolean isOfTopic = topicId == offset.topicId();

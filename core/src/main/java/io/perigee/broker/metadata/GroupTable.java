@@ -3,9 +3,11 @@ package io.perigee.broker.metadata;
 import org.agrona.collections.MutableInteger;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * The consumer groups of the broker. A deleted group keeps its id, and one that is created again gets a new one. One
@@ -15,6 +17,7 @@ public final class GroupTable
 {
     private final Map<String, Group> byName = new HashMap<>();
     private final List<Group> byId = new ArrayList<>();
+    private final Collection<Group> shared = new ConcurrentLinkedQueue<>();
     private final MutableInteger offsetCount = new MutableInteger();
 
     public Group byName(final String name)
@@ -37,6 +40,12 @@ public final class GroupTable
     public int lastId()
     {
         return byId.size();
+    }
+
+    /** All groups, for other threads, which may iterate while the groups change. */
+    public Iterable<Group> shared()
+    {
+        return shared;
     }
 
     public int count()
@@ -63,6 +72,7 @@ public final class GroupTable
         final Group group = new Group(groupId, name, offsetCount);
         byId.add(group);
         byName.put(name, group);
+        shared.add(group);
 
         return group;
     }
@@ -87,6 +97,7 @@ public final class GroupTable
     {
         final Group group = byId.set(groupId - 1, null);
         byName.remove(group.name());
+        shared.remove(group);
         offsetCount.set(offsetCount.get() - group.offsets().size());
     }
 

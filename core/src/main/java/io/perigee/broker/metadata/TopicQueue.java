@@ -22,6 +22,8 @@ public final class TopicQueue
     public long dispatchBatch;
     /** The pulls that wait for a message. The delivery agent only. */
     public Object longPolls;
+    /** Messages that were sent to consumers since the start. Written by delivery; others may read an older value. */
+    public long sentMessages;
 
     private volatile Lease[] leases = NO_LEASES;
     private volatile ErrorCode readStatus = ErrorCode.OK;

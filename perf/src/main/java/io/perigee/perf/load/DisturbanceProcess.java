@@ -16,6 +16,11 @@ import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +44,7 @@ public final class DisturbanceProcess
     private static final int POLLED_TOPICS = 10;
     private static final int POLLED_QUEUES_PER_TOPIC = 1000;
     private static final long CONNECT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SCRAPE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final PerigeeClient client;
@@ -70,6 +76,7 @@ public final class DisturbanceProcess
         {
             case CONNECTS -> process.connectAndLeave();
             case POLLS -> process.holdLongPolls();
+            case SCRAPES, SCRAPES_READY -> process.lagAndScrape(settings);
             default -> process.fillAndReplay(settings);
         }
     }
@@ -104,6 +111,60 @@ public final class DisturbanceProcess
         while (true)
         {
             poll(subscribers);
+        }
+    }
+
+    private void lagAndScrape(final LoadSettings settings)
+    {
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[1]);
+        for (int i = 0; i < POLLED_TOPICS; i++)
+        {
+            createTopic(TOPIC + i, POLLED_QUEUES_PER_TOPIC);
+            try (Publisher publisher = client.addPublisher(TOPIC + i, 0))
+            {
+                publisher.awaitConnected(TIMEOUT);
+                for (int queueId = 0; queueId < POLLED_QUEUES_PER_TOPIC; queueId++)
+                {
+                    while (publisher.offer(queueId, body, 0, 1) < 0)
+                    {
+                        idleStrategy.idle(publisher.poll());
+                    }
+                }
+                publisher.awaitAnswers(TIMEOUT);
+            }
+        }
+        try (Subscriber subscriber = client.addSubscriber(new Subscription().group(TOPIC).topic(TOPIC + 0)))
+        {
+            subscriber.awaitConnected(TIMEOUT);
+        }
+        try (Admin admin = client.admin().timeout(TIMEOUT))
+        {
+            for (int i = 0; i < POLLED_TOPICS; i++)
+            {
+                admin.resetOffsets(TOPIC, TOPIC + i, 0);
+            }
+            final int port = admin.brokers().get(0).address().requestPort();
+            System.out.println("ready");
+            long nextNs = System.nanoTime();
+            while (Disturbance.SCRAPES == settings.during())
+            {
+                System.out.println("scraped " + scrape(port) + " bytes");
+                nextNs += SCRAPE_INTERVAL_NS;
+                LockSupport.parkNanos(nextNs - System.nanoTime());
+            }
+        }
+        ParentWatch.awaitEndOfInput();
+    }
+
+    private static long scrape(final int port)
+    {
+        try (InputStream in = URI.create("http://" + BrokerCommand.HOST + ":" + port + "/metrics").toURL().openStream())
+        {
+            return in.transferTo(OutputStream.nullOutputStream());
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
         }
     }
 

@@ -23,6 +23,11 @@ public enum Disturbance
     /** Subscribers wait for messages of ten thousand other queues. */
     POLLS,
 
+    /** A group lags in each of ten thousand other queues. */
+    SCRAPES_READY,
+    /** The metrics of these queues are scraped every second. */
+    SCRAPES,
+
     /** A log of some gibibytes exists, without a reader. */
     REPLAY_READY("-Dperigee.journal.segment.length=64m", "-Dperigee.journal.retention.time=0"),
     /** An empty slave copies that log. */
@@ -49,6 +54,7 @@ public enum Disturbance
         return switch (this)
         {
             case REPLAY, COPY -> REPLAY_READY;
+            case SCRAPES -> SCRAPES_READY;
             case TOPICS, CONNECTS, POLLS -> ROLL;
             default -> NONE;
         };
@@ -57,7 +63,7 @@ public enum Disturbance
     /** Whether it needs a further process with clients. */
     public boolean hasClients()
     {
-        return CONNECTS == this || POLLS == this || isOnLongLog();
+        return CONNECTS == this || POLLS == this || SCRAPES == this || SCRAPES_READY == this || isOnLongLog();
     }
 
     /** Whether it needs a long log. */

@@ -36,6 +36,9 @@ final class NameServerCommand implements Callable<Integer>
         description = "Address to listen at. Default: 127.0.0.1.")
     private String bindHost;
 
+    @Option(names = "--http", paramLabel = "ADDRESS")
+    private String httpAddress;
+
     @Option(
         names = "--config", paramLabel = "FILE",
         description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
@@ -53,11 +56,13 @@ final class NameServerCommand implements Callable<Integer>
         final PerigeeServerContext context = new PerigeeServerContext();
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, AeronServerContext.BIND_HOST, bindHost);
+        ServerOptions.apply(context, PerigeeServerContext.HTTP_ADDRESS, httpAddress);
 
         try (NameServerProcess nameServer = NameServerProcess.launch(
             context, new OutputStreamWriter(terminal.err(), StandardCharsets.UTF_8)))
         {
-            terminal.out().println("ready  nameserver " + nameServer.address());
+            terminal.out().println(
+                "ready  nameserver " + nameServer.address() + ServerOptions.httpText(nameServer.httpAddress()));
             terminal.out().flush();
             terminal.shutdownSignal().await();
         }

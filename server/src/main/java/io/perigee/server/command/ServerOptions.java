@@ -58,6 +58,9 @@ final class ServerOptions
     @Option(names = "--advertise", paramLabel = "HOST")
     private String advertisedHost;
 
+    @Option(names = "--http", paramLabel = "ADDRESS")
+    private String httpAddress;
+
     @Option(
         names = "--config", paramLabel = "FILE",
         description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
@@ -80,6 +83,7 @@ final class ServerOptions
         apply(context, MediaDriverContext.DIRECTORY, driverDirectory);
         apply(context, AeronServerContext.BIND_HOST, bindHost);
         apply(context, AeronServerContext.ADVERTISED_HOST, advertisedHost);
+        apply(context, PerigeeServerContext.HTTP_ADDRESS, httpAddress);
         return context;
     }
 
@@ -108,6 +112,7 @@ final class ServerOptions
                     {"aeron-dir", describe(MediaDriverContext.DIRECTORY)},
                     {"bind", describe(AeronServerContext.BIND_HOST)},
                     {"advertise", describe(AeronServerContext.ADVERTISED_HOST)},
+                    {"http", describe(PerigeeServerContext.HTTP_ADDRESS)},
                 };
             }
         };
@@ -195,7 +200,7 @@ final class ServerOptions
         final PerigeeServerContext context = server.context();
         final ReplicaRole role = server.broker().role();
         out.printf(Locale.ROOT,
-            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%n",
+            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%s%n",
             (System.currentTimeMillis() - startedMs) / MS_PER_S, server.nameServer(),
             server.address().host(), server.address().requestPort(),
             server.isMember() ? "member " + context.get(BrokerContext.MEMBER_ID) + " of " +
@@ -203,8 +208,15 @@ final class ServerOptions
                 BrokerContext.LEVEL.format(context.get(BrokerContext.LEVEL)) :
             ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
                 "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
-            context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess());
+            context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess(),
+            httpText(server.httpAddress()));
         out.flush();
+    }
+
+    /** The end of a ready line. */
+    static String httpText(final String address)
+    {
+        return null == address ? "" : "  http " + address;
     }
 
     static void awaitReady(final PerigeeServer server)

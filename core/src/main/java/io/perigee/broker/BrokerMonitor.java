@@ -1,0 +1,196 @@
+package io.perigee.broker;
+
+import io.perigee.broker.append.AppendBudget;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.latency.Stage;
+import io.perigee.broker.latency.StageHistogram;
+import io.perigee.broker.metadata.CommittedOffset;
+import io.perigee.broker.metadata.Group;
+import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.Topic;
+import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.RecordLayout;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Reads the state of topics, groups and stages from outside the agents, none of which takes part or waits. Each value
+ * is recent, but two values are not of the same moment. For one thread at a time, and only until the broker is closed.
+ */
+public final class BrokerMonitor
+{
+    /** Stands for all queues of a topic. */
+    public static final int ALL_QUEUES = -1;
+
+    private static final long UNKNOWN = -1;
+    /** Time for reading store times from the disk in one pass; the next pass continues. */
+    private static final long READ_TIME_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final BrokerContext ctx;
+    private final Metadata metadata;
+    private final CommitLog log;
+    private final AppendBudget space;
+    private final LogReader reader;
+    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+
+    /** Receives one value after the other. */
+    @FunctionalInterface
+    public interface Rows
+    {
+        /**
+         * @param group null for a value of a topic or queue.
+         */
+        void add(String group, String topic, int queueId, long value);
+    }
+
+    @FunctionalInterface
+    private interface OffsetValue
+    {
+        long of(CommittedOffset offset, ConsumeQueue queue);
+    }
+
+    BrokerMonitor(final BrokerContext ctx, final Metadata metadata, final CommitLog log, final AppendBudget space)
+    {
+        this.ctx = ctx;
+        this.metadata = metadata;
+        this.log = log;
+        this.space = space;
+        this.reader = log.newReader();
+    }
+
+    public StageHistogram histogram(final Stage stage)
+    {
+        return ctx.tracer().histogram(stage);
+    }
+
+    /** Whether the broker is a master, or the leader of its group. */
+    public boolean isLeading()
+    {
+        return !ctx.replica().isSlave() && !ctx.positions().term().isFollowing();
+    }
+
+    /** Whether messages are refused for lack of space, or soon will be. */
+    public boolean isStorageFull()
+    {
+        return AppendBudget.UNLIMITED != space.messageLimit();
+    }
+
+    /** Bytes from the start of the log to its end. */
+    public long logLengthBytes()
+    {
+        return ctx.positions().append().get() - log.minPosition();
+    }
+
+    /** For each topic the messages that were ever stored. */
+    public void storedMessages(final Rows rows)
+    {
+        addTopics(rows, (queue) -> queue.consumeQueue().maxOffset());
+    }
+
+    /** For each topic the messages that were sent to consumers since the start. */
+    public void sentMessages(final Rows rows)
+    {
+        addTopics(rows, (queue) -> queue.sentMessages);
+    }
+
+    /** For each queue in which a group has committed an offset, that offset. */
+    public void groupOffsets(final Rows rows)
+    {
+        addOffsets(rows, (offset, queue) -> offset.currentOffset());
+    }
+
+    /** For the same queues the messages that the group has not consumed. */
+    public void lagMessages(final Rows rows)
+    {
+        addOffsets(rows, (offset, queue) ->
+        {
+            final long nextOffset = nextOffset(offset, queue);
+            return Math.max(0, queue.maxOffset() - nextOffset);
+        });
+    }
+
+    /** For the same queues the age of the oldest such message. Omits those whose message cannot be read now. */
+    public void lagMs(final Rows rows)
+    {
+        final long deadlineNs = ctx.nanoClock().nanoTime() + READ_TIME_NS;
+        addOffsets(rows, (offset, queue) -> ageMs(offset, queue, deadlineNs));
+    }
+
+    private void addTopics(final Rows rows, final ToLongFunction<TopicQueue> value)
+    {
+        for (final Topic topic : metadata.topics().all())
+        {
+            long sum = 0;
+            for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
+            {
+                sum += value.applyAsLong(topic.queue(queueId));
+            }
+            if (!topic.isDeleted())
+            {
+                rows.add(null, topic.name(), ALL_QUEUES, sum);
+            }
+        }
+    }
+
+    private void addOffsets(final Rows rows, final OffsetValue function)
+    {
+        for (final Group group : metadata.groups().shared())
+        {
+            for (final CommittedOffset offset : group.sharedOffsets())
+            {
+                final Topic topic = metadata.topics().byId(offset.topicId());
+                final TopicQueue queue = null == topic ? null : topic.queue(offset.queueId());
+                final long value = null == queue || Group.NO_OFFSET == offset.currentOffset() ?
+                    UNKNOWN : function.of(offset, queue.consumeQueue());
+                if (UNKNOWN != value)
+                {
+                    rows.add(group.name(), topic.name(), offset.queueId(), value);
+                }
+            }
+        }
+    }
+
+    private long ageMs(final CommittedOffset offset, final ConsumeQueue queue, final long deadlineNs)
+    {
+        final long queueOffset = nextOffset(offset, queue);
+        if (queueOffset >= queue.maxOffset())
+        {
+            return 0;
+        }
+        if (queueOffset != offset.datedOffset && ctx.nanoClock().nanoTime() - deadlineNs < 0 &&
+            ConsumeQueue.FOUND == queue.read(queueOffset, entry) && !entry.isLost())
+        {
+            date(offset, queueOffset);
+        }
+
+        return queueOffset == offset.datedOffset ?
+            Math.max(0, ctx.epochClock().time() - offset.datedTimestampMs) : UNKNOWN;
+    }
+
+    private void date(final CommittedOffset offset, final long queueOffset)
+    {
+        try
+        {
+            if (reader.verifiedAt(entry.position()) > 0)
+            {
+                offset.datedOffset = queueOffset;
+                offset.datedTimestampMs = RecordLayout.storeTimestampMs(reader.buffer(), reader.offset());
+            }
+        }
+        finally
+        {
+            // The caller may wait for its client next, and must not keep a removed segment on the disk.
+            reader.release();
+        }
+    }
+
+    private static long nextOffset(final CommittedOffset offset, final ConsumeQueue queue)
+    {
+        return Math.max(queue.minOffset(), offset.currentOffset());
+    }
+}

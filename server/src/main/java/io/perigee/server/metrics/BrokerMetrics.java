@@ -1,0 +1,114 @@
+package io.perigee.server.metrics;
+
+import io.perigee.broker.Broker;
+import io.perigee.broker.BrokerMonitor;
+import io.perigee.broker.latency.Stage;
+import io.perigee.broker.latency.StageHistogram;
+import io.perigee.transport.aeron.AeronCounters;
+
+import java.io.File;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+
+/**
+ * The metrics of a broker.
+ *
+ * @param name            of the broker, a label of each series: the replicas of a broker have the same.
+ * @param broker          that runs.
+ * @param counters        that have created its counters.
+ * @param dataDirectory   whose file system is measured.
+ * @param driverDirectory of its media driver.
+ */
+public record BrokerMetrics(
+    String name, Broker broker, CounterMetrics counters, File dataDirectory, String driverDirectory)
+{
+    /** 1, 2, 5 times each power of ten, from 100 ns to 5 s. */
+    private static final long[] BOUNDS_NS = LongStream.iterate(100, (bound) -> 10 * bound).limit(8)
+        .flatMap((bound) -> LongStream.of(bound, 2 * bound, 5 * bound)).toArray();
+    private static final int AERON_SYSTEM_TYPE = 0;
+    private static final Map<String, String> AERON_EVENTS = Map.of(
+        "NAKs sent", "nak_sent", "NAKs received", "nak_received", "Retransmits sent", "retransmit",
+        "Invalid packets", "invalid_packet", "Short sends", "short_send");
+
+    public void write(final MetricsWriter out)
+    {
+        final BrokerMonitor monitor = broker.monitor();
+        out.broker(name);
+        out.metric("perigee_leader", "1 for a master or the leader of a group, 0 for another replica.").series()
+            .value(monitor.isLeading() ? 1 : 0);
+        out.metric("perigee_term", "Term of the broker; it rises with each start or election.").series()
+            .value(broker.term());
+        counters.write(out);
+        writeDisk(out, monitor);
+        out.metric("perigee_udp_events_total", "Signs of lost or foreign UDP packets, from the media driver.");
+        AeronCounters.forEach(driverDirectory, (typeId, label, value) ->
+        {
+            if (AERON_SYSTEM_TYPE == typeId && AERON_EVENTS.containsKey(label))
+            {
+                out.series().label("event", AERON_EVENTS.get(label)).value(value);
+            }
+        });
+        out.histogram("perigee_stage_latency_seconds", "Time of sampled messages in each stage.");
+        for (final Stage stage : Stage.values())
+        {
+            writeStage(out, stage.label(), monitor.histogram(stage));
+        }
+        writeTopicsAndGroups(out, monitor);
+        out.broker(null);
+    }
+
+    private void writeDisk(final MetricsWriter out, final BrokerMonitor monitor)
+    {
+        out.metric("perigee_log_length_bytes", "Length of the log that is kept.").series()
+            .value(monitor.logLengthBytes());
+        out.metric("perigee_disk_size_bytes", "Size of the file system of the data directory.").series()
+            .value(dataDirectory.getTotalSpace());
+        out.metric("perigee_disk_free_bytes", "Space that the broker can use there.").series()
+            .value(dataDirectory.getUsableSpace());
+        out.metric("perigee_disk_full", "1 while the log cannot grow, so that messages are refused.").series()
+            .value(monitor.isStorageFull() ? 1 : 0);
+    }
+
+    private static void writeStage(final MetricsWriter out, final String stage, final StageHistogram histogram)
+    {
+        long count = 0;
+        long sumNs = 0;
+        long latencyNs = 0;
+        for (int i = 0; i <= BOUNDS_NS.length; i++)
+        {
+            final long boundNs = i < BOUNDS_NS.length ? BOUNDS_NS[i] : Long.MAX_VALUE;
+            for (; !histogram.isPastEnd(latencyNs) && histogram.middle(latencyNs) <= boundNs;
+                latencyNs = histogram.next(latencyNs))
+            {
+                final long samples = histogram.samples(latencyNs);
+                count += samples;
+                sumNs += samples * histogram.middle(latencyNs);
+            }
+            out.series("_bucket").label("stage", stage);
+            (i < BOUNDS_NS.length ? out.upperBound(boundNs) : out.label("le", "+Inf")).count(count);
+        }
+        out.series("_sum").label("stage", stage).value(sumNs);
+        out.series("_count").label("stage", stage).count(count);
+    }
+
+    private static void writeTopicsAndGroups(final MetricsWriter out, final BrokerMonitor monitor)
+    {
+        final BrokerMonitor.Rows rows = (group, topic, queueId, value) ->
+        {
+            (null == group ? out.series() : out.series().label("group", group)).label("topic", topic);
+            (BrokerMonitor.ALL_QUEUES == queueId ? out : out.label("queue", queueId)).value(value);
+        };
+        out.metric("perigee_topic_stored_messages_total", "Messages that were ever stored in a topic.");
+        monitor.storedMessages(rows);
+        out.metric("perigee_topic_sent_messages_total", "Messages of a topic that were sent to consumers.");
+        monitor.sentMessages(rows);
+        out.metric("perigee_group_offset", "Offset that a group has committed in a queue.");
+        monitor.groupOffsets(rows);
+        out.metric("perigee_group_lag_messages", "Messages of a queue that a group has not consumed.");
+        monitor.lagMessages(rows);
+        out.metric("perigee_group_lag_seconds", "Age of the oldest such message; 0 without one.");
+        monitor.lagMs((group, topic, queueId, ageMs) ->
+            rows.add(group, topic, queueId, TimeUnit.MILLISECONDS.toNanos(ageMs)));
+    }
+}

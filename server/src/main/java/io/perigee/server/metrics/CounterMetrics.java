@@ -1,0 +1,115 @@
+package io.perigee.server.metrics;
+
+import io.perigee.transport.CounterFactory;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static io.perigee.broker.config.BrokerCounters.TYPE_ALLOCATED_BYTES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_APPEND;
+import static io.perigee.broker.config.BrokerCounters.TYPE_CHECKPOINT;
+import static io.perigee.broker.config.BrokerCounters.TYPE_COMMIT;
+import static io.perigee.broker.config.BrokerCounters.TYPE_CORRUPT_RECORDS;
+import static io.perigee.broker.config.BrokerCounters.TYPE_DISPATCH;
+import static io.perigee.broker.config.BrokerCounters.TYPE_DURABLE;
+import static io.perigee.broker.config.BrokerCounters.TYPE_ERRORS;
+import static io.perigee.broker.config.BrokerCounters.TYPE_FORCES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_INGRESS_BACK_PRESSURE;
+import static io.perigee.broker.config.BrokerCounters.TYPE_INVALID_FRAMES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_MAX_CYCLE_TIME;
+import static io.perigee.broker.config.BrokerCounters.TYPE_PREFETCHED_BYTES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_PULLS;
+import static io.perigee.broker.config.BrokerCounters.TYPE_REPAIRED_RECORDS;
+import static io.perigee.broker.config.BrokerCounters.TYPE_RING_USED;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SEGMENTS_REMOVED;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SESSIONS;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SESSIONS_REFUSED;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SHIPPED_BYTES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SLAVES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SLAVE_LAG_BYTES;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SLAVE_LAG_TIME;
+import static io.perigee.broker.config.BrokerCounters.TYPE_SLOW_CLIENTS;
+
+/**
+ * Creates the counters of a broker and exports some of them. Their metrics have names of their own, because alerts and
+ * dashboards depend on those, while the labels of counters are for people.
+ */
+public final class CounterMetrics implements CounterFactory
+{
+    private static final List<Metric> METRICS = List.of(
+        new Metric(TYPE_APPEND, "perigee_log_append_position_bytes", "Position up to which the log is written."),
+        new Metric(TYPE_DURABLE, "perigee_log_durable_position_bytes",
+            "Position up to which the log is forced to the disk."),
+        new Metric(TYPE_COMMIT, "perigee_log_commit_position_bytes", "Position up to which the log is committed."),
+        new Metric(TYPE_DISPATCH, "perigee_log_dispatch_position_bytes",
+            "Position up to which consumers can read the log."),
+        new Metric(TYPE_CHECKPOINT, "perigee_log_checkpoint_position_bytes",
+            "Position at which the next start begins to read."),
+        new Metric(TYPE_FORCES, "perigee_log_forces_total", "Forces of the log."),
+        new Metric(TYPE_SEGMENTS_REMOVED, "perigee_log_segments_removed_total",
+            "Segments that retention has removed."),
+        new Metric(TYPE_PREFETCHED_BYTES, "perigee_log_prefetched_bytes_total",
+            "Bytes that were read for catch-up readers."),
+        new Metric(TYPE_SESSIONS, "perigee_sessions", "Sessions of clients on the request lane."),
+        new Metric(TYPE_SESSIONS_REFUSED, "perigee_sessions_refused_total",
+            "Sessions of another version, or above the limit."),
+        new Metric(TYPE_SLOW_CLIENTS, "perigee_slow_clients_total", "Sessions ended because the client did not read."),
+        new Metric(TYPE_PULLS, "perigee_pulls", "Open pulls of consumers."),
+        new Metric(TYPE_RING_USED, "perigee_ring_events", "Requests in the ring."),
+        new Metric(TYPE_INGRESS_BACK_PRESSURE, "perigee_back_pressure_total", "Times that a request found no room."),
+        new Metric(TYPE_INVALID_FRAMES, "perigee_invalid_frames_total", "Frames that were not valid."),
+        new Metric(TYPE_ERRORS, "perigee_errors_total", "Errors of agents; server.log has them."),
+        new Metric(TYPE_CORRUPT_RECORDS, "perigee_corrupt_records_total", "Reads that met a damaged record."),
+        new Metric(TYPE_REPAIRED_RECORDS, "perigee_repaired_records_total",
+            "Damaged records copied from another replica."),
+        new Metric(TYPE_SLAVES, "perigee_replication_peers", "Connected slaves or followers."),
+        new Metric(TYPE_SLAVE_LAG_BYTES, "perigee_replication_lag_bytes", "Bytes that the slowest of them lacks."),
+        new Metric(TYPE_SLAVE_LAG_TIME, "perigee_replication_lag_seconds",
+            "Time from a force until all of them had it."),
+        new Metric(TYPE_SHIPPED_BYTES, "perigee_replication_shipped_bytes_total", "Bytes sent to other replicas."),
+        new Metric(TYPE_MAX_CYCLE_TIME, "perigee_duty_cycle_max_seconds",
+            "Longest duty cycle of a thread since the start."),
+        new Metric(TYPE_ALLOCATED_BYTES, "perigee_thread_allocated_bytes_total", "Bytes that a thread has allocated."));
+
+    private final CounterFactory factory;
+    private final List<Counter> counters = new CopyOnWriteArrayList<>();
+
+    private record Metric(int typeId, String name, String help)
+    {
+    }
+
+    private record Counter(int typeId, String thread, AtomicCounter counter)
+    {
+    }
+
+    public CounterMetrics(final CounterFactory factory)
+    {
+        this.factory = factory;
+    }
+
+    @Override
+    public AtomicCounter newCounter(final int typeId, final String label)
+    {
+        final AtomicCounter counter = factory.newCounter(typeId, label);
+        final int colon = label.indexOf(':');
+        counters.add(new Counter(typeId, colon < 0 ? null : label.substring(colon + 1).trim(), counter));
+        return counter;
+    }
+
+    void write(final MetricsWriter out)
+    {
+        for (final Metric metric : METRICS)
+        {
+            out.metric(metric.name, metric.help);
+            for (final Counter counter : counters)
+            {
+                if (metric.typeId == counter.typeId)
+                {
+                    (null == counter.thread ? out.series() : out.series().label("thread", counter.thread))
+                        .value(counter.counter.get());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.perigee.server.metrics;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import static io.perigee.server.metrics.HttpAnswer.get;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class HttpEndpointTest
+{
+    private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final HttpEndpoint endpoint = HttpEndpoint.start(new InetSocketAddress("127.0.0.1", 0), errors::add);
+    private final String address = endpoint.address();
+    private final InetSocketAddress socketAddress =
+        new InetSocketAddress("127.0.0.1", Integer.parseInt(address.substring(address.indexOf(':') + 1)));
+
+    @AfterEach
+    void close()
+    {
+        endpoint.close();
+    }
+
+    @Test
+    void shouldRefuseScrapesDuringTheStart() throws IOException
+    {
+        assertEquals(new HttpAnswer(503, "the server is starting\n"), get(address, "/metrics"));
+        assertEquals(new HttpAnswer(503, "the server is starting\n"), get(address, "/health"));
+    }
+
+    @Test
+    void shouldNameTheProblemAndStillServeMetrics() throws IOException
+    {
+        endpoint.serve(() -> "no leader", (out) -> out.metric("a", "A.").series().value(1));
+
+        assertEquals(new HttpAnswer(503, "no leader\n"), get(address, "/health"));
+        assertEquals(new HttpAnswer(200, "# HELP a A.\n# TYPE a gauge\na 1\n"), get(address, "/metrics?x=1"));
+        assertEquals(404, get(address, "/metrics/other").status());
+    }
+
+    @Test
+    void shouldWriteLabelsAndSeconds() throws IOException
+    {
+        endpoint.serve(() -> null, (out) ->
+        {
+            out.broker("b0");
+            out.metric("t_seconds_total", "T.").series().label("k", "a\"b\\c\n").label("queue", 7).value(1_000_000_500);
+            out.series().value(2_000_000_000);
+        });
+
+        assertEquals(
+            List.of("# HELP t_seconds_total T.", "# TYPE t_seconds_total counter",
+                "t_seconds_total{broker=\"b0\",k=\"a\\\"b\\\\c?\",queue=\"7\"} 1.0000005",
+                "t_seconds_total{broker=\"b0\"} 2"),
+            get(address, "/metrics").text().lines().toList());
+    }
+
+    @Test
+    void shouldNotPresentHalfAScrapeAsComplete()
+    {
+        endpoint.serve(() -> null, (out) ->
+        {
+            out.metric("a", "A.").series().value(1);
+            out.flush();
+            throw new IllegalStateException("planted");
+        });
+
+        assertThrows(IOException.class, () -> get(address, "/metrics"));
+        assertEquals("planted", errors.get(0).getMessage());
+    }
+
+    @Test
+    void shouldServeHealthAndCloseBesideAClientThatDoesNotRead() throws Exception
+    {
+        final CountDownLatch started = new CountDownLatch(1);
+        final AtomicBoolean isScraping = new AtomicBoolean(true);
+        endpoint.serve(() -> null, (out) ->
+        {
+            started.countDown();
+            try
+            {
+                while (true)
+                {
+                    out.metric("a", "A.").series().value(1);
+                }
+            }
+            finally
+            {
+                isScraping.set(false);
+            }
+        });
+
+        try (Socket socket = new Socket())
+        {
+            socket.connect(socketAddress);
+            socket.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            started.await();
+            assertEquals(new HttpAnswer(200, "ok\n"), get(address, "/health"));
+
+            endpoint.close();
+            assertFalse(isScraping.get());
+        }
+    }
+
+    @Test
+    void shouldNameAPortInUse()
+    {
+        final CommandException refusal =
+            assertThrows(CommandException.class, () -> HttpEndpoint.start(socketAddress, errors::add));
+
+        assertEquals(ErrorCode.ADDRESS_IN_USE, refusal.code());
+        assertTrue(refusal.getMessage().contains(address), refusal.getMessage());
+    }
+}
