@@ -1,5 +1,7 @@
 package io.perigee.perf;
 
+import io.perigee.perf.process.JavaCommand;
+
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -18,9 +20,23 @@ final class JvmFlags
     private static final List<String> EPSILON = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UseEpsilonGC");
 
     private final List<String> userFlags;
+    private final String classPath;
+    private final List<String> launcher;
 
     JvmFlags(final String userFlags)
     {
+        this(userFlags, System.getProperty("java.class.path"), List.of());
+    }
+
+    /**
+     * Flags for another build.
+     *
+     * @param launcher words before {@code java}, such as {@code taskset -c 1}.
+     */
+    JvmFlags(final String userFlags, final String classPath, final List<String> launcher)
+    {
+        this.classPath = classPath;
+        this.launcher = launcher;
         this.userFlags = userFlags.isBlank() ? List.of() : List.of(userFlags.trim().split("\\s+"));
     }
 
@@ -31,13 +47,17 @@ final class JvmFlags
     }
 
     /**
-     * Flags of one JVM.
+     * Command line of one JVM.
      *
      * @param isEpsilon whether it runs without a garbage collector.
-     * @param own       of this JVM alone; those of the user win.
+     * @param own       flags of this JVM alone; those of the user win.
      */
-    List<String> of(final boolean isEpsilon, final List<String> own)
+    List<String> command(
+        final boolean isEpsilon, final List<String> own, final String mainClass, final List<String> arguments)
     {
-        return Stream.of(COMMON, isEpsilon ? EPSILON : SERIAL, own, userFlags).flatMap(List::stream).toList();
+        final List<String> flags =
+            Stream.of(COMMON, isEpsilon ? EPSILON : SERIAL, own, userFlags).flatMap(List::stream).toList();
+        return Stream.of(launcher, JavaCommand.of(classPath, flags, mainClass, arguments))
+            .flatMap(List::stream).toList();
     }
 }

@@ -1,5 +1,7 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.Spread;
+
 import java.util.Arrays;
 
 /**

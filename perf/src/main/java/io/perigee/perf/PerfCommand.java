@@ -20,12 +20,13 @@ import java.io.PrintWriter;
     name = "perigee perf",
     mixinStandardHelpOptions = true,
     subcommands = {
-        RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class},
+        RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
+        GateCommand.class, CalibrateCommand.class},
     description = "Measure latency and throughput, and compare them with the limits of the machine.",
     footer = {
         "",
         "Exit codes: 0 all runs counted, 1 a run failed (rate missed by more than 0.1 %%, or messages lost), 2 usage,",
-        "            130 interrupted."})
+        "            130 interrupted. gate and calibrate have their own."})
 public final class PerfCommand implements Runnable
 {
     private static final int HELP_WIDTH = 110;
@@ -37,7 +38,7 @@ public final class PerfCommand implements Runnable
     public void run()
     {
         throw new ParameterException(
-            spec.commandLine(), "a command is missing: run, throughput, limits, soak or append");
+            spec.commandLine(), "a command is missing: run, throughput, limits, soak, append, gate or calibrate");
     }
 
     public static void main(final String[] args)

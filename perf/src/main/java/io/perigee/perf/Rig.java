@@ -6,7 +6,6 @@ import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.DisturbanceProcess;
 import io.perigee.perf.load.LoadProcess;
 import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.JavaCommand;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Shutdown;
 import io.perigee.perf.process.Workspace;
@@ -77,6 +76,12 @@ final class Rig
     RunSeries run(final LoadSettings settings, final int runs)
     {
         return runAlternately(List.of(settings), runs).get(0);
+    }
+
+    /** Run one load once, and print nothing. */
+    LoadResult run(final LoadSettings settings)
+    {
+        return run(new RunSeries(settings), 1);
     }
 
     /**
@@ -199,7 +204,7 @@ final class Rig
 
         try (ChildProcess broker = new ChildProcess(
             "the broker",
-            JavaCommand.of(jvmFlags.of(settings.isEpsilon(), brokerFlags(settings)), BrokerCommand.MAIN_CLASS,
+            jvmFlags.command(settings.isEpsilon(), brokerFlags(settings), BrokerCommand.MAIN_CLASS,
                 BrokerCommand.arguments(settings, port)),
             settings.resultDirectory().resolve("broker.log")))
         {
@@ -235,7 +240,7 @@ final class Rig
                 final List<String> arguments = 0 == id ? List.of("nameserver", "--port", Integer.toString(port)) :
                     BrokerCommand.memberArguments(settings, port, id, workspace.newDriverDirectory());
                 servers.add(new ChildProcess(0 == id ? "the NameServer" : "member " + id,
-                    JavaCommand.of(jvmFlags.of(false, List.of()), BrokerCommand.MAIN_CLASS, arguments),
+                    jvmFlags.command(false, List.of(), BrokerCommand.MAIN_CLASS, arguments),
                     settings.resultDirectory().resolve("server-" + id + ".log")));
             }
             servers.forEach((server) -> server.awaitLine("ready ", READY_TIMEOUT));
@@ -272,8 +277,8 @@ final class Rig
             {
                 final List<String> arguments =
                     BrokerCommand.slaveArguments(settings, data.resolve("slave-" + i), workspace.newDriverDirectory());
-                slaves.add(new ChildProcess("the slave", JavaCommand.of(
-                    jvmFlags.of(false, List.of("-Dperigee.client.transport=udp")), BrokerCommand.MAIN_CLASS, arguments),
+                slaves.add(new ChildProcess("the slave", jvmFlags.command(
+                    false, List.of("-Dperigee.client.transport=udp"), BrokerCommand.MAIN_CLASS, arguments),
                     settings.resultDirectory().resolve("slave-" + i + ".log")));
                 slaves.get(i).awaitLine(isCopy ? "copying " : "following ", READY_TIMEOUT);
             }
@@ -335,7 +340,7 @@ final class Rig
         settings.write(settingsFile);
         return new ChildProcess(
             name,
-            JavaCommand.of(jvmFlags.of(isEpsilon, List.of()), mainClass.getName(), List.of(settingsFile.toString())),
+            jvmFlags.command(isEpsilon, List.of(), mainClass.getName(), List.of(settingsFile.toString())),
             settings.resultDirectory().resolve(fileName + ".log"));
     }
 

@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.Spread;
 import tools.jackson.databind.JsonNode;
 
 import java.util.ArrayList;

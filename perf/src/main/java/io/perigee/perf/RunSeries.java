@@ -4,6 +4,7 @@ import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Spread;
 import org.HdrHistogram.Histogram;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;

@@ -108,7 +108,7 @@ class PerfCommandTest
     @Test
     void shouldExplainEveryCommand()
     {
-        for (final String command : new String[]{"run", "throughput", "limits", "soak", "append"})
+        for (final String command : new String[]{"run", "throughput", "limits", "soak", "append", "gate", "calibrate"})
         {
             assertEquals(0, commandLine.execute(command, "--help"));
         }

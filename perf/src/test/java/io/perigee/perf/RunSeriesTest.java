@@ -4,6 +4,7 @@ import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Spread;
 import io.perigee.perf.scenario.Workload;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;

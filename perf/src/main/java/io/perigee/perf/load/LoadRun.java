@@ -202,7 +202,9 @@ final class LoadRun
 
     private AllocationSnapshot brokerAllocation()
     {
-        if (target.brokerAllocation().isKnown())
+        final boolean isReported = !settings.isOpenLoop() ||
+            new Schedule(0, settings.rate()).count(settings.durationNs()) >= LoadResult.MIN_ALLOCATION_MESSAGES;
+        if (isReported && target.brokerAllocation().isKnown())
         {
             final long deadlineNs = System.nanoTime() + BROKER_COUNTERS_NS;
             while (System.nanoTime() - deadlineNs < 0)

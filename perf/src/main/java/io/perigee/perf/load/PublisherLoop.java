@@ -33,6 +33,7 @@ final class PublisherLoop implements Runnable, AckListener
     private final IdleStrategy idleStrategy;
     private final UnsafeBuffer message;
     private final int sizeBytes;
+    private final long delayNs;
     private final boolean isTimed;
     private final boolean isTimedByAcks;
     private final long[] intendedNs;
@@ -61,6 +62,7 @@ final class PublisherLoop implements Runnable, AckListener
         this.ackRecorder = recorder;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
         this.sizeBytes = settings.sizeBytes();
+        this.delayNs = settings.delayNs();
         this.isTimed = settings.workload().isTimed();
         this.isTimedByAcks = settings.workload().isTimedByAcks();
         this.message = new UnsafeBuffer(new byte[sizeBytes]);
@@ -235,6 +237,10 @@ final class PublisherLoop implements Runnable, AckListener
 
     private boolean offer(final long dueNs)
     {
+        if (delayNs > 0)
+        {
+            spin(delayNs);
+        }
         message.putLong(0, dueNs);
         message.putLong(Long.BYTES, sent);
         if (!publisher.offer(message, 0, sizeBytes))
@@ -246,6 +252,15 @@ final class PublisherLoop implements Runnable, AckListener
         sent++;
         control.sent().setRelease(sent);
         return true;
+    }
+
+    private static void spin(final long durationNs)
+    {
+        final long endNs = System.nanoTime() + durationNs;
+        while (System.nanoTime() - endNs < 0)
+        {
+            Thread.onSpinWait();
+        }
     }
 
     private void awaitSettled()

@@ -2,6 +2,7 @@ package io.perigee.perf.process;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +116,8 @@ public class ChildProcess implements AutoCloseable
     {
         try
         {
-            return Files.readAllLines(output);
+            // Decoded leniently, because the output of a user's command can hold any bytes.
+            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
         }
         catch (final IOException ignored)
         {

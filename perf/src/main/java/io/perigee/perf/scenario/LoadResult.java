@@ -15,7 +15,9 @@ public final class LoadResult
     static final double RATE_TOLERANCE = 0.001;
 
     /** Fewer messages are not enough to measure allocations. */
-    static final long MIN_ALLOCATION_MESSAGES = 1_000_000;
+    public static final long MIN_ALLOCATION_MESSAGES = 1_000_000;
+
+    private static final String RATE_MISSED = "the rate was ";
 
     private final ObjectNode json;
 
@@ -157,6 +159,12 @@ public final class LoadResult
         return json.path("failed").asBoolean(true);
     }
 
+    /** Whether it has failed only by missing its rate. */
+    public boolean isOnlyLate()
+    {
+        return failure().startsWith(RATE_MISSED);
+    }
+
     /** Whether messages were sent before it failed. */
     public boolean hasBegun()
     {
@@ -188,7 +196,7 @@ public final class LoadResult
         final double achieved = json.path("achievedRate").asDouble();
         if (0 < target && Math.abs(achieved - target) > target * RATE_TOLERANCE)
         {
-            return "the rate was " + achieved + "/s instead of " + (long)target + "/s";
+            return RATE_MISSED + achieved + "/s instead of " + (long)target + "/s";
         }
         return "";
     }

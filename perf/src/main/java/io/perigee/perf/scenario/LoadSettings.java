@@ -149,6 +149,17 @@ public final class LoadSettings
         return set("messages", messages);
     }
 
+    /** Time that the publisher spins before it offers a message: the planted delay of a calibration. */
+    public long delayNs()
+    {
+        return number("delay");
+    }
+
+    public LoadSettings delayNs(final long delayNs)
+    {
+        return set("delay", delayNs);
+    }
+
     public String idle()
     {
         return text("idle");

@@ -1,4 +1,4 @@
-package io.perigee.perf;
+package io.perigee.perf.scenario;
 
 import java.util.Arrays;
 
@@ -9,9 +9,9 @@ import java.util.Arrays;
  * @param min    smallest value.
  * @param max    largest value.
  */
-record Spread(double median, double min, double max)
+public record Spread(double median, double min, double max)
 {
-    static Spread of(final double... values)
+    public static Spread of(final double... values)
     {
         if (0 == values.length)
         {

@@ -1,0 +1,50 @@
+# Copy this file to .github/workflows/perf-gate.yml. docs/perf-gate.md explains the gate.
+name: performance gate
+
+on: pull_request
+
+permissions:
+  contents: read
+
+jobs:
+  gate:
+    # A runner that does nothing else gives fewer inconclusive results.
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        scenario: [e2e-ipc, throughput-ipc]
+    env:
+      SCENARIO: ${{ matrix.scenario }}
+    steps:
+      # The candidate is the merge of the pull request, and its first parent is the baseline.
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 2
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - name: Compare with the target branch
+        shell: bash
+        run: |
+          status=0
+          scripts/perigee perf gate --baseline 'git:HEAD^1' --candidate . --budget 10% \
+            --scenario "perf/gate/$SCENARIO.conf" --out target/gate --history target/gate/history.jsonl || status=$?
+          if [[ -s "target/gate/$SCENARIO.md" ]]
+          then
+            cat "target/gate/$SCENARIO.md" >> "$GITHUB_STEP_SUMMARY"
+          fi
+          if [[ "$status" == 2 ]]
+          then
+            echo "::warning::$SCENARIO is inconclusive. Run the job again; after the second time a person decides."
+            status=0
+          fi
+          exit "$status"
+      - uses: actions/upload-artifact@v4
+        if: always()
+        with:
+          name: perf-gate-${{ matrix.scenario }}
+          path: target/gate

@@ -1,0 +1,98 @@
+package io.perigee.perf;
+
+import io.perigee.perf.gate.Build;
+import io.perigee.perf.gate.GateReport;
+import io.perigee.perf.gate.LiveRuns;
+import io.perigee.perf.gate.Scenario;
+import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.Workspace;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/**
+ * The command {@code perf gate}: whether a candidate is slower than its baseline.
+ */
+@Command(
+    name = "gate",
+    mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = GateOptions.USAGE,
+    exitCodeOnExecutionException = GateOptions.FAILED,
+    description = "Decide from pairs of short runs whether a candidate is slower than its baseline.",
+    footer = {
+        "",
+        "Exit codes: 0 PASS, 1 REGRESSION, 2 INCONCLUSIVE; without a verdict 64 usage, 70 a build or a run failed,",
+        "            130 interrupted."})
+final class GateCommand implements Callable<Integer>
+{
+    @Option(names = "--baseline", paramLabel = "DIR|git:REV", required = true,
+        description = "a directory, or a revision of the candidate's repository")
+    private String baselineName;
+
+    @Option(names = "--scenario", paramLabel = "FILE", required = true, description = "the load and its metrics")
+    private Path scenarioFile;
+
+    @Mixin
+    private GateOptions options;
+
+    @Option(names = "--out", paramLabel = "DIR", description = "directory for SCENARIO.json and SCENARIO.md")
+    private Path outDirectory;
+
+    @Option(names = "--history", paramLabel = "FILE", description = "append the result as a line of JSON")
+    private Path historyFile;
+
+    @Option(names = {"-o", "--output"}, paramLabel = "table|json", defaultValue = "table",
+        description = "format of the report (default: ${DEFAULT-VALUE})")
+    private String output;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call()
+    {
+        if (!List.of("table", "json").contains(output))
+        {
+            throw new ParameterException(spec.commandLine(), "-o must be one of table, json, not '" + output + "'");
+        }
+        final PrintWriter progress = spec.commandLine().getErr();
+        final Scenario scenario = options.scenario(scenarioFile);
+        final Build candidate = options.candidate();
+        try (Workspace workspace = new Workspace())
+        {
+            final Build baseline = options.checked(() -> candidate.baseline(baselineName, workspace));
+            // Fails early if a file cannot be written, and removes the reports of an earlier run.
+            write(scenario, "", "", "");
+            baseline.make(scenario, progress);
+            candidate.make(scenario, progress);
+
+            final GateReport report = new LiveRuns(scenario, baseline, candidate, progress).decide(options.budget());
+            final ObjectNode json = report.json().set("environment", GateOptions.environment());
+            spec.commandLine().getOut().println("json".equals(output) ? json.toPrettyString() : report.table());
+            write(scenario, json.toPrettyString() + "\n", report.markdown(), report.historyJson() + "\n");
+            return report.exitCode();
+        }
+    }
+
+    private void write(final Scenario scenario, final String json, final String markdown, final String historyLine)
+    {
+        if (null != outDirectory)
+        {
+            TextFiles.replace(outDirectory.resolve(scenario.name() + ".json"), json);
+            TextFiles.replace(outDirectory.resolve(scenario.name() + ".md"), markdown);
+        }
+        if (null != historyFile)
+        {
+            TextFiles.append(historyFile, historyLine);
+        }
+    }
+}

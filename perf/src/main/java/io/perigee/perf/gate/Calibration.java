@@ -1,0 +1,148 @@
+package io.perigee.perf.gate;
+
+import io.perigee.perf.gate.Recording.Kind;
+
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * The error rates of the gate on one machine: its decisions on pairs that are drawn from a recording.
+ */
+public final class Calibration
+{
+    static final int DECISIONS = 10_000;
+
+    private static final double MIN_FOUND = 0.9;
+    private static final double MAX_ACCUSED = 0.01;
+    /** The standard deviation of a normal distribution, in medians of the absolute deviations. */
+    private static final double DEVIATIONS = 1.4826;
+    private static final String ROW = "%-10s  %8s  %10s  %12s";
+
+    private final Map<Kind, int[]> verdictCounts = new EnumMap<>(Kind.class);
+    /** A fixed seed: the same recording gives the same rates. */
+    private final SplittableRandom random = new SplittableRandom(0);
+    private final Recording recording;
+    private final List<Sample> controls;
+
+    /**
+     * Resample the decisions.
+     *
+     * @throws IllegalArgumentException if the recording is too short.
+     */
+    public Calibration(final Recording recording)
+    {
+        this.recording = recording;
+        controls = recording.samples(Kind.CONTROL);
+        resample(Kind.IDENTICAL);
+        resample(Kind.DELAYED);
+    }
+
+    /** Whether the gate finds the delay in at least 90 % of its decisions, and accuses at most 1 % of the others. */
+    public boolean isFit()
+    {
+        return share(Kind.DELAYED, Verdict.REGRESSION) >= MIN_FOUND &&
+            share(Kind.IDENTICAL, Verdict.REGRESSION) <= MAX_ACCUSED;
+    }
+
+    public String table()
+    {
+        return String.join("\n",
+            String.format(Locale.ROOT, "%d identical, %d delayed and %d control runs; budget and delay %.1f %% of p50",
+            recording.samples(Kind.IDENTICAL).size(), recording.samples(Kind.DELAYED).size(), controls.size(),
+            100 * recording.budget()),
+            String.format(Locale.ROOT, "p50 %s; the delay changed it by %+.1f %%; noise of a pair %.1f %%",
+            Metric.P50.format(Estimate.median(
+            recording.samples(Kind.IDENTICAL).stream().mapToDouble((sample) -> sample.value(Metric.P50)))),
+            100 * (delayedRatio() - 1), 100 * noise()),
+            String.format(ROW, "CANDIDATE", Verdict.PASS, Verdict.REGRESSION, Verdict.INCONCLUSIVE),
+            row(Kind.IDENTICAL),
+            row(Kind.DELAYED),
+            String.format(Locale.ROOT, "%s: of %,d decisions each, at least 90 %% must find the delay, and at most " +
+            "1 %% may accuse identical builds", isFit() ? "FIT" : "NOT FIT", DECISIONS));
+    }
+
+    double share(final Kind candidate, final Verdict verdict)
+    {
+        return (double)verdictCounts.get(candidate)[verdict.ordinal()] / DECISIONS;
+    }
+
+    /** The measured effect of the delay on p50. A delay can cost more or less than its length. */
+    double delayedRatio()
+    {
+        return Math.exp(Estimate.centre(delayedLogRatios()));
+    }
+
+    /** Standard deviation of the pairs' log ratios, without the weight of outliers. */
+    private double noise()
+    {
+        final double centre = Math.log(delayedRatio());
+        return DEVIATIONS * Estimate.median(Arrays.stream(delayedLogRatios()).map((log) -> Math.abs(log - centre)));
+    }
+
+    private double[] delayedLogRatios()
+    {
+        final List<Pair> pairs = Stream.of(true, false)
+            .flatMap((order) -> recording.pairs(Kind.IDENTICAL, Kind.DELAYED, order).stream()).toList();
+        return Estimate.logRatios(pairs, Metric.P50);
+    }
+
+    private String row(final Kind candidate)
+    {
+        return String.format(ROW, Stream.concat(
+            Stream.of(candidate.name().toLowerCase(Locale.ROOT)),
+            Arrays.stream(Verdict.values())
+            .map((verdict) -> String.format(Locale.ROOT, "%.2f %%", 100 * share(candidate, verdict)))).toArray());
+    }
+
+    private void resample(final Kind candidate)
+    {
+        final List<Pair> baselineFirst = recording.pairs(Kind.IDENTICAL, candidate, true);
+        final List<Pair> candidateFirst = recording.pairs(Kind.IDENTICAL, candidate, false);
+        if (baselineFirst.isEmpty() || candidateFirst.isEmpty())
+        {
+            throw new IllegalArgumentException("the recording has too few runs: continue it with --scenario");
+        }
+
+        final Gate gate = new Gate(recording.metrics(), recording.budget());
+        final int[] counts = new int[Verdict.values().length];
+        for (int i = 0; i < DECISIONS; i++)
+        {
+            counts[gate.decide(new DrawnRuns(baselineFirst, candidateFirst)).verdict().ordinal()]++;
+        }
+        verdictCounts.put(candidate, counts);
+    }
+
+    /** Pairs are drawn with replacement and keep their order. Controls are consecutive, so that they keep a drift. */
+    private final class DrawnRuns implements Runs
+    {
+        private final List<Pair> baselineFirst;
+        private final List<Pair> candidateFirst;
+        private int controlIndex = random.nextInt(Math.max(1, controls.size()));
+
+        DrawnRuns(final List<Pair> baselineFirst, final List<Pair> candidateFirst)
+        {
+            this.baselineFirst = baselineFirst;
+            this.candidateFirst = candidateFirst;
+        }
+
+        @Override
+        public Pair nextPair(final boolean isBaselineFirst)
+        {
+            final List<Pair> pairs = isBaselineFirst ? baselineFirst : candidateFirst;
+            return pairs.get(random.nextInt(pairs.size()));
+        }
+
+        @Override
+        public OptionalDouble nextControlUs()
+        {
+            return controls.isEmpty() ? OptionalDouble.empty() :
+                OptionalDouble.of(controls.get(controlIndex++ % controls.size()).value(Metric.P50));
+        }
+    }
+}

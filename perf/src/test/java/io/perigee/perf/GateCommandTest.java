@@ -1,0 +1,216 @@
+package io.perigee.perf;
+
+import io.perigee.perf.gate.Metric;
+import io.perigee.perf.gate.Scenario;
+import io.perigee.perf.process.ChildProcess;
+import io.perigee.perf.process.Deadline;
+import io.perigee.perf.process.JavaCommand;
+import io.perigee.perf.process.Shell;
+import io.perigee.perf.scenario.IntervalLog;
+import io.perigee.perf.scenario.LatencyRecorder;
+import org.HdrHistogram.Histogram;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+class GateCommandTest
+{
+    /** The "application" is a prepared log, which its build puts in place. */
+    private static final String COPYING = """
+        build = "cp source.hlog built.hlog"
+        command = "cp built.hlog $PERIGEE_GATE_HLOG"
+        control = none
+        """;
+    /** Starts an orphan and a child that ignores SIGTERM. */
+    private static final String ENDLESS = """
+        command = "(sleep 600 & echo $! > orphan); (trap '' TERM; exec sleep 600) & echo $! > child; wait"
+        control = none
+        """;
+
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Tag("system")
+    void shouldCompareWithARevisionAndWriteReports() throws IOException
+    {
+        assumeTrue(Shell.has("git"));
+        writeLog(10_000);
+        git("init");
+        git("add", "source.hlog");
+        git("-c", "user.name=a", "-c", "user.email=a@example.org", "-c", "commit.gpgsign=false", "commit", "-m", "a");
+        final Path history = directory.resolve("history.jsonl");
+        final String[] files = {"--out", directory.resolve("out").toString(), "--history", history.toString()};
+
+        assertEquals(0, gate(COPYING, "git:HEAD", files), err.toString());
+        writeLog(12_000);
+        assertEquals(1, gate(COPYING, "git:HEAD", files), err.toString());
+
+        final JsonMapper mapper = JsonMapper.shared();
+        final JsonNode json = mapper.readTree(directory.resolve("out/load.json").toFile());
+        assertEquals(1.2, json.at("/metrics/p50Us/ratio").asDouble(), 0.002);
+        assertEquals(List.of("PASS", "REGRESSION"), Files.readAllLines(history).stream()
+            .map((line) -> mapper.readTree(line).get("verdict").asString()).toList());
+        assertTrue(Files.readString(directory.resolve("out/load.md")).contains("load: REGRESSION"));
+        assertTrue(out.toString().contains("REGRESSION: the candidate is worse in p50"), out.toString());
+    }
+
+    @ParameterizedTest
+    @Tag("system")
+    @CsvSource(delimiter = '|', textBlock = """
+        build = "echo broken; exit 3", command = x    | the build of the baseline
+        command = "exit 1"                            | a run of the baseline failed: the scenario's command ended with
+        command = "true"                              | did not write the file $PERIGEE_GATE_HLOG
+        command = "echo 1,2,3,x > $PERIGEE_GATE_HLOG" | is not an interval log
+        rig = e2e                                     | is neither a built checkout nor a distribution
+        """)
+    void shouldGiveNoVerdictAfterAFailure(final String scenario, final String sentence) throws IOException
+    {
+        assertEquals(GateOptions.FAILED, gate(scenario + "\ncontrol = none", directory.toString()), err.toString());
+        assertTrue(err.toString().contains("error PG-0009: ") && err.toString().contains(sentence), err.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        comand = x                    | .          | 10%  | Did you mean 'command'?
+        rig = e2e, command = x        | .          | 10%  | exactly one of rig and command
+        rig = "e2e --rate fast"       | .          | 10%  | is not a count such as
+        rig = "e2e --runs 3"          | .          | 10%  | --runs is not an option of a gate
+        rig = soak                    | .          | 10%  | must be e2e, ack or throughput
+        rig = e2e, metrics = [p99]    | .          | 10%  | metrics must be
+        rig = e2e, cpus = all         | .          | 10%  | cpus must be
+        command = x, timeout = soon   | .          | 10%  | the scenario is not valid
+        rig = {                       | .          | 10%  | the scenario is not valid
+        rig = e2e                     | missing    | 10%  | the baseline missing is not a directory
+        rig = e2e                     | git:--help | 10%  | git finds no commit '--help'
+        rig = e2e                     | .          | 0.1  | is not a percentage
+        """)
+    void shouldRejectBadInput(final String scenario, final String baseline, final String budget, final String sentence)
+        throws IOException
+    {
+        assertEquals(GateOptions.USAGE, gate(scenario, baseline, "--budget", budget), err.toString());
+        assertTrue(err.toString().startsWith("error PG-0003: ") && err.toString().contains(sentence), err.toString());
+    }
+
+    @Test
+    @Tag("system")
+    void shouldEndAllProcessesOfAScenarioThatNeverEnds() throws IOException
+    {
+        assertEquals(GateOptions.FAILED, gate(ENDLESS + "timeout = 1s", directory.toString()), err.toString());
+
+        assertTrue(err.toString().contains("the scenario's command was not finished after 1 s"), err.toString());
+        assertFalse(isRunning("orphan") || isRunning("child"));
+    }
+
+    @Test
+    @Tag("system")
+    void shouldEndAllProcessesAfterASignal() throws IOException
+    {
+        final List<String> command = JavaCommand.of(List.of("-XX:TieredStopAtLevel=1"), PerfCommand.class.getName(),
+            arguments(ENDLESS.replace("trap '' TERM; ", ""), directory.toString()));
+        try (ChildProcess gate = new ChildProcess("the gate", command, directory.resolve("gate.log")))
+        {
+            final Duration timeout = Duration.ofSeconds(30);
+            assertTrue(Deadline.after(timeout).await(() -> directory.resolve("child").toFile().length() > 0));
+            assertTrue(isRunning("orphan") && isRunning("child"));
+            gate.terminate();
+
+            assertEquals(130, gate.awaitExit(timeout), gate.tail());
+            assertFalse(isRunning("orphan") || isRunning("child"));
+        }
+    }
+
+    @Test
+    @Tag("system")
+    void shouldRunTheRigWithTheJarsOfABuildAndPlantADelay() throws IOException
+    {
+        final Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH,
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .map((entry) -> Path.of(entry).toUri().toString()).collect(Collectors.joining(" ")));
+        Files.createDirectory(directory.resolve("perf"));
+        Files.createDirectory(directory.resolve("lib"));
+        new JarOutputStream(Files.newOutputStream(directory.resolve("lib/all.jar")), manifest).close();
+
+        // The delay is longer than the spacing, so the run also misses its rate, and must count nevertheless.
+        final RigLoad load = new RigLoad("e2e --rate 100 --warmup 0 --duration 50ms --size 1MiB", List.of(), false);
+
+        assertTrue(load.run(directory, 20_000_000).value(Metric.P50) >= 20_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e2e-ipc", "throughput-ipc"})
+    void shouldReadTheReadyScenarios(final String name)
+    {
+        assertEquals(name, Scenario.read(Path.of("gate", name + ".conf"), RigLoad::new).name());
+    }
+
+    private int gate(final String scenario, final String baseline, final String... options) throws IOException
+    {
+        return PerfCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
+            .execute(arguments(scenario, baseline, options).toArray(String[]::new));
+    }
+
+    private List<String> arguments(final String scenario, final String baseline, final String... options)
+        throws IOException
+    {
+        final List<String> words = new ArrayList<>(List.of(
+            "gate", "--baseline", baseline, "--candidate", directory.toString(),
+            "--scenario", Files.writeString(directory.resolve("load.conf"), scenario).toString()));
+        words.addAll(List.of(options));
+        return words;
+    }
+
+    private void git(final String... arguments)
+    {
+        Shell.run(Stream.concat(Stream.of("git", "-C", directory.toString()), Stream.of(arguments)).toList());
+    }
+
+    private void writeLog(final long latencyNs)
+    {
+        final Histogram histogram = LatencyRecorder.newHistogram();
+        histogram.recordValueWithCount(latencyNs, 100);
+        histogram.setStartTimeStamp(System.currentTimeMillis());
+        histogram.setEndTimeStamp(histogram.getStartTimeStamp() + 1_000);
+        try (IntervalLog log = new IntervalLog(directory.resolve("source.hlog"), "synthetic"))
+        {
+            log.add(histogram);
+        }
+    }
+
+    /** A process that has ended has no command, even before it is reaped. */
+    private boolean isRunning(final String pidFile) throws IOException
+    {
+        return ProcessHandle.of(Long.parseLong(Files.readString(directory.resolve(pidFile)).trim()))
+            .flatMap((process) -> process.info().command()).isPresent();
+    }
+}

@@ -1,0 +1,154 @@
+package io.perigee.perf.gate;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+import java.util.List;
+import java.util.OptionalDouble;
+import java.util.Random;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+
+import static io.perigee.perf.gate.Metric.CPU;
+import static io.perigee.perf.gate.Metric.P50;
+import static io.perigee.perf.gate.Metric.P99;
+import static io.perigee.perf.gate.Metric.THROUGHPUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * All runs here are synthetic: log-normal noise from a seed.
+ */
+class GateTest
+{
+    private static final double BUDGET = 0.1;
+    private static final int DECISIONS = 4_000;
+
+    private final Random random = new Random(1);
+    private final StringBuilder order = new StringBuilder();
+    private IntToDoubleFunction controlUs = (index) -> 5;
+
+    @ParameterizedTest
+    @CsvSource({
+        "P50, 1.0, PASS, 8", "P50, 0.5, PASS, 8", "P50, 1.07, PASS, 8", "P50, 1.11, REGRESSION, 14",
+        "THROUGHPUT, 2.0, PASS, 8", "THROUGHPUT, 0.905, PASS, 8", "THROUGHPUT, 0.89, REGRESSION, 14",
+        "CPU, 1.11, REGRESSION, 14", "P99, 1.4, PASS, 8", "P99, 1.6, REGRESSION, 8"})
+    void shouldJudgeEachMetricAgainstItsLimit(
+        final Metric metric, final double ratio, final Verdict verdict, final int pairCount)
+    {
+        final Decision decision = new Gate(List.of(Metric.values()), BUDGET).decide(runs(metric, ratio, 0.001));
+
+        assertEquals(verdict, decision.verdict());
+        assertEquals(pairCount, decision.pairs().size());
+        assertEquals(Verdict.PASS == verdict ? List.of() : List.of(metric.label()),
+            decision.metricsWith(Verdict.REGRESSION));
+    }
+
+    @Test
+    void shouldAlternateAndGiveUpAfterTwentyNoisyPairs()
+    {
+        final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, 1, 1));
+
+        assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
+        assertEquals(".BC.BCB.CBC.BCB.CBC.BCB.CBC.", order.toString());
+    }
+
+    @Test
+    void shouldFindALossOfExactlyTheBudget()
+    {
+        for (final double noise : new double[]{0.001, 0.02, 0.06})
+        {
+            final double found = share(Verdict.REGRESSION, List.of(P50), 1 + BUDGET, noise);
+            assertTrue(found >= 0.9, "found " + found + " with noise " + noise);
+        }
+    }
+
+    @Test
+    void shouldRarelyErrWhateverTheNoise()
+    {
+        assertTrue(share(Verdict.REGRESSION, List.of(P50), 1, 0.3) <= 0.01);
+        assertTrue(share(Verdict.REGRESSION, List.of(P50, P99, THROUGHPUT, CPU), 1, 0.3) <= 0.01);
+        assertTrue(share(Verdict.PASS, List.of(P50), 1 + BUDGET, 0.3) <= 0.01);
+    }
+
+    @Test
+    void shouldGiveNoVerdictWhileTheControlMoves()
+    {
+        controlUs = (index) -> 5 + index;
+        for (final double ratio : new double[]{1, 2})
+        {
+            final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, ratio, 0.001));
+
+            assertEquals(Verdict.INCONCLUSIVE, decision.verdict());
+            assertTrue(new GateReport("s", "a", "b", decision).table().contains("the control moved"));
+        }
+    }
+
+    @Test
+    void shouldTolerateOneOutlierOfTheControl()
+    {
+        controlUs = (index) -> 2 == index ? 50 : 5;
+        final Decision decision = new Gate(List.of(P50), BUDGET).decide(runs(P50, 2, 0.001));
+
+        assertEquals(Verdict.REGRESSION, decision.verdict());
+        assertEquals(8, decision.pairs().size());
+    }
+
+    @Test
+    void shouldReportRatioIntervalAndPlot()
+    {
+        final GateReport report =
+            new GateReport("s", "a", "b", new Gate(List.of(P50), BUDGET).decide(runs(P50, 1.21, 0.004)));
+
+        final JsonNode p50 = report.json().at("/metrics/p50Us");
+        assertEquals(1.21, p50.path("ratio").asDouble(), 0.005);
+        assertTrue(1.19 < p50.path("low").asDouble() && p50.path("low").asDouble() < p50.path("ratio").asDouble());
+        assertTrue(1.23 > p50.path("high").asDouble() && p50.path("high").asDouble() > p50.path("ratio").asDouble());
+        assertEquals(12.1 / 5, p50.path("timesControl").asDouble(), 0.02);
+        assertEquals(8, report.json().path("pairs").size());
+        assertTrue(report.markdown().matches("(?s).*\nall +1\\.2\\d\\d +\\| {9}:[ =]{9}o.*"), report.markdown());
+    }
+
+    private double share(final Verdict verdict, final List<Metric> metrics, final double ratio, final double noise)
+    {
+        final Gate gate = new Gate(metrics, BUDGET);
+        return IntStream.range(0, DECISIONS)
+            .filter((i) -> verdict == gate.decide(runs(P50, ratio, noise)).verdict()).count() / (double)DECISIONS;
+    }
+
+    private Runs runs(final Metric changed, final double ratio, final double noise)
+    {
+        order.setLength(0);
+        return new Runs()
+        {
+            private int controlCount;
+
+            @Override
+            public Pair nextPair(final boolean isBaselineFirst)
+            {
+                order.append(isBaselineFirst ? 'B' : 'C');
+                return new Pair(sample(1), sample(ratio));
+            }
+
+            @Override
+            public OptionalDouble nextControlUs()
+            {
+                order.append('.');
+                return OptionalDouble.of(controlUs.applyAsDouble(controlCount++));
+            }
+
+            private Sample sample(final double factor)
+            {
+                final Sample sample = new Sample();
+                for (final Metric metric : Metric.values())
+                {
+                    final double value = 10 * Math.exp(noise * random.nextGaussian());
+                    sample.with(metric, changed == metric ? factor * value : value);
+                }
+                return sample;
+            }
+        };
+    }
+}
