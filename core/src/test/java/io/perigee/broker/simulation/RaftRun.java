@@ -171,6 +171,10 @@ class RaftRun implements SeedRunner.Run
                 each.durablePosition() >= (member.durablePosition() & -swarm.segmentLength())))
             {
                 member.rot(random.nextBoolean());
+                if (!member.isReady() && random.nextBoolean())
+                {
+                    member.deleteSnapshots();
+                }
             }
         }
         else if (swarm.hasRetention() && random.nextBoolean() && set.history.acknowledgedCount() > 0)

@@ -77,6 +77,22 @@ class RaftTest extends RaftFixture
     }
 
     @Test
+    void shouldRepairDamageThatTheStartFinds()
+    {
+        start(AckLevel.DURABLE);
+        while (first.durablePosition() < 2L * first.log().segmentLength())
+        {
+            send(100);
+        }
+        first.rot(true);
+        first.deleteSnapshots();
+
+        awaitNotice(first, "is damaged at");
+        awaitNotice(first, "repaired");
+        set.verify();
+    }
+
+    @Test
     void shouldForceManyRecordsAtOnceOnAFollower()
     {
         start(AckLevel.DURABLE);

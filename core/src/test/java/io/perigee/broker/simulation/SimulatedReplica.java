@@ -7,6 +7,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.SimulatedStorageIo;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -263,6 +265,13 @@ final class SimulatedReplica
             record(TraceKind.SLAVE_DAMAGED);
             storage.flipBit(file, record + random.nextInt(RecordLayout.CRC_BEGIN_OFFSET, 64), random.nextInt(8));
         }
+    }
+
+    /** Let the next start of a dead replica read its whole log. */
+    void deleteSnapshots()
+    {
+        final SnapshotStore snapshots = new SnapshotStore(storage, DIRECTORY);
+        LongStream.of(snapshots.positions()).mapToObj(snapshots::file).forEach(storage::delete);
     }
 
     void record(final TraceKind kind)
