@@ -89,7 +89,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     }
 
     /** Address of the HTTP endpoint of a server with a UDP port; null for none. */
-    InetSocketAddress httpAddress(final int udpPort)
+    public InetSocketAddress httpAddress(final int udpPort)
     {
         if (NO_HTTP.equals(get(HTTP_ADDRESS)))
         {

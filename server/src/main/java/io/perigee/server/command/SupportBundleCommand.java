@@ -2,9 +2,11 @@ package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.bundle.HttpPages;
 import io.perigee.server.command.bundle.ServerFiles;
 import io.perigee.server.command.bundle.SupportBundle;
 import io.perigee.server.terminal.BuildVersion;
@@ -13,6 +15,8 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
@@ -73,8 +78,8 @@ final class SupportBundleCommand implements Callable<Integer>
         {
             // First, because the media driver of a client deletes the counters of a dead server.
             new ServerFiles(bundle).collect(context.get(DIRECTORY), context.get(MediaDriverContext.DIRECTORY));
-            bundle.add("version.txt", () -> String.join("\n", new BuildVersion().getVersion()) + "\njava " +
-                Runtime.version() + "\ncollected " + Instant.now() + "\n");
+            bundle.add("version.txt",
+                () -> String.join("\n", new BuildVersion().getVersion()) + "\ncollected " + Instant.now() + "\n");
             if (areSettingsValid)
             {
                 bundle.add("settings.txt", () -> context.toString().replace(" perigee.", "\nperigee.") + "\n");
@@ -116,19 +121,43 @@ final class SupportBundleCommand implements Callable<Integer>
             ofBroker.isEmpty() ? "127.0.0.1:" + context.get(PerigeeServerContext.PORT) : ofBroker;
         addVerb(bundle, "doctor.txt", "doctor", "--data", context.get(DIRECTORY).toString(), "-n", nameServers);
 
+        final List<BrokerInfo> brokers = brokers(bundle, nameServers);
+        final List<Integer> ports = brokers.stream().map(BrokerInfo::address)
+            .filter((address) -> AeronCounters.isDriverLive(address.driverDirectory()))
+            .map(BrokerAddress::requestPort).toList();
+        // A broker may run although no NameServer knows it.
+        final int configuredPort = ofBroker.isEmpty() ?
+            context.get(PerigeeServerContext.PORT) + 1 : context.get(PerigeeServerContext.BROKER_PORT);
+        try
+        {
+            (ports.isEmpty() ? List.of(configuredPort) : ports).stream().distinct().map(context::httpAddress)
+                .filter(Objects::nonNull).distinct().forEach((address) -> HttpPages.collect(bundle, address));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            bundle.omit("health and metrics", ex.getMessage());
+        }
+
+        if (!brokers.isEmpty())
+        {
+            for (final String verb : List.of("cluster", "topics", "groups", "stat"))
+            {
+                addVerb(bundle, verb + ".txt", verb, "-n", nameServers);
+            }
+            addVerb(bundle, "stat-latency.txt", "stat", "latency", "-n", nameServers);
+        }
+    }
+
+    private static List<BrokerInfo> brokers(final SupportBundle bundle, final String nameServers)
+    {
         try (PerigeeClient perigee = ClientOptions.connect(nameServers); Admin admin = perigee.admin())
         {
-            admin.replicas("");
+            return admin.replicas("");
         }
         catch (final RuntimeException ex)
         {
             bundle.omit("cluster, topics, groups and stat", Failures.translate(ex).getMessage());
-            return;
-        }
-
-        for (final String verb : List.of("cluster", "topics", "groups", "stat"))
-        {
-            addVerb(bundle, verb + ".txt", verb, "-n", nameServers);
+            return List.of();
         }
     }
 

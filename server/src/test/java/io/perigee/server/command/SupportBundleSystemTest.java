@@ -61,6 +61,9 @@ class SupportBundleSystemTest
             assertContains(running, "settings.txt", "perigee.broker.admin.token=***");
             assertContains(running, "topics.txt", "demo");
             assertContains(running, "stat.txt", "DUTY CYCLE");
+            assertContains(running, "stat-latency.txt", "exit code 0");
+            assertContains(running, "health-" + (port + 1) + ".txt", "/health 200");
+            assertContains(running, "metrics-" + (port + 1) + ".txt", "# TYPE perigee_");
             assertContains(running, "process/status", "VmRSS");
         }
 

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 public final class ServerFiles
 {
     private static final int MAX_LOG_LENGTH = 8 * 1024 * 1024;
-    private static final Pattern START_LINE = Pattern.compile("(?m)^\\S+ perigee \\S+ pid (\\d+) ");
+    private static final Pattern START_LINE = Pattern.compile("(?m)^\\S+ (?:continued: )?perigee \\S+ pid (\\d+) ");
     private static final Path PROC = Path.of("/proc");
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
 
