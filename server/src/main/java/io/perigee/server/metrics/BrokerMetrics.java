@@ -29,7 +29,7 @@ public record BrokerMetrics(
     private static final int AERON_SYSTEM_TYPE = 0;
     private static final Map<String, String> AERON_EVENTS = Map.of(
         "NAKs sent", "nak_sent", "NAKs received", "nak_received", "Retransmits sent", "retransmit",
-        "Invalid packets", "invalid_packet", "Short sends", "short_send");
+        "Invalid packets", "invalid_packet");
 
     public void write(final MetricsWriter out)
     {

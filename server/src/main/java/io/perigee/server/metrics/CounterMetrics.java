@@ -93,7 +93,8 @@ public final class CounterMetrics implements CounterFactory
     {
         final AtomicCounter counter = factory.newCounter(typeId, label);
         final int colon = label.indexOf(':');
-        counters.add(new Counter(typeId, colon < 0 ? null : label.substring(colon + 1).trim(), counter));
+        final String thread = colon < 0 ? null : label.substring(colon + 1).trim().replace("perigee-", "");
+        counters.add(new Counter(typeId, thread, counter));
         return counter;
     }
 

@@ -123,7 +123,7 @@ class MonitoringSystemTest
 
         final List<String> lines = run("stat", "latency").lines();
         assertTrue(lines.get(0).matches("STAGE +SAMPLES +P50 +P90 +P99 +P99.9 +MAX"), lines.get(0));
-        assertTrue(lines.get(2).matches("appended +301( +\\d+\\.\\d\\d us){5}"), lines.get(2));
+        assertTrue(lines.get(2).matches("appended +301( +\\d+\\.\\d\\d [um]s){5}"), lines.get(2));
         assertTrue(run("stat", "latency", "-o", "json").out().contains("\"stage\":\"sent\",\"samples\":30"));
     }
 

@@ -14,6 +14,7 @@ public final class LatencyTable
 {
     private static final double[] PERCENTS = {50, 90, 99, 99.9, 100};
     private static final double NS_PER_US = 1e3;
+    private static final double NS_PER_MS = 1e6;
 
     private LatencyTable()
     {
@@ -38,10 +39,15 @@ public final class LatencyTable
         for (int i = 0; i < PERCENTS.length && stage.count() > 0; i++)
         {
             final long latencyNs = stage.valueAtPercentile(PERCENTS[i]);
-            cells[cells.length - PERCENTS.length + i] =
-                isJson ? (Object)latencyNs : String.format(Locale.ROOT, "%.2f us", latencyNs / NS_PER_US);
+            cells[cells.length - PERCENTS.length + i] = isJson ? (Object)latencyNs : text(latencyNs);
         }
 
         return cells;
+    }
+
+    private static String text(final long latencyNs)
+    {
+        return latencyNs < NS_PER_MS ? String.format(Locale.ROOT, "%.2f us", latencyNs / NS_PER_US) :
+            String.format(Locale.ROOT, "%.2f ms", latencyNs / NS_PER_MS);
     }
 }
