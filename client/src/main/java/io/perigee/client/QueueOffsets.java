@@ -10,4 +10,9 @@ package io.perigee.client;
  */
 public record QueueOffsets(String topic, int queueId, long minOffset, long maxOffset)
 {
+    /** The offset from the minimum to the maximum that is nearest to a given one. */
+    public long nearest(final long queueOffset)
+    {
+        return Math.max(minOffset, Math.min(maxOffset, queueOffset));
+    }
 }

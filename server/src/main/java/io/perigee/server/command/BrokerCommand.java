@@ -7,6 +7,7 @@ import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;

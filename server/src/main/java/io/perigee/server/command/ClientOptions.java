@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.server.ConfigFile;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.OutputOptions;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Mixin;

@@ -10,6 +10,8 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.cluster.LocalCluster;
 import io.perigee.server.command.cluster.LocalServer;
 import io.perigee.server.command.cluster.RaftGroup;
@@ -34,6 +36,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 
+import static io.perigee.server.command.print.ClusterTable.ACTIVE;
+import static io.perigee.server.command.print.ClusterTable.DRAINED;
+
 /**
  * {@code perigee cluster}: lists and drains the brokers of a NameServer. Its other verbs run NameServers and brokers on
  * this machine.
@@ -49,8 +54,6 @@ final class ClusterCommand implements Callable<Integer>
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration HEALTH_INTERVAL = Duration.ofMillis(200);
     private static final double NS_PER_S = 1e9;
-    private static final String ACTIVE = "active";
-    private static final String DRAINED = "drained";
 
     private final Terminal terminal;
 
@@ -410,9 +413,9 @@ final class ClusterCommand implements Callable<Integer>
     {
         private static Sample of(final Admin admin)
         {
-            final Map<String, TopicsCommand.TopicSum> topics = TopicsCommand.topics(admin);
+            final Map<String, TopicSum> topics = TopicSum.list(admin);
             return new Sample(System.nanoTime(), admin.protocolVersion(), topics.size(),
-                topics.values().stream().mapToLong(TopicsCommand.TopicSum::messages).sum(), admin.isBrokerDrained());
+                topics.values().stream().mapToLong(TopicSum::messages).sum(), admin.isBrokerDrained());
         }
 
         private long rate(final Sample before)

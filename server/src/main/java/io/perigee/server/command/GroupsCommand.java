@@ -3,6 +3,10 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.GroupReport;
+import io.perigee.server.command.admin.GroupSum;
+import io.perigee.server.command.admin.OffsetReset;
+import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
@@ -12,7 +16,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -135,48 +138,7 @@ final class GroupsCommand implements Callable<Integer>
                 "message stored from then on.")
         final StartPoint target)
     {
-        return options.request(terminal, topic, (brokers) ->
-        {
-            brokers.request((admin) -> reset(admin, group, topic, target));
-            brokers.checkAllAnswered("group '" + group + "' was moved");
-            return TopicQueues.text(brokers, topic, group, options.isJson());
-        });
-    }
-
-    private static boolean reset(
-        final Admin admin, final String group, final String topic, final StartPoint target)
-    {
-        if (null == target.time())
-        {
-            admin.resetOffsets(group, topic, target.offset());
-        }
-        else
-        {
-            admin.resetOffsetsByTime(group, topic, target.time().toEpochMilli());
-        }
-        return true;
-    }
-
-    /**
-     * A group at one broker or several.
-     *
-     * @param members ids of its clients.
-     * @param queues  number of those that it consumes.
-     * @param lag     messages that it has not consumed.
-     */
-    private record GroupSum(Set<String> members, int queues, long lag)
-    {
-        private static GroupSum of(final Admin.Group group)
-        {
-            return new GroupSum(Set.copyOf(group.members()), group.queues().size(),
-                group.queues().stream().mapToLong(Admin.GroupQueue::lag).sum());
-        }
-
-        private GroupSum add(final GroupSum other)
-        {
-            final Set<String> all = new HashSet<>(members);
-            all.addAll(other.members);
-            return new GroupSum(all, queues + other.queues, lag + other.lag);
-        }
+        return options.request(
+            terminal, topic, (brokers) -> new OffsetReset(group, topic, target).apply(brokers, options.isJson()));
     }
 }

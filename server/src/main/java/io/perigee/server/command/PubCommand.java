@@ -7,6 +7,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.LineSource;
 import io.perigee.server.command.message.MessageTemplate;
 import io.perigee.server.command.message.PublishRun;

@@ -3,10 +3,10 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.MessageLocation;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
-import io.perigee.client.common.MQAdminMethods;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.MessageSearch;
 import io.perigee.server.command.print.QueryResultTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Table;
@@ -21,8 +21,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.time.Instant;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -121,21 +119,19 @@ final class QueryCommand implements Callable<Integer>
         final long beginMs = null == begin ? Long.MIN_VALUE : begin.toEpochMilli();
         final long endMs = null == end ? Long.MAX_VALUE : end.toEpochMilli();
         final int limit = null == count ? COUNT_DEFAULT : count;
-        final Collection<FoundMessages> found =
-            brokers.request((admin) -> admin.queryMessage(topic, what.key, limit, beginMs, endMs)).values();
-        final List<StoredMessage> messages = newestFirst(found.stream().map(FoundMessages::messages).toList());
-        if (messages.size() > limit || found.stream().anyMatch(FoundMessages::isCut))
+        final FoundMessages found = MessageSearch.byKey(brokers, topic, what.key, limit, beginMs, endMs);
+        if (found.isCut())
         {
             terminal.err().println("There may be older messages: search for them with --end.");
         }
-        return checkFound(brokers, messages.subList(0, Math.min(limit, messages.size())),
+        return checkFound(brokers, found.messages(),
             "no message of topic '" + topic + "' has the key '" + what.key + "'" +
             (null == begin && null == end ? "" : " and was stored in that time"));
     }
 
     private List<StoredMessage> byId(final BrokerAdmins brokers)
     {
-        final List<StoredMessage> messages = newestFirst(brokers.request(this::byId).values());
+        final List<StoredMessage> messages = MessageSearch.byId(brokers, topic, what.id);
         if (messages.isEmpty() && null == topic)
         {
             brokers.checkAllAnswered("no message is stored at the place of id '" + what.id + "'");
@@ -143,33 +139,6 @@ final class QueryCommand implements Callable<Integer>
                 what.id + "'", "The id of a producer's client also needs the topic: --topic T");
         }
         return checkFound(brokers, messages, "no message of topic '" + topic + "' has the id '" + what.id + "'");
-    }
-
-    private List<StoredMessage> byId(final Admin admin)
-    {
-        final StoredMessage stored = byPlace(admin);
-        if (null != stored && (null == topic || topic.equals(stored.topic())))
-        {
-            return List.of(stored);
-        }
-        return null == topic ? List.of() : admin.queryByUniqueId(topic, what.id).messages();
-    }
-
-    /** The message of an id that contains its place, or null. */
-    private StoredMessage byPlace(final Admin admin)
-    {
-        try
-        {
-            return MQAdminMethods.storedMessage(admin, what.id);
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code())
-            {
-                throw ex;
-            }
-            return null;
-        }
     }
 
     private String offsets(final BrokerAdmins brokers)
@@ -210,14 +179,6 @@ final class QueryCommand implements Callable<Integer>
     {
         return client.isJson() ?
             QueryResultTable.json(messages) : QueryResultTable.text(brokers.column(), messages);
-    }
-
-    /** Merge the messages of brokers. Those of one broker stay in its order, which a clock cannot change. */
-    private static List<StoredMessage> newestFirst(final Collection<List<StoredMessage>> found)
-    {
-        return 1 == found.size() ? found.iterator().next() : found.stream().flatMap(List::stream).sorted(
-            Comparator.comparingLong((StoredMessage message) -> message.record().storeTimestampMs()).reversed())
-            .toList();
     }
 
     private static List<StoredMessage> checkFound(

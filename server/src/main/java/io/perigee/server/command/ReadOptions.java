@@ -7,6 +7,8 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.command.message.SubscriptionReporter;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.terminal.ExitCode;

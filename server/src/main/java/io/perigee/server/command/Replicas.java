@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
@@ -25,6 +26,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+
+import static io.perigee.server.command.print.ClusterTable.address;
 
 /**
  * Queries masters and slaves one by one, and promotes a slave.
@@ -92,15 +95,8 @@ final class Replicas
         final Map<String, RaftGroup> groups = groups((name) -> true);
         final List<String> faults = new ArrayList<>();
         groups.values().forEach((group) -> faults.addAll(group.faults()));
-        registered.stream().filter((replica) -> !groups.containsKey(replica.name())).forEach((replica) ->
-        {
-            final Admin.Replica state = describe(replica);
-            final String fault = null == state ? "silent" : ClusterTable.fault(replica, state);
-            if (null != fault)
-            {
-                faults.add(replica.name() + " at " + address(replica) + ": " + fault);
-            }
-        });
+        registered.stream().map(BrokerInfo::name).distinct().filter((name) -> !groups.containsKey(name))
+            .forEach((name) -> faults.addAll(ClusterTable.faults(describe(name))));
 
         return faults;
     }
@@ -176,11 +172,6 @@ final class Replicas
             }
         });
         return String.join(System.lineSeparator(), lines);
-    }
-
-    static String address(final BrokerInfo broker)
-    {
-        return broker.address().host() + ":" + broker.address().requestPort();
     }
 
     private Admin.Replica describe(final BrokerInfo replica)

@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.PerigeeClient;
+import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.print.MessageFormat;
 import io.perigee.server.command.print.MessagePrinter;

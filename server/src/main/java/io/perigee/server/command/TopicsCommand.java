@@ -1,30 +1,28 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Admin;
-import io.perigee.client.AdminRequest;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.TopicQueues;
+import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.PermissionText;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
-import org.agrona.concurrent.BackoffIdleStrategy;
-import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code perigee topics}: lists topics; its verbs create, alter, delete and describe one.
@@ -32,9 +30,6 @@ import java.util.concurrent.TimeUnit;
 @Command(name = "topics", description = "List topics, or create, alter, delete or describe one.")
 final class TopicsCommand implements Callable<Integer>
 {
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
-
     private final Terminal terminal;
 
     @Mixin
@@ -57,7 +52,7 @@ final class TopicsCommand implements Callable<Integer>
         return options.request(terminal, "", (brokers) ->
         {
             final Map<String, TopicSum> sums = new LinkedHashMap<>();
-            brokers.request(TopicsCommand::topics).forEach(
+            brokers.request(TopicSum::list).forEach(
                 (broker, topics) -> topics.forEach((topic, sum) -> sums.merge(topic, sum, TopicSum::add)));
             final boolean isUsual = sums.values().stream().allMatch((sum) -> Permission.READ_WRITE == sum.permission());
             final Table table = new Table("TOPIC", "QUEUES", isUsual ? "=access" : "ACCESS", "MESSAGES");
@@ -195,62 +190,5 @@ final class TopicsCommand implements Callable<Integer>
     {
         admin.deleteTopic(name);
         return true;
-    }
-
-    /** The topics of a broker in the order of their creation. */
-    static Map<String, TopicSum> topics(final Admin admin)
-    {
-        final Map<String, TopicSum> topics = new LinkedHashMap<>();
-        for (final TopicInfo topic : admin.listTopics())
-        {
-            topics.put(topic.name(), new TopicSum(topic.queueCount(), topic.permission(), messages(admin, topic)));
-        }
-        return topics;
-    }
-
-    private static long messages(final Admin admin, final TopicInfo topic)
-    {
-        final List<AdminRequest> requests = new ArrayList<>();
-        for (int queueId = 0; queueId < topic.queueCount(); queueId++)
-        {
-            requests.add(admin.requestMaxOffset(topic.topicId(), queueId));
-        }
-
-        await(admin, requests);
-
-        return requests.stream().mapToLong((request) -> Math.max(0, request.queueOffset())).sum();
-    }
-
-    /** Wait until a broker has answered all requests. */
-    private static void await(final Admin admin, final List<AdminRequest> requests)
-    {
-        final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
-        final long startNs = System.nanoTime();
-        for (final AdminRequest request : requests)
-        {
-            while (!request.isDone())
-            {
-                if (System.nanoTime() - startNs > TIMEOUT_NS)
-                {
-                    throw new PerigeeException(ErrorCode.BROKER_UNREACHABLE, "no report of the ends of its queues");
-                }
-                idleStrategy.idle(admin.poll());
-            }
-        }
-    }
-
-    /**
-     * A topic at one broker or several.
-     *
-     * @param queues     number of them.
-     * @param permission what clients may do at one of the brokers.
-     * @param messages   that were ever stored.
-     */
-    record TopicSum(int queues, int permission, long messages)
-    {
-        private TopicSum add(final TopicSum other)
-        {
-            return new TopicSum(queues + other.queues, permission | other.permission, messages + other.messages);
-        }
     }
 }

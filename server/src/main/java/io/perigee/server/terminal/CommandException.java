@@ -45,6 +45,12 @@ public final class CommandException extends RuntimeException
         return hint;
     }
 
+    public String json()
+    {
+        return new JsonText().beginObject().field("code", code.label()).field("message", getMessage())
+            .field("hint", hint).endObject().toString();
+    }
+
     /** Hints for the command line name its options. */
     private static String hint(final ErrorCode code)
     {

@@ -1,5 +1,6 @@
 package io.perigee.server.terminal;
 
+import java.util.Collection;
 import java.util.Map;
 
 /**
@@ -41,7 +42,7 @@ public final class JsonText
         return this;
     }
 
-    /** Appends a number, a boolean, a text, a map or null. Fractions have three digits. */
+    /** Appends a number, a boolean, a text, a map, a collection or null. Fractions have three digits. */
     public JsonText value(final Object value)
     {
         if (value instanceof Map)
@@ -49,6 +50,12 @@ public final class JsonText
             beginObject();
             ((Map<?, ?>)value).forEach((name, entry) -> field(name.toString(), entry));
             return endObject();
+        }
+        if (value instanceof Collection)
+        {
+            beginArray();
+            ((Collection<?>)value).forEach(this::value);
+            return endArray();
         }
 
         separate();
@@ -68,6 +75,14 @@ public final class JsonText
         {
             quote(value.toString());
         }
+        return this;
+    }
+
+    /** Appends a value that is JSON already. */
+    public JsonText raw(final String json)
+    {
+        separate();
+        text.append(json);
         return this;
     }
 

@@ -50,11 +50,7 @@ public final class Terminal
         out.flush();
         if (isJson)
         {
-            err.println(new JsonText().beginObject()
-                .field("code", failure.code().label())
-                .field("message", failure.getMessage())
-                .field("hint", failure.hint())
-                .endObject());
+            err.println(failure.json());
         }
         else
         {

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** The members of one Raft group, as they answer now. */
@@ -28,18 +29,20 @@ public final class RaftGroup
     /** The leader, or else the member with the newest log; null if none answers. */
     private final MemberState best;
 
-    private RaftGroup(final PerigeeClient perigee, final List<BrokerInfo> registered)
+    /** The query returns the state of a member within a timeout, or null if the member is silent. */
+    public RaftGroup(final List<BrokerInfo> registered, final BiFunction<BrokerInfo, Duration, MemberState> query)
     {
         name = registered.get(0).name();
         // The leader first, so that its later records do not count as lag.
         for (final BrokerInfo member : registered.stream().sorted(Comparator.comparing(BrokerInfo::brokerId)).toList())
         {
-            query(perigee, member, ANSWER_TIMEOUT);
+            states.computeIfAbsent(member.memberId(), (id) -> query.apply(member, ANSWER_TIMEOUT));
         }
         // The first query also starts the client, which takes long on a busy host.
         registered.stream().filter((member) -> !states.containsKey(member.memberId()) &&
             states.values().stream().anyMatch((state) -> member.memberId() == state.leaderId()))
-            .findAny().ifPresent((leader) -> query(perigee, leader, Admin.TIMEOUT_DEFAULT));
+            .findAny().ifPresent((leader) ->
+                states.computeIfAbsent(leader.memberId(), (id) -> query.apply(leader, Admin.TIMEOUT_DEFAULT)));
         best = states.values().stream().max(Comparator.comparing(MemberState::isLeader)
             .thenComparing(MemberState::term).thenComparing(MemberState::appendPosition)).orElse(null);
         members = null != best ? Members.parse(best.members()).all() : registered.stream().map((member) ->
@@ -50,8 +53,8 @@ public final class RaftGroup
     public static Map<String, RaftGroup> query(final PerigeeClient perigee, final List<BrokerInfo> replicas)
     {
         return replicas.stream().filter((replica) -> 0 != replica.memberId()).collect(Collectors.groupingBy(
-            BrokerInfo::name, TreeMap::new,
-            Collectors.collectingAndThen(Collectors.toList(), (members) -> new RaftGroup(perigee, members))));
+            BrokerInfo::name, TreeMap::new, Collectors.collectingAndThen(Collectors.toList(),
+                (members) -> new RaftGroup(members, (member, timeout) -> query(perigee, member, timeout)))));
     }
 
     public String name()
@@ -113,15 +116,15 @@ public final class RaftGroup
             .filter((id) -> null == fault(id) && id != best.memberId()).findFirst().orElse(0);
     }
 
-    private void query(final PerigeeClient perigee, final BrokerInfo member, final Duration timeout)
+    private static MemberState query(final PerigeeClient perigee, final BrokerInfo member, final Duration timeout)
     {
         try (Admin admin = perigee.admin(member).timeout(timeout))
         {
-            states.put(member.memberId(), admin.members(ReplicaAction.QUERY, 0, ""));
+            return admin.members(ReplicaAction.QUERY, 0, "");
         }
         catch (final PerigeeException ignore)
         {
-            // It is shown as silent.
+            return null;
         }
     }
 }

@@ -5,9 +5,11 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.protocol.MemberState;
 import io.perigee.raft.Member;
 import io.perigee.server.command.cluster.RaftGroup;
+import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +27,9 @@ import static io.perigee.protocol.ReplicaRole.SLAVE;
  */
 public final class ClusterTable
 {
+    public static final String ACTIVE = "active";
+    public static final String DRAINED = "drained";
+
     /** Last columns, which only Raft groups fill. */
     private static final int GROUP_COLUMNS = 2;
 
@@ -111,6 +116,12 @@ public final class ClusterTable
         return isHealthy;
     }
 
+    /** Appends the replicas and elections to a JSON object. */
+    public JsonText addTo(final JsonText json)
+    {
+        return elections.addTo(brokers.addTo(json.name("replicas")).name("elections"));
+    }
+
     public String text(final boolean isJson)
     {
         return brokers.text(isJson) +
@@ -132,13 +143,33 @@ public final class ClusterTable
         final List<Object> cells = positions(broker, replica, master);
         positions.row(Stream.concat(Stream.of(broker.name(), role), cells.stream()).toArray());
         brokers.row(Stream.concat(Stream.<Object>of(
-            broker.name(), broker.cluster(), role, broker.address().host() + ":" + broker.address().requestPort(),
+            broker.name(), broker.cluster(), role, address(broker),
             content.version, content.topics, content.messages, content.perSecond, content.lag, state),
             Arrays.stream(Arrays.copyOf(cells.toArray(), cells.size() + GROUP_COLUMNS))).toArray());
     }
 
+    /** One line for each master or slave that is not in sync, or whose state is null because it is silent. */
+    public static List<String> faults(final Map<BrokerInfo, Admin.Replica> states)
+    {
+        final List<String> faults = new ArrayList<>();
+        states.forEach((replica, state) ->
+        {
+            final String fault = null == state ? "silent" : fault(replica, state);
+            if (null != fault)
+            {
+                faults.add(replica.name() + " at " + address(replica) + ": " + fault);
+            }
+        });
+        return faults;
+    }
+
+    public static String address(final BrokerInfo broker)
+    {
+        return broker.address().host() + ":" + broker.address().requestPort();
+    }
+
     /** What is wrong with a master or slave; null if nothing is. */
-    public static String fault(final BrokerInfo broker, final Admin.Replica replica)
+    private static String fault(final BrokerInfo broker, final Admin.Replica replica)
     {
         if (broker.isMaster())
         {

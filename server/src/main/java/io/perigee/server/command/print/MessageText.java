@@ -96,7 +96,7 @@ public final class MessageText
     }
 
     /** The body as it was sent. One that cannot be decompressed is returned as it is stored. */
-    static byte[] bodyBytes(final RecordView message)
+    public static byte[] bodyBytes(final RecordView message)
     {
         final byte[] stored = copy(message.buffer(), message.bodyOffset(), message.bodyLength());
         final String compression =
@@ -128,6 +128,13 @@ public final class MessageText
     static JsonText addTo(
         final JsonText json, final String topic, final String broker, final RecordView message)
     {
+        return addBody(addFields(json, topic, broker, message), message);
+    }
+
+    /** Appends all fields but the body. */
+    public static JsonText addFields(
+        final JsonText json, final String topic, final String broker, final RecordView message)
+    {
         final Map<String, String> properties = properties(message);
         final String tag = properties.remove(TAGS_PROPERTY);
         json.field("topic", topic)
@@ -142,7 +149,7 @@ public final class MessageText
         {
             json.field("properties", properties);
         }
-        return addBody(json, message);
+        return json;
     }
 
     /** Appends the body: as text if it is UTF-8, otherwise as Base64. */

@@ -53,7 +53,7 @@ public final class QueryResultTable
     }
 
     /** The id of the producer's client; a message without one has the id of its place in the log. */
-    private static String id(final StoredMessage message)
+    public static String id(final StoredMessage message)
     {
         return null != message.uniqueId() ? message.uniqueId() :
             MessageDecoder.createMessageId(MessageReader.address(message.broker()), message.record().position());

@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.server.terminal.TimeConverter;
@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param time      of the first message, or null.
  * @param lastCount number of messages before {@link Admin#LATEST}.
  */
-record StartPoint(long offset, Instant time, long lastCount)
+public record StartPoint(long offset, Instant time, long lastCount)
 {
     private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
     private static final Pattern LAST = Pattern.compile("-\\d{1,18}");
@@ -43,7 +43,7 @@ record StartPoint(long offset, Instant time, long lastCount)
     /**
      * Parses a start point of the command line.
      */
-    static final class Converter implements ITypeConverter<StartPoint>
+    public static final class Converter implements ITypeConverter<StartPoint>
     {
         @Override
         public StartPoint convert(final String text)
@@ -55,7 +55,7 @@ record StartPoint(long offset, Instant time, long lastCount)
     /**
      * Also parses -N, the last N messages.
      */
-    static final class ReadConverter implements ITypeConverter<StartPoint>
+    public static final class ReadConverter implements ITypeConverter<StartPoint>
     {
         @Override
         public StartPoint convert(final String text)

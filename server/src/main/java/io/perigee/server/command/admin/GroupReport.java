@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * Prints a consumer group: its members, its queues at all brokers, and its last rebalances.
  */
-final class GroupReport
+public final class GroupReport
 {
     private static final int MAX_REBALANCES = 10;
 
@@ -38,7 +38,7 @@ final class GroupReport
         brokers.values().forEach((broker) -> members.addAll(broker.group.members()));
     }
 
-    static String text(final BrokerAdmins brokers, final String group, final boolean isJson)
+    public static String text(final BrokerAdmins brokers, final String group, final boolean isJson)
     {
         final GroupReport report = new GroupReport(
             brokers.request((admin) -> OfBroker.of(admin, admin.describeGroup(group))), brokers.column());

@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.QueueOffsets;
@@ -15,14 +15,14 @@ import java.util.Map;
 /**
  * Prints the offsets of a topic's queues, and those of a consumer group.
  */
-final class TopicQueues
+public final class TopicQueues
 {
     private TopicQueues()
     {
     }
 
     /** The group may be null. */
-    static String text(
+    public static String text(
         final BrokerAdmins brokers, final String topic, final String group, final boolean isJson)
     {
         final Map<String, List<Queue>> queues = brokers.request((admin) -> queues(admin, topic, group));

@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;

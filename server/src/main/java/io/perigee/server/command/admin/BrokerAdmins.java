@@ -1,4 +1,4 @@
-package io.perigee.server.command;
+package io.perigee.server.command.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
  * Sends requests to several brokers, one after the other. A broker that does not answer gets no further requests, and
  * neither does one without the topic.
  */
-final class BrokerAdmins implements AutoCloseable
+public final class BrokerAdmins implements AutoCloseable
 {
     private static final long QUERY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Map<String, Admin> admins = new TreeMap<>();
     private final Set<String> silent = new TreeSet<>();
 
-    BrokerAdmins(final Collection<String> names, final Function<String, Admin> connector)
+    public BrokerAdmins(final Collection<String> names, final Function<String, Admin> connector)
     {
         names.forEach((name) -> admins.put(name, connector.apply(name)));
     }
@@ -45,7 +45,7 @@ final class BrokerAdmins implements AutoCloseable
      *
      * @param topic that they have; empty for all brokers.
      */
-    static BrokerAdmins find(final PerigeeClient client, final String topic)
+    public static BrokerAdmins find(final PerigeeClient client, final String topic)
     {
         return new BrokerAdmins(names(client, topic), client::admin);
     }
@@ -55,7 +55,7 @@ final class BrokerAdmins implements AutoCloseable
      *
      * @param cluster null for all brokers.
      */
-    static BrokerAdmins findCluster(final PerigeeClient client, final String cluster)
+    public static BrokerAdmins findCluster(final PerigeeClient client, final String cluster)
     {
         return new BrokerAdmins(
             registered(client, cluster).stream().map(BrokerInfo::name).distinct().toList(), client::admin);
@@ -67,7 +67,7 @@ final class BrokerAdmins implements AutoCloseable
      * @param cluster null for all brokers.
      * @throws CommandException if there is no such cluster.
      */
-    static List<BrokerInfo> registered(final PerigeeClient client, final String cluster)
+    public static List<BrokerInfo> registered(final PerigeeClient client, final String cluster)
     {
         final List<BrokerInfo> all;
         try (Admin admin = client.admin())
@@ -87,7 +87,7 @@ final class BrokerAdmins implements AutoCloseable
     }
 
     /** Names of the brokers that have a topic. */
-    static Set<String> names(final PerigeeClient client, final String topic)
+    public static Set<String> names(final PerigeeClient client, final String topic)
     {
         final Set<String> names = new TreeSet<>();
         try (Admin admin = client.admin())
@@ -101,7 +101,7 @@ final class BrokerAdmins implements AutoCloseable
      * Query the NameServer for the brokers of a topic; for all if it has no route yet. Waits for a broker that is
      * starting.
      */
-    static List<BrokerInfo> brokers(final Admin admin, final String topic)
+    public static List<BrokerInfo> brokers(final Admin admin, final String topic)
     {
         final long startNs = System.nanoTime();
         String queried = topic.isEmpty() ? "" : Names.checkTopic(topic);
@@ -129,7 +129,7 @@ final class BrokerAdmins implements AutoCloseable
     }
 
     /** Reject the name of a broker that is not among the registered ones. */
-    static void checkName(final String name, final Collection<String> names)
+    public static void checkName(final String name, final Collection<String> names)
     {
         if (!names.contains(name))
         {
@@ -141,18 +141,32 @@ final class BrokerAdmins implements AutoCloseable
     }
 
     /** Whether more than one broker has the topic. */
-    boolean areSeveral()
+    public boolean areSeveral()
     {
         return admins.size() > 1;
     }
 
-    Set<String> names()
+    public Set<String> names()
     {
         return admins.keySet();
     }
 
+    /** Names of the brokers that did not answer. */
+    public Set<String> silent()
+    {
+        return silent;
+    }
+
+    /** Send further requests to this broker only. */
+    public void retain(final String name)
+    {
+        checkName(name, names());
+        List.copyOf(names()).stream().filter((other) -> !name.equals(other))
+            .forEach((other) -> admins.remove(other).close());
+    }
+
     /** Column of a table for the name of the broker. Text has it only if there are several. */
-    String column()
+    public String column()
     {
         return areSeveral() ? "BROKER" : "=broker";
     }
@@ -163,7 +177,7 @@ final class BrokerAdmins implements AutoCloseable
      * @return the results by broker, without brokers that did not answer or do not have the topic, group or message.
      * @throws RuntimeException if there is no result, or for any other error.
      */
-    <T> Map<String, T> request(final Function<Admin, T> requests)
+    public <T> Map<String, T> request(final Function<Admin, T> requests)
     {
         final Map<String, T> results = new TreeMap<>();
         PerigeeException failure = null;
@@ -193,7 +207,7 @@ final class BrokerAdmins implements AutoCloseable
     }
 
     /** Send requests to one broker. */
-    void request(final String name, final Consumer<Admin> requests)
+    public void request(final String name, final Consumer<Admin> requests)
     {
         requests.accept(admins.get(name));
     }
@@ -203,7 +217,7 @@ final class BrokerAdmins implements AutoCloseable
      *
      * @param result at the other brokers, as the start of a sentence.
      */
-    void checkAllAnswered(final String result)
+    public void checkAllAnswered(final String result)
     {
         if (!silent.isEmpty())
         {
@@ -213,7 +227,7 @@ final class BrokerAdmins implements AutoCloseable
     }
 
     /** Report brokers that did not answer, and return the exit code. */
-    int report(final Terminal terminal)
+    public int report(final Terminal terminal)
     {
         if (silent.isEmpty())
         {

@@ -1,0 +1,79 @@
+package io.perigee.server.command.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.client.FoundMessages;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.StoredMessage;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Searches for messages at all brokers. Results have the newest message first.
+ */
+public final class MessageSearch
+{
+    private MessageSearch()
+    {
+    }
+
+    /** Both ends of the time are included. */
+    public static FoundMessages byKey(
+        final BrokerAdmins brokers,
+        final String topic,
+        final String key,
+        final int limit,
+        final long beginMs,
+        final long endMs)
+    {
+        final Collection<FoundMessages> found =
+            brokers.request((admin) -> admin.queryMessage(topic, key, limit, beginMs, endMs)).values();
+        final List<StoredMessage> messages = newestFirst(found.stream().map(FoundMessages::messages).toList());
+        return new FoundMessages(messages.subList(0, Math.min(limit, messages.size())),
+            messages.size() > limit || found.stream().anyMatch(FoundMessages::isCut));
+    }
+
+    /** With a null topic, only an id that contains the place of the message is found. */
+    public static List<StoredMessage> byId(final BrokerAdmins brokers, final String topic, final String id)
+    {
+        return newestFirst(brokers.request((admin) -> byId(admin, topic, id)).values());
+    }
+
+    private static List<StoredMessage> byId(final Admin admin, final String topic, final String id)
+    {
+        final StoredMessage stored = byPlace(admin, id);
+        if (null != stored && (null == topic || topic.equals(stored.topic())))
+        {
+            return List.of(stored);
+        }
+        return null == topic ? List.of() : admin.queryByUniqueId(topic, id).messages();
+    }
+
+    /** The message of an id that contains its place, or null. */
+    private static StoredMessage byPlace(final Admin admin, final String id)
+    {
+        try
+        {
+            return MQAdminMethods.storedMessage(admin, id);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.MESSAGE_NOT_FOUND != ex.code() && ErrorCode.REQUEST_INVALID != ex.code())
+            {
+                throw ex;
+            }
+            return null;
+        }
+    }
+
+    /** Merge the messages of brokers. Those of one broker stay in its order, which a clock cannot change. */
+    private static List<StoredMessage> newestFirst(final Collection<List<StoredMessage>> found)
+    {
+        return 1 == found.size() ? found.iterator().next() : found.stream().flatMap(List::stream).sorted(
+            Comparator.comparingLong((StoredMessage message) -> message.record().storeTimestampMs()).reversed())
+            .toList();
+    }
+}
