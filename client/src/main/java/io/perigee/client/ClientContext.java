@@ -74,6 +74,8 @@ public final class ClientContext extends Settings<ClientContext>
     public static final Setting<Long> RECONNECT_MIN = internal(MILLISECONDS.toNanos(100));
     /** Longest pause between two attempts to connect. */
     public static final Setting<Long> RECONNECT_MAX = internal(SECONDS.toNanos(2));
+    /** A search of an {@link Admin} is cut when the messages that it has read are this long together. */
+    public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
 
     /** Thread-safe, and good enough for ids that no two clients may share. */
     private static final String ID_RANDOM = "SecureRandom";

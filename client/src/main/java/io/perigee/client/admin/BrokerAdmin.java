@@ -420,8 +420,9 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final String topic, final LongSupplier search, final Predicate<StoredMessage> predicate)
     {
         final PendingRequest found = check(search(search), topic);
-        final List<StoredMessage> messages = fetch(topic, found.locations());
-        return new FoundMessages(messages.stream().filter(predicate).toList(), found.isCut());
+        final MessageFetch fetch = fetch(topic, found.locations());
+        final List<StoredMessage> messages = fetch.get(timeout);
+        return new FoundMessages(messages.stream().filter(predicate).toList(), found.isCut() || fetch.isCut());
     }
 
     /** Search until the broker is able to, or the timeout is over. */
@@ -443,18 +444,17 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         return request;
     }
 
-    private List<StoredMessage> fetch(final String topic, final List<MessageLocation> locations)
+    private MessageFetch fetch(final String topic, final List<MessageLocation> locations)
     {
         final String brokerName = connection.broker().name();
         return new MessageFetch(
-            context, (subscription) -> subscribers.apply(subscription.broker(brokerName)), topic, locations)
-            .get(timeout);
+            context, (subscription) -> subscribers.apply(subscription.broker(brokerName)), topic, locations);
     }
 
     private StoredMessage fetch(final MessageLocation location, final String detail)
     {
         final String topic = await(add(() -> requests.topicDescribe("", location.topicId())), detail).topic().name();
-        final List<StoredMessage> messages = fetch(topic, List.of(location));
+        final List<StoredMessage> messages = fetch(topic, List.of(location)).get(timeout);
         if (messages.isEmpty())
         {
             throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, detail);

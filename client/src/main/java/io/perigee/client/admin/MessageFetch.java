@@ -32,6 +32,7 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
     private MessageLocation wanted;
     private StoredMessage found;
     private boolean isGone;
+    private boolean isCut;
 
     MessageFetch(
         final ClientContext context,
@@ -56,17 +57,30 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
             {
                 subscriber = reading;
                 reading.awaitConnected(timeout);
+                long roomBytes = context.get(ClientContext.MAX_FOUND_BYTES);
                 for (final MessageLocation location : locations)
                 {
+                    if (roomBytes <= 0)
+                    {
+                        isCut = true;
+                        break;
+                    }
                     await(location, deadline);
                     if (null != found)
                     {
                         messages.add(found);
+                        roomBytes -= found.record().length();
                     }
                 }
             }
         }
         return messages;
+    }
+
+    /** Whether the last locations were left out, because the messages before them are too long. */
+    boolean isCut()
+    {
+        return isCut;
     }
 
     @Override

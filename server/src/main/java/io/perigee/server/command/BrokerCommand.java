@@ -116,7 +116,7 @@ final class BrokerCommand implements Callable<Integer>
             (0 == context.get(BrokerContext.MEMBER_ID) ? "" : "-" + context.get(BrokerContext.MEMBER_ID)) +
             (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)));
 
-        return ServerOptions.run(context, terminal, (server) -> {});
+        return ServerOptions.run(context, terminal, (server) -> null);
     }
 
     @Command(

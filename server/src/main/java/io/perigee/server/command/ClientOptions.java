@@ -129,8 +129,12 @@ final class ClientOptions
     /** Connect to other NameServers than those of the options, with the settings that are loaded. */
     static PerigeeClient connect(final String nameServers)
     {
-        return PerigeeClient.connect(
-            new ClientContext().set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS).nameServers(nameServers));
+        return PerigeeClient.connect(context(nameServers));
+    }
+
+    static ClientContext context(final String nameServers)
+    {
+        return new ClientContext().set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS).nameServers(nameServers);
     }
 
     void loadSettings()

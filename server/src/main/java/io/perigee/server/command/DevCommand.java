@@ -1,7 +1,11 @@
 package io.perigee.server.command;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.console.ConsoleOptions;
+import io.perigee.server.command.console.ConsoleServer;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -9,6 +13,7 @@ import picocli.CommandLine.Option;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 import static io.perigee.journal.JournalContext.ACCEPT_LOSS_FROM;
@@ -48,6 +53,14 @@ final class DevCommand implements Callable<Integer>
             "accepted.")
     private Long acceptLossFrom;
 
+    @Option(
+        names = "--console", paramLabel = "PORT", arity = "0..1", fallbackValue = ConsoleOptions.PORT_DEFAULT,
+        description = "Also serve the web console, on this TCP port of 127.0.0.1. Default: ${FALLBACK-VALUE}.")
+    private Integer consolePort;
+
+    @Mixin
+    private ConsoleOptions consoleOptions;
+
     DevCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -62,7 +75,31 @@ final class DevCommand implements Callable<Integer>
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, ACCEPT_LOSS_FROM, acceptLossFrom);
 
-        return ServerOptions.run(context, terminal, this::printReady);
+        if (null == consolePort && consoleOptions.areGiven())
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--schema and --allow-writes go with --console only");
+        }
+
+        try (ConsoleServer console = null == consolePort ? null :
+            consoleOptions.listen(ConsoleOptions.LOOPBACK, consolePort, "--console", List.of()))
+        {
+            return ServerOptions.run(context, terminal, (server) -> onReady(server, console));
+        }
+    }
+
+    private AutoCloseable onReady(final PerigeeServer server, final ConsoleServer console)
+    {
+        printReady(server);
+        if (null == console)
+        {
+            return null;
+        }
+
+        console.connect(ClientOptions.context(server.nameServer()));
+        terminal.out().println("Console:  " + console.link());
+        terminal.out().flush();
+
+        return console::disconnect;
     }
 
     private void printReady(final PerigeeServer server)

@@ -115,7 +115,8 @@ public final class PerigeeCommand implements Runnable
             new BrokerCommand(terminal), new PubCommand(terminal), new SubCommand(terminal),
             new ReplayCommand(terminal), new TopicsCommand(terminal), new GroupsCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),
-            new DoctorCommand(terminal), new JournalCommand(terminal), new SupportBundleCommand(terminal)))
+            new ConsoleCommand(terminal), new DoctorCommand(terminal), new JournalCommand(terminal),
+            new SupportBundleCommand(terminal)))
         {
             commandLine.addSubcommand(verb);
         }

@@ -18,6 +18,7 @@ import io.perigee.server.terminal.Terminal;
 import io.perigee.settings.Setting;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Option;
 
 import java.io.PrintStream;
@@ -30,7 +31,7 @@ import java.util.ListResourceBundle;
 import java.util.Locale;
 import java.util.ResourceBundle;
 import java.util.concurrent.CancellationException;
-import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Options of verbs that start a server.
@@ -143,9 +144,15 @@ final class ServerOptions
         return Path.of(System.getProperty("perigee.home", "")).resolve(path);
     }
 
-    /** Run a server until it is interrupted, or fails. After a change of its role it is launched again. */
+    /**
+     * Run a server until it is interrupted, or fails. After a change of its role it is launched again.
+     *
+     * @param onReady returns what must be closed before the server, or null.
+     */
     static int run(
-        final PerigeeServerContext context, final Terminal terminal, final Consumer<PerigeeServer> onReady)
+        final PerigeeServerContext context,
+        final Terminal terminal,
+        final Function<PerigeeServer, AutoCloseable> onReady)
     {
         PerigeeServerContext current = context;
         long startedMs = ManagementFactory.getRuntimeMXBean().getStartTime();
@@ -176,7 +183,7 @@ final class ServerOptions
         final PerigeeServerContext context,
         final Terminal terminal,
         final long startedMs,
-        final Consumer<PerigeeServer> onReady)
+        final Function<PerigeeServer, AutoCloseable> onReady)
     {
         final ShutdownSignal end = terminal.shutdownSignal().child();
         context.faultHandler(end::request)
@@ -189,8 +196,9 @@ final class ServerOptions
         {
             awaitReady(server);
             printReady(server, terminal.out(), startedMs);
-            onReady.accept(server);
+            final AutoCloseable dependent = onReady.apply(server);
             end.await();
+            CloseHelper.quietClose(dependent);
             checkFault(server);
         }
     }

@@ -1,0 +1,77 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.Admin;
+import io.perigee.client.TopicInfo;
+import io.perigee.server.command.admin.GroupSum;
+import io.perigee.server.command.admin.TopicSum;
+import io.perigee.server.command.print.ClusterTable;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The state of one broker with its replicas. Not changed after it is published.
+ *
+ * @param name     of the broker.
+ * @param replicas as {@code perigee cluster} lists them.
+ * @param faults   one line for each replica that is silent or not in sync.
+ * @param content  as of the last answer.
+ * @param isStale  whether the last request for the content has failed.
+ */
+record BrokerSample(String name, ClusterTable replicas, List<String> faults, Content content, boolean isStale)
+{
+    /**
+     * A topic at this broker.
+     *
+     * @param sum       of its queues.
+     * @param perSecond messages that were stored since the previous sample.
+     */
+    record Topic(TopicSum sum, double perSecond)
+    {
+    }
+
+    /**
+     * Topics and groups.
+     *
+     * @param asOfMs     when the reading started, in milliseconds since the epoch; 0 if the broker never answered.
+     * @param topics     by name.
+     * @param topicNames by id.
+     * @param groups     with their queues.
+     * @param totals     of all topics and groups.
+     */
+    record Content(
+        long asOfMs,
+        Map<String, Topic> topics,
+        Map<Integer, String> topicNames,
+        List<Admin.Group> groups,
+        ClusterTable.Content totals)
+    {
+        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), null);
+
+        static Content read(final Admin admin, final Content previous)
+        {
+            final long nowMs = System.currentTimeMillis();
+            final double elapsedS = Math.max(1, nowMs - previous.asOfMs) / 1e3;
+            final Map<String, Topic> topics = new HashMap<>();
+            final Map<Integer, String> topicNames = new HashMap<>();
+            for (final TopicInfo topic : admin.listTopics())
+            {
+                final TopicSum sum = TopicSum.of(admin, topic);
+                final Topic before = previous.topics.get(topic.name());
+                final long added = null == before ? 0 : Math.max(0, sum.messages() - before.sum.messages());
+                topics.put(topic.name(), new Topic(sum, added / elapsedS));
+                topicNames.put(topic.topicId(), topic.name());
+            }
+
+            final List<Admin.Group> groups = admin.listGroups();
+
+            return new Content(nowMs, topics, topicNames, groups, new ClusterTable.Content(
+                admin.protocolVersion(), topics.size(),
+                topics.values().stream().mapToLong((topic) -> topic.sum.messages()).sum(),
+                Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),
+                groups.stream().mapToLong((group) -> GroupSum.of(group).lag()).sum(),
+                admin.isBrokerDrained() ? ClusterTable.DRAINED : ClusterTable.ACTIVE));
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.GroupReport;
+import io.perigee.server.command.admin.OffsetReset;
+import io.perigee.server.command.admin.StartPoint;
+import io.perigee.server.command.admin.TopicQueues;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.JsonText;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * The resources below {@code /api/v1/}, as JSON. Called by the threads of the HTTP server.
+ */
+final class ConsoleApi implements AutoCloseable
+{
+    private static final int MAX_REQUESTS = 4;
+    private static final long REQUEST_WAIT_S = 2;
+    private static final long MAX_FOUND_BYTES = 16 * 1024 * 1024;
+    private static final int RANGE_DEFAULT_S = 300;
+
+    private final PerigeeClient client;
+    private final SbeSchemas schemas;
+    private final ClusterSampler sampler;
+    private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
+
+    ConsoleApi(final ClientContext context, final SbeSchemas schemas)
+    {
+        this.schemas = schemas;
+        this.client = PerigeeClient.connect(context.set(ClientContext.MAX_FOUND_BYTES, MAX_FOUND_BYTES));
+        try
+        {
+            this.sampler = new ClusterSampler(client);
+        }
+        catch (final RuntimeException ex)
+        {
+            client.close();
+            throw ex;
+        }
+    }
+
+    /** Null if there is no such resource. */
+    String get(final String resource, final Query query, final boolean mayWrite)
+    {
+        final Snapshot snapshot = sampler.snapshot();
+
+        return switch (resource)
+        {
+            case "status" -> snapshot.addStatus(new JsonText().beginObject())
+                .field("nameServers", client.context().get(ClientContext.NAMESERVERS))
+                .field("mayWrite", mayWrite).endObject().toString();
+            case "topics" -> snapshot.topics().page(query);
+            case "groups" -> snapshot.groups(query.text("topic", null)).page(query);
+            case "brokers" -> snapshot.brokers();
+            case "history" -> sampler.history(query.text("group", null), rangeS(query));
+            case "latency" -> sampler.latency(query.text("broker", null))
+                .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));
+            case "topic" -> request(1, query.text("name"),
+                (brokers) -> TopicQueues.text(brokers, query.text("name"), null, true));
+            case "group" -> request(1, "", (brokers) -> GroupReport.text(brokers, query.text("name"), true));
+            case "reset" -> request(1, query.text("topic"), offsetReset(query)::preview);
+            // One at a time, because a body may take 64 MiB when it is decompressed.
+            case "messages" -> request(MAX_REQUESTS - 1, query.text("topic"),
+                new MessagePage(client, schemas, query)::json);
+            default -> null;
+        };
+    }
+
+    String reset(final Query query)
+    {
+        final OffsetReset reset = offsetReset(query);
+
+        return request(1, query.text("topic"), (brokers) -> reset.apply(brokers, true));
+    }
+
+    @Override
+    public void close()
+    {
+        // The memory of the client must not be released while a request reads it.
+        requests.acquireUninterruptibly(MAX_REQUESTS);
+        sampler.close();
+        client.close();
+    }
+
+    private static int rangeS(final Query query)
+    {
+        return (int)query.number("seconds", RANGE_DEFAULT_S, 1, History.MAX_ROWS);
+    }
+
+    private static OffsetReset offsetReset(final Query query)
+    {
+        return new OffsetReset(
+            query.text("group"), query.text("topic"), query.parse("to", new StartPoint.Converter()::convert));
+    }
+
+    /** Send requests to the brokers of a topic. The result names the brokers that did not answer. */
+    private String request(final int permits, final String topic, final Function<BrokerAdmins, String> json)
+    {
+        acquire(permits);
+        try (BrokerAdmins brokers = BrokerAdmins.find(client, topic))
+        {
+            final String result = json.apply(brokers);
+
+            return new JsonText().beginObject().name("result").raw(result).field("silent", brokers.silent())
+                .field("asOfMs", System.currentTimeMillis()).endObject().toString();
+        }
+        finally
+        {
+            requests.release(permits);
+        }
+    }
+
+    private void acquire(final int permits)
+    {
+        try
+        {
+            if (requests.tryAcquire(permits, REQUEST_WAIT_S, TimeUnit.SECONDS))
+            {
+                return;
+            }
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+        }
+        throw new CommandException(
+            ErrorCode.SEARCH_BUSY, "the console is waiting for answers to other requests", "Try again.");
+    }
+}

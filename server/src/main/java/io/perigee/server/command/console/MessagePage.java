@@ -1,0 +1,244 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.Admin;
+import io.perigee.client.FoundMessages;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.QueueOffsets;
+import io.perigee.client.StoredMessage;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.MessageSearch;
+import io.perigee.server.command.print.MessageText;
+import io.perigee.server.command.print.QueryResultTable;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.TimeConverter;
+import org.agrona.concurrent.IdleStrategy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * One request for messages of a topic: the newest, those from an offset or a time on, or those with a key or an id.
+ * It reads without a group, so no offset, lag or rate of a group changes. A result that a bound has cut says so.
+ */
+final class MessagePage
+{
+    static final int MAX_QUEUES = 64;
+
+    private static final int COUNT_DEFAULT = 25;
+    private static final int MAX_COUNT = 200;
+    /** For the bodies of all messages of a page together. */
+    private static final int BODY_BYTES = 256 * 1024;
+    private static final int DECODED_CHARACTERS_PER_BYTE = 4;
+    private static final int CREDIT_BYTES = 64 * 1024;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
+    private static final Comparator<Entry> OLDEST_FIRST = Comparator.comparingLong(Entry::storeTimestampMs)
+        .thenComparing(Entry::broker).thenComparingLong(Entry::position);
+
+    private final PerigeeClient client;
+    private final SbeSchemas schemas;
+    private final Query query;
+    private final String topic;
+    private final int count;
+    private final long queueId;
+    private final long offset;
+    private final long timeMs;
+    private final TreeSet<Entry> entries;
+    private final List<String> bounds = new ArrayList<>();
+    /** In the queues that were read. */
+    private long storedCount;
+
+    MessagePage(final PerigeeClient client, final SbeSchemas schemas, final Query query)
+    {
+        this.client = client;
+        this.schemas = schemas;
+        this.query = query;
+        topic = query.text("topic");
+        count = (int)query.number("count", COUNT_DEFAULT, 1, MAX_COUNT);
+        queueId = query.number("queue", -1, 0, Integer.MAX_VALUE);
+        offset = query.number("offset", -1, 0, Long.MAX_VALUE);
+        timeMs = query.has("time") ? query.parse("time", new TimeConverter()::convert).toEpochMilli() : Long.MAX_VALUE;
+        entries = new TreeSet<>(isSearch() || offset < 0 && !query.has("time") ?
+            OLDEST_FIRST.reversed() : OLDEST_FIRST);
+    }
+
+    String json(final BrokerAdmins brokers)
+    {
+        if (query.has("id"))
+        {
+            MessageSearch.byId(brokers, topic, query.text("id")).forEach(this::add);
+        }
+        else if (query.has("key"))
+        {
+            // One more than the page shows, to detect that it is cut.
+            final int limit = Math.min(count + 1, Admin.MAX_FOUND);
+            final FoundMessages found =
+                MessageSearch.byKey(brokers, topic, query.text("key"), limit, Long.MIN_VALUE, timeMs);
+            found.messages().forEach(this::add);
+            if (found.isCut() || limit == found.messages().size())
+            {
+                bounds.add("There may be older messages with this key: search up to an earlier time.");
+            }
+        }
+        else
+        {
+            browse(brokers);
+        }
+
+        final JsonText json = new JsonText().beginObject().field("stored", isSearch() ? null : storedCount)
+            .field("bounds", bounds).name("messages").beginArray();
+        entries.forEach((entry) -> json.raw(entry.json));
+
+        return json.endArray().endObject().toString();
+    }
+
+    private boolean isSearch()
+    {
+        return query.has("id") || query.has("key");
+    }
+
+    private void browse(final BrokerAdmins brokers)
+    {
+        if (query.has("broker"))
+        {
+            brokers.retain(query.text("broker"));
+        }
+        final Map<String, List<Range>> ranges = brokers.request(this::ranges);
+        if (ranges.values().stream().allMatch(List::isEmpty))
+        {
+            throw new CommandException(ErrorCode.QUEUE_NOT_FOUND, "topic '" + topic + "' has no queue " + queueId, "");
+        }
+        ranges.forEach((broker, ofBroker) ->
+            read(broker, ofBroker.stream().filter((range) -> range.start < range.end).toList()));
+    }
+
+    private List<Range> ranges(final Admin admin)
+    {
+        final int queueCount = admin.describeTopic(topic).readQueueCount();
+        if (queueId < 0 && queueCount > MAX_QUEUES)
+        {
+            bounds.add("Only the first " + MAX_QUEUES + " of " + queueCount + " queues were read: choose a queue.");
+        }
+
+        final List<Range> ranges = new ArrayList<>();
+        for (int id = 0; id < queueCount; id++)
+        {
+            if (queueId < 0 ? id < MAX_QUEUES : id == queueId)
+            {
+                final QueueOffsets queue = admin.queueOffsets(topic, id);
+                final long start = queue.nearest(offset >= 0 ? offset :
+                    query.has("time") ? admin.searchOffset(topic, id, timeMs).queueOffset() :
+                    queue.maxOffset() - count);
+                ranges.add(new Range(id, start, queue.nearest(start + count)));
+                storedCount += queue.maxOffset() - queue.minOffset();
+            }
+        }
+
+        return ranges;
+    }
+
+    private void read(final String broker, final List<Range> ranges)
+    {
+        if (ranges.isEmpty())
+        {
+            return;
+        }
+
+        // Credit is returned for wanted messages only, so the broker stops soon after the end of a range.
+        final Subscription subscription = new Subscription().broker(broker).topic(topic).fromLatest()
+            .creditBytes(CREDIT_BYTES).returnsCredit(true);
+        ranges.forEach((range) -> subscription.queue(range.queueId));
+        try (Subscriber subscriber = client.addSubscriber(subscription))
+        {
+            subscriber.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            read(subscriber, ranges);
+        }
+    }
+
+    private void read(final Subscriber subscriber, final List<Range> ranges)
+    {
+        final int topicId = subscriber.topicId(topic);
+        final Map<Integer, Long> ends = new HashMap<>();
+        for (final Range range : ranges)
+        {
+            ends.put(range.queueId, range.end);
+            subscriber.seek(topicId, range.queueId, range.start);
+        }
+
+        final IdleStrategy idleStrategy = client.context().idleStrategy().get();
+        final long startNs = System.nanoTime();
+        while (ranges.stream().anyMatch((range) -> subscriber.nextOffset(topicId, range.queueId) < range.end))
+        {
+            if (System.nanoTime() - startNs > READ_TIMEOUT.toNanos())
+            {
+                bounds.add("Messages are missing: reading stopped after " + READ_TIMEOUT.toSeconds() + " s" +
+                    (ErrorCode.OK == subscriber.fault() ? "." : ", because " + subscriber.fault().sentence() + "."));
+                break;
+            }
+            idleStrategy.idle(subscriber.poll((message) ->
+            {
+                if (message.queueOffset() < ends.get(message.queueId()))
+                {
+                    subscriber.returnCredit(topicId, message.queueId(), message.length());
+                    add(new StoredMessage(topic, subscriber.broker(), message));
+                }
+            }, count));
+        }
+
+        final long missed = ranges.stream().mapToLong((range) -> subscriber.missedMessages(topicId, range.queueId))
+            .sum();
+        if (missed > 0)
+        {
+            bounds.add(missed + " messages were removed meanwhile, or are damaged.");
+        }
+    }
+
+    /** Only the JSON of the first messages in the order of the page is kept, so large bodies do not add up. */
+    private void add(final StoredMessage message)
+    {
+        final RecordView record = message.record();
+        final Entry key = new Entry(record.storeTimestampMs(), message.broker().name(), record.position(), null);
+        if (entries.size() < count || entries.comparator().compare(key, entries.last()) < 0)
+        {
+            entries.add(new Entry(key.storeTimestampMs, key.broker, key.position, json(message)));
+        }
+        if (entries.size() > count)
+        {
+            entries.pollLast();
+        }
+    }
+
+    private String json(final StoredMessage message)
+    {
+        final byte[] body = MessageText.bodyBytes(message.record());
+        final int maxLength = BODY_BYTES / count;
+
+        return MessageText.addFields(new JsonText().beginObject(), topic, message.broker().name(), message.record())
+            .field("position", message.record().position())
+            .field("id", QueryResultTable.id(message))
+            .field("length", body.length)
+            .field("bodyBase64",
+                Base64.getEncoder().encodeToString(Arrays.copyOf(body, Math.min(body.length, maxLength))))
+            .field("sbe", schemas.decode(body, DECODED_CHARACTERS_PER_BYTE * maxLength))
+            .endObject().toString();
+    }
+
+    private record Range(int queueId, long start, long end)
+    {
+    }
+
+    private record Entry(long storeTimestampMs, String broker, long position, String json)
+    {
+    }
+}

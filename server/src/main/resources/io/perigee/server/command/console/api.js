@@ -1,0 +1,50 @@
+// Requests to the console's server, and the state of the page, which is in the fragment of its address.
+
+const TIMEOUT_MS = 30_000;
+
+/** Moves the token of the operator's link out of the address, so that copied links do not contain it. */
+export function takeToken() {
+  if (location.hash.startsWith('#token=')) {
+    sessionStorage.setItem('token', location.hash.slice('#token='.length).replace(/\W/g, ''));
+    history.replaceState(null, '', '#/');
+  }
+}
+
+function queryText(parameters) {
+  const given = Object.entries(parameters).filter(([, value]) => value !== undefined && value !== '');
+  return given.length === 0 ? '' : '?' + new URLSearchParams(given);
+}
+
+/** Returns the JSON of a resource, or throws an object with code, message and hint. */
+export async function api(resource, parameters = {}, method = 'GET') {
+  const token = sessionStorage.getItem('token');
+  let response;
+  let json;
+  try {
+    response = await fetch('api/v1/' + resource + queryText(parameters), {
+      method, headers: token ? {Authorization: 'Bearer ' + token} : {}, signal: AbortSignal.timeout(TIMEOUT_MS),
+    });
+    json = await response.json();
+  } catch {
+    throw {message: 'the console does not answer', hint: 'Check that its process runs.'};
+  }
+  if (!response.ok) {
+    throw json;
+  }
+  return json;
+}
+
+export function route() {
+  const [view, query] = location.hash.replace(/^#\/?/, '').split('?');
+  return {view, parameters: Object.fromEntries(new URLSearchParams(query))};
+}
+
+export function href(view, parameters = {}) {
+  return '#/' + view + queryText(parameters);
+}
+
+/** The address of the current view with some other parameters. */
+export function hrefWith(changes) {
+  const {view, parameters} = route();
+  return href(view, {...parameters, ...changes});
+}

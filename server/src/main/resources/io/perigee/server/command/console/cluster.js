@@ -1,0 +1,193 @@
+// The overview, topics, groups and brokers.
+
+import {api, href} from './api.js';
+import {
+  PAGE_LENGTH, badge, brokerColumn, card, column, failure, field, figure, h, heading, link, note, numbers, pagedTable,
+  pager, rangeChoice, silence, table, wide,
+} from './dom.js';
+import * as format from './format.js';
+import {medianBar} from './latency.js';
+import {historyPlot} from './plot.js';
+
+const GROUP_STATES = {'current': 'good', 'catching up': 'info', 'behind': 'warn', 'stalled': 'bad'};
+const REPLICA_STATES = {active: 'good', following: 'good', drained: 'warn', behind: 'warn', recovering: 'warn'};
+const ACCESS = {r: 'read only', w: 'write only', none: 'no access'};
+
+const topicLink = (name) => link(href('topic', {name}), name);
+const groupLink = (name) => link(href('group', {name}), name);
+const accessBadge = (access) => access in ACCESS && badge('warn', ACCESS[access]);
+const groupState = (state, {catchUpMs}) =>
+  badge(GROUP_STATES[state] ?? '', catchUpMs === undefined ? state : `${state}, ${format.millis(catchUpMs)} left`);
+
+const TOPIC_COLUMNS = [
+  column('Topic', 'name', (name, {access}) => [topicLink(name), ' ', accessBadge(access)]),
+  wide(numbers('Queues', 'queues')), wide(numbers('Messages', 'messages')),
+  numbers('Stored/s', 'perSecond', format.rate), wide(numbers('Groups', 'groups')), numbers('Largest lag', 'lag'),
+];
+const GROUP_COLUMNS = [
+  column('Group', 'name', groupLink), column('State', 'state', groupState), wide(numbers('Members', 'members')),
+  wide(numbers('Queues', 'queues')), wide(numbers('Consumed/s', 'perSecond')), numbers('Lag', 'lag'),
+];
+const only = (columns, ...keys) => columns.filter(({key}) => keys.includes(key));
+const firstOf = (view, {rows, total}) => link(href(view), `${rows.length} of ${format.count(total)}`);
+
+export async function overview({seconds = 300}, status) {
+  const [history, busiest, latest, latency] = await Promise.all([
+    api('history', {seconds}), api('topics', {sort: '-perSecond', limit: 5}), api('groups', {sort: '-lag', limit: 5}),
+    status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
+  ]);
+  const total = (label, value, index, colour) =>
+    figure(label, format.count(value), historyPlot(label, history, index, colour, 'low'));
+  return [
+    heading(['Overview', h('small', [format.plural(status.brokers.length, 'broker'),
+      format.plural(status.topics, 'topic'), format.plural(status.groups, 'group')].join(' · '))],
+    rangeChoice(seconds)),
+    h('div.grid', total('Stored per second', status.inPerSecond, 0, 'c0'),
+      total('Consumed by groups per second', status.outPerSecond, 1, 'c3'),
+      total('Lag of all groups', status.lag, 2, 'c2')),
+    card(`Median of each stage at ${latency.broker ?? 'the broker'}, last 10 s`, link(href('latency'), 'Percentiles'),
+      medianBar(latency.stages)),
+    h('div.grid',
+      card('Busiest topics', firstOf('topics', busiest),
+        table(only(TOPIC_COLUMNS, 'name', 'messages', 'perSecond'), busiest.rows, 'There is no topic.')),
+      card('Largest lag', firstOf('groups', latest),
+        table(only(GROUP_COLUMNS, 'name', 'state', 'lag'), latest.rows, 'There is no consumer group.'))),
+  ];
+}
+
+function listView(resource, title, columns) {
+  return async ({search = '', sort = 'name', skip}) => {
+    const page = await api(resource, {search, sort, skip, limit: PAGE_LENGTH});
+    return [
+      heading([title, h('small', (search && format.count(page.found) + ' of ') + format.count(page.total))],
+        h('input', {type: 'search', name: 'search', value: search, placeholder: 'Search  /', 'aria-label': 'Search'})),
+      h('section.card', table(columns, page.rows, page.total === 0 ? 'There are none.' : 'No name matches.', sort),
+        pager(page.skip, page.rows.length, page.found)),
+    ];
+  };
+}
+
+export const topics = listView('topics', 'Topics', TOPIC_COLUMNS);
+export const groups = listView('groups', 'Groups', GROUP_COLUMNS);
+
+const asOf = ({asOfMs}) => note(`as of ${format.clock(asOfMs)} UTC`);
+
+export async function topic({name}) {
+  const [answer, {rows: [sum = {}]}, consumers] = await Promise.all([
+    api('topic', {name}), api('topics', {name}), api('groups', {topic: name, sort: '-lag', limit: PAGE_LENGTH}),
+  ]);
+  const {queues} = answer.result;
+  return [
+    heading([link(href('topics'), 'Topics'), ' / ', name],
+      h('a.button.primary', {href: href('messages', {topic: name})}, 'Messages')),
+    silence(answer),
+    h('div.grid.figures', figure('Queues', format.count(queues.length)),
+      figure('Messages ever stored', format.count(sum.messages)),
+      figure('Stored per second', format.rate(sum.perSecond)), figure('Largest lag', format.count(sum.lag))),
+    card('Queues', asOf(answer), pagedTable([
+      brokerColumn(queues),
+      column('Queue', 'queue', (queue, {broker, access}) =>
+        [link(href('messages', {topic: name, broker, queue}), 'Queue ' + queue), ' ', accessBadge(access)]),
+      wide(numbers('First offset', 'minOffset')), numbers('Next offset', 'maxOffset'),
+      numbers('Retained', 'maxOffset', (max, {minOffset}) => format.count(max - minOffset)),
+    ], queues, 'The topic has no queue.')),
+    card('Groups, with all their topics', firstOf('groups', consumers),
+      table(GROUP_COLUMNS, consumers.rows, 'No group consumes this topic.')),
+  ];
+}
+
+export async function group({name, seconds = 300}) {
+  const [answer, {rows: [sum]}, history] = await Promise.all([
+    api('group', {name}), api('groups', {name}), api('history', {group: name, seconds}),
+  ]);
+  const {lag, lagBytes, ageMs, perSecond, members, queues, rebalances} = answer.result;
+  const age = (value, row) => format.millis(row.lagBytes > 0 ? value : null);
+  const lagColumns = [numbers('Lag', 'lag'), wide(numbers('Bytes', 'lagBytes', format.bytes)),
+    numbers('Age', 'ageMs', age), wide(numbers('Consumed/s', 'perSecond'))];
+  return [
+    heading([link(href('groups'), 'Groups'), ' / ', name, ' ', sum && groupState(sum.state, sum)],
+      h('a.button', {href: href('reset', {group: name, topic: queues[0]?.topic})}, 'Reset offsets')),
+    silence(answer),
+    h('div.grid.figures', figure('Lag', format.count(lag)), figure('Lag in bytes', format.bytes(lagBytes)),
+      figure('Age of the lag', age(ageMs, answer.result)),
+      figure('Consumed per second', format.count(perSecond))),
+    card('Lag', rangeChoice(seconds), historyPlot('Lag', history, 0, 'c2')),
+    card('Queues', asOf(answer), pagedTable([
+      brokerColumn(queues), column('Topic', 'topic', topicLink), numbers('Queue', 'queue'),
+      wide(numbers('Committed', 'committedOffset', (offset, {topic: queueTopic, broker, queue}) =>
+        offset === undefined ? format.count(offset) :
+          link(href('messages', {topic: queueTopic, broker, queue, offset}), format.count(offset)))),
+      wide(numbers('Next offset', 'maxOffset')), ...lagColumns, wide(column('Owner', 'owner')),
+    ], queues, 'The group has consumed no queue.')),
+    h('div.grid',
+      card('Members', null, table([column('Member', 'member'), numbers('Queues', 'queues'), ...lagColumns.slice(0, 1),
+        wide(numbers('Consumed/s', 'perSecond'))], members, 'The group has no members.')),
+      card('Last rebalances', null, table([column('Time', 'timestampMs', format.instant), brokerColumn(rebalances),
+        column('Reason', 'reason')], rebalances.toReversed(), 'None since the start of the broker.'))),
+  ];
+}
+
+export async function reset({group: name, topic: moved = '', to = ''}, status) {
+  const parameters = {group: name, topic: moved, to};
+  const preview = moved && to ?
+    await api('reset', parameters).then((answer) => resetPreview(answer, parameters, status), failure) : null;
+  return [
+    heading([link(href('groups'), 'Groups'), ' / ', groupLink(name), ' / Reset offsets']),
+    h('form.card', h('input', {type: 'hidden', name: 'group', value: name}),
+      field('Topic', h('input', {name: 'topic', value: moved, required: true})),
+      field('To: earliest, latest, an offset or a time', h('input', {
+        name: 'to', value: to, required: true, list: 'targets', placeholder: format.instant(Date.now()),
+      })),
+      h('datalist', {id: 'targets'}, ['earliest', 'latest', format.instant(Date.now() - 300_000)]
+        .map((value) => h('option', {value}))),
+      h('button', 'Preview')),
+    preview,
+  ];
+}
+
+function resetPreview(answer, parameters, status) {
+  const queues = answer.result.map((queue) => ({...queue, change: queue.newOffset - queue.committedOffset}));
+  const sum = (sign) => queues.reduce((total, {change}) => total + (Math.max(0, sign * change) || 0), 0);
+  const effect = (change) => Number.isNaN(change) ? 'sets the first offset' : change === 0 ? 'none' :
+    badge(change > 0 ? 'bad' : 'info', `${change > 0 ? 'skips' : 'rereads'} ${format.count(Math.abs(change))}`);
+  const apply = h('button.danger', {disabled: !status.mayWrite || answer.silent.length > 0}, 'Reset now');
+  const outcome = h('div.bar.pager', note(status.mayWrite ?
+    `Moves ${parameters.group} to ${parameters.to} in ${parameters.topic}. Running members continue there at once.` :
+    'Read-only. To reset, start the console with --allow-writes, and open the link that it prints.'), apply);
+  apply.addEventListener('click', () => {
+    apply.disabled = true;
+    api('reset', parameters, 'POST').then(
+      () => location.assign(href('group', {name: parameters.group})), (error) => outcome.replaceWith(failure(error)));
+  });
+  return [silence(answer), card(
+    `The group will reread ${format.plural(sum(-1), 'message')} and skip ${format.count(sum(1))}`, asOf(answer),
+    table([brokerColumn(queues), column('Queue', 'queue'), wide(numbers('Committed', 'committedOffset')),
+      numbers('New offset', 'newOffset'), wide(numbers('New lag', 'newLag')), column('Effect', 'change', effect),
+    ], queues), outcome)];
+}
+
+export async function brokers(_, status) {
+  const all = await api('brokers');
+  return [
+    heading(['Brokers', h('small', 'NameServer ' + status.nameServers)]),
+    all.map(({name, replicas, elections}) => {
+      const source = replicas.find((replica) => replica.messages !== undefined);
+      const isRaft = replicas.some((replica) => replica.level);
+      return card([name, h('small', replicas[0]?.cluster)], source && note([format.plural(source.topics, 'topic'),
+        format.plural(source.messages, 'message'), format.count(source.perSecond) + ' stored/s',
+        'lag ' + format.count(source.lag), 'protocol ' + source.version,
+        source.level ? 'level ' + source.level : format.plural(source.requiredSlaves ?? 0, 'required slave'),
+      ].join(' · ')),
+      table([
+        column('Role', 'role'), wide(numbers('Id', 'id')), column('Address', 'address'),
+        column('State', 'state', (state) => badge(REPLICA_STATES[state] ?? 'bad', state)),
+        wide(numbers('Term', 'term')), wide(numbers('Append', 'append')), wide(numbers('Durable', 'durable')),
+        wide(isRaft ? numbers('Commit', 'commit') : numbers('Visible', 'visible')),
+        numbers('Behind', 'behindBytes', (behind, {behindMs}) =>
+          format.bytes(behind) + (behindMs ? ', ' + format.millis(behindMs) : '')),
+      ], replicas, 'Connecting.'),
+      elections.length > 0 && [h('h3', 'Last elections'), table([column('Time', 'elected', format.instant),
+        numbers('Term', 'term'), numbers('Leader', 'leader')], elections.toReversed())]);
+    }),
+  ];
+}

@@ -1,0 +1,121 @@
+// Builds and updates elements. Data becomes text nodes and attribute values only, never markup.
+
+import {hrefWith, route} from './api.js';
+import * as format from './format.js';
+
+const SVG_TAGS = new Set(['svg', 'path', 'line', 'text']);
+
+/** Creates an element from 'tag.class.class', optional attributes, and children. False and null are left out. */
+export function h(selector, ...children) {
+  const [tag, ...classes] = selector.split('.');
+  const element = SVG_TAGS.has(tag) ?
+    document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag);
+  const isGiven = (value) => value !== undefined && value !== null && value !== false;
+  if (children[0]?.constructor === Object) {
+    Object.entries(children.shift()).filter(([, value]) => isGiven(value))
+      .forEach(([name, value]) => element.setAttribute(name, value));
+  }
+  classes.filter(Boolean).forEach((name) => element.classList.add(name));
+  element.append(...children.flat(Infinity).filter(isGiven));
+  return element;
+}
+
+/** Gives an element the children of another one. Equal nodes stay, and with them focus, selection and scrolling. */
+export function patch(shown, next) {
+  const children = [...next.childNodes];
+  children.forEach((child, i) => {
+    const old = shown.childNodes[i];
+    if (!old) {
+      shown.append(child);
+    } else if (old.nodeName !== child.nodeName) {
+      old.replaceWith(child);
+    } else if (child.nodeType === Node.TEXT_NODE) {
+      if (old.data !== child.data) {
+        old.data = child.data;
+      }
+    } else {
+      patchAttributes(old, child);
+      patch(old, child);
+    }
+  });
+  [...shown.childNodes].slice(children.length).forEach((old) => old.remove());
+}
+
+function patchAttributes(shown, next) {
+  shown.getAttributeNames().filter((name) => !next.hasAttribute(name)).forEach((name) => shown.removeAttribute(name));
+  [...next.attributes].filter(({name, value}) => shown.getAttribute(name) !== value)
+    .forEach(({name, value}) => shown.setAttribute(name, value));
+  if (shown.nodeName === 'INPUT' && shown !== document.activeElement) {
+    shown.value = next.value;
+  }
+}
+
+export const link = (address, ...children) => h('a', {href: address}, ...children);
+export const badge = (kind, text) => h('span.badge.' + kind, text);
+export const note = (...children) => h('p.note', ...children);
+export const card = (title, tools, ...children) => h('section.card', h('div.bar', h('h2', title), tools), ...children);
+export const heading = (title, ...tools) => h('div.bar.heading', h('h1', title), h('div.tools', tools));
+export const field = (label, control) => h('label', h('span', label), control);
+
+export const figure = (label, value, ...children) =>
+  h('section.card.figure', h('span.label', label), h('strong', value), ...children);
+
+export function failure({code, message, hint}) {
+  return h('p.alert', {role: 'alert'},
+    h('b', message.charAt(0).toUpperCase() + message.slice(1) + '.'), ' ', hint, ' ', code && h('code', code));
+}
+
+/** Warns that the result of a request to the brokers lacks some of them. */
+export const silence = ({silent}) =>
+  h('div', silent.length > 0 && failure({message: `this view lacks ${silent.join(', ')}, which did not answer`}));
+
+/** Links that set a parameter of the view; options are pairs of value and label. */
+export function choice(name, current, options) {
+  return h('div.choice', options.map(([value, label]) =>
+    h('a', {href: hrefWith({[name]: value}), 'aria-current': String(value) === String(current)}, label)));
+}
+
+export const rangeChoice = (seconds) => choice('seconds', seconds, [[60, '1 min'], [300, '5 min'], [3600, '1 h']]);
+
+/** A column of text, and one of numbers. A cell is computed from its value and its row. */
+export const column = (head, key, cell = format.text) => ({head, key, cell, classes: ''});
+export const numbers = (head, key, cell = format.count) => ({head, key, cell, classes: '.number'});
+
+/** A column that narrow screens leave out. */
+export const wide = (shown) => ({...shown, classes: shown.classes + '.wide'});
+
+/** With a sort order, the heads are links that change it. */
+export function table(columns, rows, empty, sort) {
+  const shown = columns.filter(Boolean);
+  const head = ({head: title, key, classes}) => {
+    const [first, second] = classes.includes('number') ? ['-' + key, key] : [key, '-' + key];
+    const direction = sort === key ? 'ascending' : sort === '-' + key && 'descending';
+    return h('th' + classes, {'aria-sort': direction},
+      sort ? link(hrefWith({sort: sort === first ? second : first, skip: ''}), title) : title);
+  };
+  return rows.length === 0 ? h('p.empty', empty) : h('div.scroll', h('table',
+    h('thead', h('tr', shown.map(head))),
+    h('tbody', rows.map((row) => h(row.stale ? 'tr.stale' : 'tr',
+      shown.map(({key, cell, classes}) => h('td' + classes, cell(row[key], row))))))));
+}
+
+export const PAGE_LENGTH = 50;
+
+export function pager(skip, shown, found) {
+  const step = (label, to, isPossible) => h('a.button', {href: isPossible && hrefWith({skip: to})}, label);
+  return (skip > 0 || shown < found) && h('div.bar.pager',
+    note(`${format.count(Math.min(skip + 1, found))} to ${format.count(Math.min(skip + shown, found))} ` +
+      `of ${format.count(found)}`),
+    h('div.tools', step('Previous', Math.max(0, skip - PAGE_LENGTH), skip > 0),
+      step('Next', skip + shown, skip + shown < found)));
+}
+
+/** A table of rows that the page has all of, in pages. */
+export function pagedTable(columns, rows, empty) {
+  const skip = Number(route().parameters.skip) || 0;
+  const shown = rows.slice(skip, skip + PAGE_LENGTH);
+  return [table(columns, shown, empty), pager(skip, shown.length, rows.length)];
+}
+
+/** The column of the broker, if the rows are of several. */
+export const brokerColumn = (rows) => rows.some((row) => row.broker !== rows[0].broker) && column('Broker', 'broker');

@@ -1,0 +1,117 @@
+package io.perigee.server.command;
+
+import io.perigee.server.terminal.ExitCode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Starts and ends of {@code console} and {@code dev --console}.
+ */
+@Tag("system")
+@Timeout(120)
+class ConsoleCommandSystemTest
+{
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldReportThatThereIsNoServer()
+    {
+        final Commands.Result result = Commands.run("console", "--port", "0", "-n", "127.0.0.1:1");
+
+        assertEquals(ExitCode.UNREACHABLE, result.exitCode());
+        assertEquals("", result.out());
+        assertTrue(result.err().startsWith("error PG-1001: no NameServer answered"), result.err());
+    }
+
+    @Test
+    void shouldReportThePortInUseBeforeTheBrokerStarts() throws IOException
+    {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")))
+        {
+            final Path data = directory.resolve("data");
+            final String port = String.valueOf(other.getLocalPort());
+            final Commands.Result result = Commands.run("dev", "--data", data.toString(), "--console", port);
+
+            assertEquals(ExitCode.UNFIT, result.exitCode());
+            assertEquals(List.of(
+                "error PG-4002: the console cannot listen on 127.0.0.1:" + port + ": Address already in use",
+                "  Stop what uses it, or choose another port with --console."), result.err().lines().toList());
+            assertFalse(Files.exists(data));
+        }
+    }
+
+    @Test
+    void shouldBeReadOnlyAndOutliveItsBroker() throws Exception
+    {
+        try (ChildCommand dev = ChildCommand.start(directory, List.of(),
+            "dev", "--data", directory.resolve("data").toString(), "--port", "0", "--console", "0"))
+        {
+            final String builtIn = link(dev, "Console:");
+            await(() -> request("GET", builtIn + "api/v1/topics").contains("\"demo\""));
+            final String nameServer = dev.lines().get(0).replaceFirst(".*nameserver (\\S+).*", "$1");
+            try (ChildCommand console =
+                ChildCommand.start(directory, List.of(), "console", "--port", "0", "-n", nameServer))
+            {
+                final String api = link(console, "ready") + "api/v1/";
+                assertTrue(request("POST", api + "reset?group=g&topic=demo&to=0").contains("the console is read-only"));
+                await(() -> request("GET", api + "topics").contains("\"stale\":false"));
+
+                stop(dev);
+                await(() -> request("GET", api + "topics").contains("\"stale\":true"));
+                assertTrue(request("GET", api + "status").contains("\"current\":false"));
+                stop(console);
+            }
+        }
+    }
+
+    private static void stop(final ChildCommand command) throws Exception
+    {
+        command.signal("TERM");
+        await(() -> !command.isAlive());
+        assertEquals(ExitCode.OK, command.exitValue(), command.errors());
+    }
+
+    private static String link(final ChildCommand command, final String start) throws Exception
+    {
+        await(() -> !command.isAlive() || command.lines().stream().anyMatch((line) -> line.startsWith(start)));
+        assertTrue(command.isAlive(), command.errors());
+
+        return command.lines().get(command.lines().size() - 1).replaceFirst(".* http", "http");
+    }
+
+    private static String request(final String method, final String url) throws IOException
+    {
+        final HttpURLConnection http = (HttpURLConnection)URI.create(url).toURL().openConnection();
+        http.setRequestMethod(method);
+
+        return new String(
+            (200 == http.getResponseCode() ? http.getInputStream() : http.getErrorStream()).readAllBytes(), UTF_8);
+    }
+
+    private static void await(final Callable<Boolean> condition) throws Exception
+    {
+        while (!condition.call())
+        {
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.Admin;
+import io.perigee.common.message.Message;
+import io.perigee.server.PerigeeServerContext;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.util.List;
+
+import static io.perigee.server.command.console.ConsoleFixture.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Uses the page in Chromium as an operator does. The steps are one test, because a browser starts slowly.
+ */
+@Tag("system")
+@Timeout(180)
+class ConsoleBrowserSystemTest
+{
+    private static final String MARKUP = "<img/src=x/onerror=document.title='owned'><script>alert(1)</script>";
+    private static final long ABOVE_DOUBLE = 9_007_199_254_740_993L;
+
+    @TempDir
+    private Path directory;
+    private Browser browser;
+    private ConsoleFixture fixture;
+
+    @BeforeEach
+    void launch() throws Exception
+    {
+        browser = new Browser(directory);
+        fixture = new ConsoleFixture(directory, new PerigeeServerContext().topic("orders", 1).topic("quotes", 2));
+        fixture.send(0, new Message("orders", "", "sbe", Orders.order(ABOVE_DOUBLE, "AAPL", 100, "desk-7").array()));
+        fixture.send(0, new Message("orders", "", "json", ("{\"id\":" + ABOVE_DOUBLE + "}").getBytes(UTF_8)));
+        final Message hostile = new Message("orders", MARKUP, MARKUP, (MARKUP + '\u202e').getBytes(UTF_8));
+        hostile.putUserProperty(MARKUP, MARKUP);
+        fixture.send(0, hostile);
+        fixture.createGroup("risk", "orders", 2);
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(browser, fixture);
+    }
+
+    @Test
+    void shouldServeAnOperator() throws Exception
+    {
+        browser.emulate(1280, 800, "light");
+        browser.open(fixture.link().resolve("/").toString());
+        browser.awaitText("#status", "read-only", "healthy");
+
+        shouldUpdateSortAndSearchLists();
+        shouldDecodeBodies();
+        shouldShowMarkupAsText();
+        shouldResetOnlyWithTheToken();
+        shouldDrawLatencies();
+        shouldFitNarrowScreens();
+        assertEquals(List.of(), browser.errors());
+
+        shouldRejectOtherHostNames();
+        shouldMarkOldData();
+    }
+
+    private void shouldUpdateSortAndSearchLists() throws Exception
+    {
+        browser.click("Topics");
+        browser.awaitText("tbody tr", "orders\t1\t3\t");
+        for (int i = 0; i < 4; i++)
+        {
+            fixture.send(1, new Message("quotes", new byte[1]));
+        }
+        browser.click("Messages");
+        browser.awaitText("tbody tr", "quotes\t2\t4\t");
+
+        browser.type("search", "ORD");
+        browser.awaitText("h1", "1 of 2");
+        assertFalse(browser.awaitText("tbody", "orders").contains("quotes"));
+        browser.click("orders");
+        browser.awaitText("main", "Queue 0", "risk", "no members");
+    }
+
+    private void shouldDecodeBodies()
+    {
+        browser.click("Messages");
+        browser.awaitText("main", "3 of 3 messages");
+        browser.click("NewOrder");
+        browser.awaitText("pre", "\"orderId\": " + ABOVE_DOUBLE, "\"side\": \"SELL\"", "\"account\": \"desk-7\"");
+        browser.click("Hex");
+        browser.awaitText("pre", "000000  0d 00 01 00 4d 00", "AAPL");
+
+        browser.type("key", "json\n");
+        browser.awaitText("main", "1 message found");
+        browser.awaitText("pre", "{\n  \"id\": " + ABOVE_DOUBLE + "\n}");
+    }
+
+    private void shouldShowMarkupAsText()
+    {
+        browser.show("messages?topic=orders&queue=0&offset=2");
+        browser.awaitText("pre", MARKUP + "\\u202e");
+        browser.awaitText("dl", "Keys\n" + MARKUP, "Tag\n" + MARKUP, MARKUP + "\n" + MARKUP);
+        assertEquals(0, browser.run("return document.querySelectorAll('main img, main script').length").asInt());
+        assertEquals("Perigee", browser.run("return document.title").asString());
+    }
+
+    private void shouldResetOnlyWithTheToken()
+    {
+        browser.show("group?name=risk", "no members");
+        browser.click("Reset offsets");
+        browser.type("to", "earliest\n");
+        browser.awaitText("main", "will reread 2 messages and skip 0", "Read-only");
+        assertTrue(browser.run("return document.querySelector('.danger').disabled").asBoolean());
+
+        browser.open(fixture.console.link());
+        browser.awaitText("#status", "may reset groups");
+        assertEquals("#/", browser.run("return location.hash").asString());
+        browser.show("reset?group=risk&topic=orders&to=latest", "will reread 0 messages and skip 1");
+        assertEquals(2, committedOffset());
+        browser.click("Reset now");
+        browser.awaitText(".figure", "Lag\n0");
+        assertEquals(3, committedOffset());
+    }
+
+    private void shouldDrawLatencies() throws Exception
+    {
+        final String samples = "return +document.querySelector('tbody tr:nth-child(2) .wide').innerText";
+        browser.show("latency?window=0", "received", "appended", "handled");
+        final int before = browser.run(samples).asInt();
+        // More than the interval of the broker's samples.
+        for (int i = 0; i < 128; i++)
+        {
+            fixture.send(0, new Message("quotes", new byte[1]));
+        }
+
+        await(() -> browser.run(samples).asInt(), (count) -> count > before);
+        await(() -> browser.run("return [...document.querySelectorAll('.line.c1')].map((line) => " +
+            "/^M[\\d. L]+h0/.test(line.getAttribute('d')))").toString(), "[true,true,true]"::equals);
+    }
+
+    private void shouldFitNarrowScreens()
+    {
+        browser.emulate(390, 800, "dark");
+        for (final String view : List.of("", "latency", "topics", "topic?name=orders", "messages?topic=orders&count=1",
+            "groups", "group?name=risk", "reset?group=risk&topic=orders&to=0", "brokers"))
+        {
+            browser.show(view);
+            browser.awaitText("h1");
+            assertEquals(390, browser.run("return document.documentElement.scrollWidth").asInt(), view);
+        }
+        browser.awaitText("tbody", "master", "127.0.0.1:" + fixture.server.address().requestPort(), "active");
+    }
+
+    private void shouldRejectOtherHostNames()
+    {
+        final int port = fixture.link().getPort();
+        browser.open("http://rebound.example:" + port + "/api/v1/messages?topic=orders");
+        browser.awaitText("body", "does not answer to the host name 'rebound.example'");
+
+        browser.open("http://ops.example:" + port + "/");
+        browser.awaitText("#status", "healthy");
+    }
+
+    private void shouldMarkOldData()
+    {
+        browser.show("topics", "orders");
+        fixture.console.disconnect();
+        browser.awaitText("#faults", "The console has no broker");
+        browser.awaitText("main.stale", "orders");
+    }
+
+    private long committedOffset()
+    {
+        try (Admin admin = fixture.client.admin())
+        {
+            return admin.committedOffset("risk", "orders", 0);
+        }
+    }
+}

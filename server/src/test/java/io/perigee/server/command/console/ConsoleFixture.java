@@ -1,0 +1,134 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendResult;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.journal.JournalContext;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import org.agrona.CloseHelper;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A real server with a producer, and a console that allows writes and decodes {@link Orders}.
+ */
+final class ConsoleFixture implements AutoCloseable
+{
+    static final JsonMapper JSON = new JsonMapper();
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    final PerigeeServer server;
+    final PerigeeClient client;
+    final ConsoleServer console;
+    private final DefaultMQProducer producer = new DefaultMQProducer("console-test");
+
+    record Response(int status, String head, String body)
+    {
+    }
+
+    ConsoleFixture(final Path directory, final PerigeeServerContext context) throws Exception
+    {
+        server = PerigeeServer.launch(
+            context.set(JournalContext.DIRECTORY, directory.resolve("data")).set(PerigeeServerContext.PORT, 0));
+        assertTrue(server.awaitReady(TIMEOUT));
+        client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+        producer.setNamesrvAddr(server.nameServer());
+        producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
+        producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
+        producer.start();
+        console = new ConsoleServer("127.0.0.1", 0, "--port",
+            new AccessRules("127.0.0.1", List.of("ops.example"), true), new SbeSchemas(List.of(Orders.SCHEMA)));
+        console.connect(new ClientContext().nameServers(server.nameServer()));
+    }
+
+    static <T> T await(final Supplier<T> source, final Predicate<T> condition)
+    {
+        final long startNs = System.nanoTime();
+        T value = source.get();
+        while (!condition.test(value))
+        {
+            assertTrue(System.nanoTime() - startNs < TIMEOUT.toNanos(), "the last value was " + value);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+            value = source.get();
+        }
+
+        return value;
+    }
+
+    URI link()
+    {
+        return URI.create(console.link());
+    }
+
+    SendResult send(final int queueId, final Message message) throws Exception
+    {
+        return producer.send(message, new MessageQueue(message.getTopic(), "b0", queueId));
+    }
+
+    /** Leave a group without members at an offset of all queues of a topic. */
+    void createGroup(final String group, final String topic, final long offset)
+    {
+        try (Subscriber member = client.addSubscriber(new Subscription().topic(topic).group(group)))
+        {
+            member.awaitConnected(TIMEOUT);
+            for (int queueId = 0; queueId < member.queueCount(topic); queueId++)
+            {
+                assertTrue(member.commit(queueId, offset));
+            }
+            assertTrue(member.awaitCommits(TIMEOUT));
+        }
+    }
+
+    JsonNode get(final String resource)
+    {
+        final Response response = request("GET /api/v1/" + resource, "Host: localhost");
+        assertEquals(200, response.status, response.body);
+
+        return JSON.readTree(response.body);
+    }
+
+    /** Over a socket, because HTTP clients do not send every header or path. */
+    Response request(final String line, final String... headers)
+    {
+        try (Socket socket = new Socket("127.0.0.1", link().getPort()))
+        {
+            socket.getOutputStream().write((line + " HTTP/1.1\r\nConnection: close\r\n" +
+                String.join("\r\n", headers) + "\r\n\r\n").getBytes(UTF_8));
+            final String[] parts = new String(socket.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);
+
+            return new Response(Integer.parseInt(parts[0].split(" ")[1]), parts[0], parts[1]);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(console, producer::shutdown, client, server);
+    }
+}

@@ -1,0 +1,180 @@
+package io.perigee.server.command.console;
+
+import io.perigee.client.Admin;
+import io.perigee.client.producer.SendResult;
+import io.perigee.common.message.Message;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.console.ConsoleFixture.Response;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+import static io.perigee.server.command.console.ConsoleFixture.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * The HTTP interface of the console of a real broker.
+ */
+@Tag("system")
+@Timeout(120)
+class ConsoleSystemTest
+{
+    private static final String HOST = "Host: localhost:9870";
+    private static final List<SendResult> SENT = new ArrayList<>();
+
+    private static ConsoleFixture fixture;
+
+    @BeforeAll
+    static void launch(@TempDir final Path directory) throws Exception
+    {
+        fixture = new ConsoleFixture(directory, new PerigeeServerContext()
+            .topic("orders", 2).topic("large", 1).topic("wide", MessagePage.MAX_QUEUES + 1));
+        for (int i = 0; i < 10; i++)
+        {
+            SENT.add(fixture.send(i % 2, new Message("orders", "", "k" + i % 3, ("m" + i).getBytes(UTF_8))));
+        }
+    }
+
+    @AfterAll
+    static void close()
+    {
+        fixture.close();
+    }
+
+    @Test
+    void shouldBrowseAndSearchWithoutMovingGroups()
+    {
+        fixture.createGroup("audit", "orders", 1);
+
+        assertEquals("m9 m8 m7", bodies("count=3"));
+        assertEquals("m8 m6", bodies("count=2&queue=0&broker=b0"));
+        assertEquals("m3 m5", bodies("count=2&queue=1&offset=1"));
+        assertEquals("", bodies("queue=1&offset=99"));
+        assertEquals("m0 m1 m2", bodies("count=3&time=-1h"));
+        assertEquals("m7 m4 m1", bodies("key=k1"));
+        assertEquals("", bodies("key=k1&time=-1h"));
+        assertEquals("m4", bodies("id=" + SENT.get(4).getMsgId()));
+        assertEquals("m5", bodies("id=" + SENT.get(5).getOffsetMsgId()));
+        assertEquals(10, fixture.get("messages?topic=orders&count=3").at("/result/stored").asInt());
+
+        assertEquals(8, fixture.get("group?name=audit").at("/result/lag").asInt());
+        await(() -> fixture.get("history?group=audit").at("/series/0/points").toString(),
+            (points) -> points.endsWith(",8]]"));
+    }
+
+    @Test
+    void shouldReportEachBoundThatCutsResults() throws Exception
+    {
+        assertTrue(bounds("topic=wide").contains("first 64 of 65 queues"));
+        assertEquals("[]", bounds("topic=wide&queue=64"));
+        assertTrue(bounds("topic=orders&key=k0&count=2").contains("older messages"));
+        assertEquals("[]", bounds("topic=orders&key=k0"));
+
+        final int length = 4_000_000;
+        for (int i = 0; i < 6; i++)
+        {
+            fixture.send(0, new Message("large", "", "big", new byte[length]));
+        }
+        final JsonNode found = fixture.get("messages?topic=large&key=big&count=8").get("result");
+        assertEquals(5, found.get("messages").size());
+        assertEquals(1, found.get("bounds").size());
+
+        final JsonNode browsed = fixture.get("messages?topic=large&count=2").at("/result/messages");
+        assertEquals(2, browsed.size());
+        assertEquals(length, browsed.at("/0/length").asInt());
+        assertEquals(128 * 1024, Base64.getDecoder().decode(browsed.at("/0/bodyBase64").asString()).length);
+    }
+
+    @Test
+    void shouldResetToTheOffsetsOfThePreview()
+    {
+        fixture.createGroup("risk", "orders", 2);
+        final String token = "Authorization: Bearer " + fixture.link().getFragment().substring("token=".length());
+        try (Admin admin = fixture.client.admin())
+        {
+            for (final String target : List.of("latest 5", "earliest 0", "3 3", "-1h 0", "99 5"))
+            {
+                final long before = admin.committedOffset("risk", "orders", 1);
+                final long expected = Long.parseLong(target.split(" ")[1]);
+                final String resource = "reset?group=risk&topic=orders&to=" + target.split(" ")[0];
+
+                assertEquals(expected, fixture.get(resource).at("/result/1/newOffset").asLong(), target);
+                assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST).status());
+                assertEquals(403, fixture.request("POST /api/v1/" + resource, HOST, token + "0").status());
+                assertEquals(403, fixture.request(
+                    "POST /api/v1/" + resource, HOST, token, "Origin: http://localhost:81").status());
+                assertEquals(before, admin.committedOffset("risk", "orders", 1));
+
+                assertEquals(200, fixture.request("POST /api/v1/" + resource, HOST, token).status());
+                assertEquals(expected, admin.committedOffset("risk", "orders", 1));
+            }
+        }
+    }
+
+    @Test
+    void shouldRejectRequestsOfOtherSites()
+    {
+        for (final String host : List.of("localhost", "LOCALHOST:80", "10.1.2.3:9870", "[::1]:9870", "ops.example"))
+        {
+            assertEquals(200, fixture.request("GET /api/v1/status", "Host: " + host).status(), host);
+        }
+        for (final String host : List.of("evil.example", "127.0.0.1.evil.example", "localhost.evil.example:80", ""))
+        {
+            assertEquals(403, fixture.request("GET /api/v1/status", "Host: " + host).status(), host);
+            assertEquals(403, fixture.request("GET /", "Host: " + host).status(), host);
+        }
+        for (final String header : List.of(
+            "Origin: http://evil.example", "Origin: null", "Sec-Fetch-Site: cross-site", "Sec-Fetch-Site: same-site"))
+        {
+            assertEquals(403, fixture.request("GET /api/v1/status", HOST, header).status(), header);
+        }
+        assertTrue(fixture.request("GET /", HOST).head().contains("frame-ancestors 'none'"));
+    }
+
+    @Test
+    void shouldAnswerBadRequestsWithOneSentence()
+    {
+        Map.of(
+            "GET /../../../../../META-INF/MANIFEST.MF", "404 the console has no /../",
+            "GET /ConsoleServer.class", "404 the console has no /ConsoleServer.class",
+            "DELETE /api/v1/topics", "405 DELETE is not allowed",
+            "GET /api/v1/topics?sort=size", "400 sort is one of name, queues",
+            "GET /api/v1/messages", "400 the parameter 'topic' is missing",
+            "GET /api/v1/messages?topic=orders&count=0", "400 count is 1 to 200, not '0'",
+            "GET /api/v1/messages?topic=orders&time=noon", "400 'noon' is not",
+            "GET /api/v1/messages?topic=orders&queue=2", "404 topic 'orders' has no queue 2",
+            "GET /api/v1/topic?name=nothing", "404 the topic does not exist",
+            "GET /api/v1/reset?group=nobody&topic=orders&to=0", "404 the consumer group does not exist")
+            .forEach((line, expected) ->
+            {
+                final Response response = fixture.request(line, HOST);
+                final String actual =
+                    response.status() + " " + ConsoleFixture.JSON.readTree(response.body()).get("message").asString();
+                assertTrue(actual.startsWith(expected), line + ": " + actual);
+            });
+    }
+
+    private static String bounds(final String query)
+    {
+        return fixture.get("messages?" + query).at("/result/bounds").toString();
+    }
+
+    private static String bodies(final String query)
+    {
+        return String.join(" ", fixture.get("messages?topic=orders&" + query).at("/result/messages").valueStream()
+            .map((message) -> new String(Base64.getDecoder().decode(message.get("bodyBase64").asString()), UTF_8))
+            .toList());
+    }
+}

@@ -1,0 +1,78 @@
+package io.perigee.server.command.console;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class SbeSchemasTest
+{
+    private static final int MAX_LENGTH = 1_000;
+    private static final SbeSchemas SCHEMAS = new SbeSchemas(List.of(Orders.SCHEMA));
+
+    private final ByteBuffer order = Orders.order(7, "AAPL", 100, "desk");
+
+    @Test
+    void shouldDecodeOnlyBodiesOfKnownSchemas()
+    {
+        final Map<String, String> decoded = SCHEMAS.decode(order.array(), MAX_LENGTH);
+
+        assertEquals("NewOrder", decoded.get("template"));
+        assertEquals(
+            "{'orderId':7,'symbol':'AAPL','side':'SELL','legs':[{'quantity':100}],'account':'desk'}",
+            decoded.get("fields").replaceAll("\\s", "").replace('"', '\''));
+        assertNull(SCHEMAS.decode(order.putShort(Orders.SCHEMA_ID_OFFSET, (short)78).array(), MAX_LENGTH));
+        assertNull(SCHEMAS.decode(new byte[7], MAX_LENGTH));
+    }
+
+    @Test
+    void shouldRejectTruncatedBodies()
+    {
+        for (int length = 8; length < order.capacity(); length++)
+        {
+            assertTrue(error(Arrays.copyOf(order.array(), length)).contains("does not match"));
+        }
+    }
+
+    @Test
+    void shouldNotAllocateWhatBodiesAskFor()
+    {
+        assertTrue(error(order.putInt(Orders.ACCOUNT_OFFSET, Integer.MAX_VALUE).array()).contains("does not match"));
+
+        // Entries of no length, which all read the same bytes.
+        order.putShort(Orders.LEGS_OFFSET, (short)0).putShort(Orders.LEGS_OFFSET + 2, (short)65_000);
+        assertTrue(error(order.array()).contains("longer than 1000"));
+    }
+
+    @Test
+    void shouldRejectFilesThatAreNoSchemas(@TempDir final Path directory) throws IOException
+    {
+        final String valid = Files.readString(Orders.SCHEMA);
+        for (final String text : List.of("text", "<html/>", valid.replace("type=\"Side\"", "type=\"Way\"")))
+        {
+            final Path file = Files.writeString(directory.resolve("schema.xml"), text);
+            final CommandException failure = assertThrows(CommandException.class, () -> new SbeSchemas(List.of(file)));
+            assertTrue(failure.getMessage().startsWith(file + " is no valid SBE schema"), failure.getMessage());
+        }
+        assertEquals(ErrorCode.FILE_UNREADABLE,
+            assertThrows(CommandException.class, () -> new SbeSchemas(List.of(directory))).code());
+    }
+
+    private static String error(final byte[] body)
+    {
+        return SCHEMAS.decode(body, MAX_LENGTH).get("error");
+    }
+}
