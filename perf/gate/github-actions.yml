@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        scenario: [e2e-ipc, throughput-ipc]
+        scenario: [ack-ipc, e2e-ipc, throughput-ipc]
     env:
       SCENARIO: ${{ matrix.scenario }}
     steps:

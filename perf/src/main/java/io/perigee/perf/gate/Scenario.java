@@ -30,7 +30,7 @@ public record Scenario(String name, String definition, String build, List<Metric
         List.of("rig", "command", "build", "metrics", "control", "cpus", "timeout");
     private static final Config DEFAULTS = ConfigFactory.parseString("""
         metrics = [p50, p99]
-        control = "e2e --rate 10k --warmup 500ms --duration 1s --jvm-options=-XX:TieredStopAtLevel=1"
+        control = "e2e --window 1 --warmup 400ms --duration 600ms --single-jvm --jvm-options=-XX:TieredStopAtLevel=1"
         cpus = ""
         timeout = 2m
         """);
