@@ -1,8 +1,10 @@
 package io.perigee.server;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import io.perigee.transport.TransportException;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.EpochClock;
@@ -28,12 +30,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Writes {@code DATA/logs/server.log}: version and settings at the start, errors, and a line at the end. Each distinct
  * error is recorded once with a count. Only the agent of the log writes the file, so that no other thread waits for it.
+ * A full file is renamed to {@code server.log.1}, and the next one starts with the same first line.
  */
 final class ServerLog implements ErrorHandler
 {
     static final String FILE_NAME = "server.log";
+    static final long MAX_FILE_LENGTH = 16L * 1024 * 1024;
     private static final String OLD_SUFFIX = ".1";
-    private static final long MAX_FILE_LENGTH = 16L * 1024 * 1024;
     private static final int MAX_EARLY_LINES = 100;
     private static final int ERROR_BUFFER_LENGTH = 256 * 1024;
     private static final long SCAN_INTERVAL_MS = TimeUnit.SECONDS.toMillis(1);
@@ -49,6 +52,9 @@ final class ServerLog implements ErrorHandler
     private final DistinctErrorLog errors;
     /** Lines from before the file is open. */
     private final List<String> earlyLines = new ArrayList<>();
+    /** Null if the log is not written to a file. */
+    private Path dataDirectory;
+    private String firstLine;
     private Writer writer;
     private long nextScanMs;
     private volatile Throwable lastError;
@@ -67,17 +73,13 @@ final class ServerLog implements ErrorHandler
     }
 
     /** Opens the file. Closing the result writes the remaining errors. */
-    AutoCloseable open(final Path dataDirectory, final String firstLine)
+    synchronized AutoCloseable open(final Path dataDirectory, final String firstLine)
     {
-        final Path file = DataDirectory.logs(dataDirectory).resolve(FILE_NAME);
+        this.dataDirectory = dataDirectory;
+        this.firstLine = firstLine;
         try
         {
-            if (Files.exists(file) && Files.size(file) > MAX_FILE_LENGTH)
-            {
-                Files.move(file, file.resolveSibling(FILE_NAME + OLD_SUFFIX), StandardCopyOption.REPLACE_EXISTING);
-            }
-            DataDirectory.createLog(dataDirectory, file);
-            return open(Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND), firstLine);
+            return open(openFile(), firstLine);
         }
         catch (final IOException ex)
         {
@@ -103,16 +105,8 @@ final class ServerLog implements ErrorHandler
         }
         if (null != writer)
         {
-            try
-            {
-                writer.write(Instant.ofEpochMilli(epochClock.time()) + " " + text + System.lineSeparator());
-                writer.flush();
-            }
-            catch (final IOException ignore)
-            {
-                // The disk is full or failed. The broker detects that, too, and reports it.
-                lastError = ignore;
-            }
+            rotate();
+            write(text);
         }
     }
 
@@ -145,6 +139,60 @@ final class ServerLog implements ErrorHandler
                 return "perigee-log";
             }
         };
+    }
+
+    private void write(final String text)
+    {
+        try
+        {
+            writer.write(Instant.ofEpochMilli(epochClock.time()) + " " + text + System.lineSeparator());
+            writer.flush();
+        }
+        catch (final IOException ignore)
+        {
+            // The disk is full or failed. The broker detects that, too, and reports it.
+            lastError = ignore;
+        }
+    }
+
+    /** Starts a new file if the current one is full, or was removed. */
+    private void rotate()
+    {
+        if (null != dataDirectory && (isFull() || !Files.exists(file())))
+        {
+            try
+            {
+                final Writer previous = writer;
+                writer = openFile();
+                CloseHelper.quietClose(previous);
+                write("continued: " + firstLine);
+            }
+            catch (final IOException | CommandException ignore)
+            {
+                // The line goes to the old file, and the next line tries again.
+            }
+        }
+    }
+
+    private Writer openFile() throws IOException
+    {
+        final Path file = file();
+        if (isFull())
+        {
+            Files.move(file, file.resolveSibling(FILE_NAME + OLD_SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+        }
+        DataDirectory.createLog(dataDirectory, file);
+        return Files.newBufferedWriter(file, StandardOpenOption.APPEND);
+    }
+
+    private boolean isFull()
+    {
+        return file().toFile().length() >= MAX_FILE_LENGTH;
+    }
+
+    private Path file()
+    {
+        return DataDirectory.logs(dataDirectory).resolve(FILE_NAME);
     }
 
     private int scan(final long nowMs)
