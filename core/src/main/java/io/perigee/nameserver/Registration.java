@@ -137,6 +137,12 @@ final class Registration implements AutoCloseable
         return isRegistered;
     }
 
+    /** Whether a datagram had to be repeated, and is still unanswered. */
+    boolean isSilent()
+    {
+        return unansweredCount > 1;
+    }
+
     @Override
     public void close()
     {

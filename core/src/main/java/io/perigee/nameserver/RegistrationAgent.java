@@ -1,20 +1,22 @@
 package io.perigee.nameserver;
 
+import io.perigee.transport.DatagramPort;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 import java.net.InetSocketAddress;
-
-import static io.perigee.nameserver.RegistrationContext.BEAT_INTERVAL;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps a broker registered with all its NameServers. It registers at the start and whenever the topics change, sends
  * heartbeats in between, and unregisters when it closes. Unreachable NameServers do not delay the others. The host of
- * one that does not answer is resolved again with each heartbeat, because it may have moved, or be known only later.
+ * one that does not answer is resolved again every few seconds, because it may have moved, or be known only later.
  */
 public final class RegistrationAgent implements Agent
 {
+    private static final long RESOLVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final RegistrationContext context;
     private final NanoClock nanoClock;
     /** Where the registrations are connected; null while the host is not known. */
@@ -39,7 +41,7 @@ public final class RegistrationAgent implements Agent
         {
             connect(i);
         }
-        nextResolveNs = nanoClock.nanoTime() + context.get(BEAT_INTERVAL);
+        nextResolveNs = nanoClock.nanoTime() + RESOLVE_INTERVAL_NS;
     }
 
     @Override
@@ -48,7 +50,7 @@ public final class RegistrationAgent implements Agent
         final long nowNs = nanoClock.nanoTime();
         if (nowNs - nextResolveNs >= 0)
         {
-            nextResolveNs = nowNs + context.get(BEAT_INTERVAL);
+            nextResolveNs = nowNs + RESOLVE_INTERVAL_NS;
             resolveSilent();
         }
 
@@ -97,7 +99,7 @@ public final class RegistrationAgent implements Agent
     {
         for (int i = 0; i < registrations.length; i++)
         {
-            if (null == registrations[i] || !registrations[i].isRegistered())
+            if (null == registrations[i] || !registrations[i].isRegistered() || registrations[i].isSilent())
             {
                 connect(i);
             }
@@ -110,9 +112,10 @@ public final class RegistrationAgent implements Agent
         final InetSocketAddress address = context.transport().resolve(context.nameServers().get(index));
         if (null != address && !address.equals(addresses[index]))
         {
+            final DatagramPort port = context.transport().connect(address);
             CloseHelper.close(registrations[index]);
             addresses[index] = address;
-            registrations[index] = new Registration(context, address, context.transport().connect(address));
+            registrations[index] = new Registration(context, address, port);
         }
     }
 }

@@ -26,6 +26,7 @@ final class FakeDatagrams implements DatagramTransport
     }
 
     private final Map<InetSocketAddress, Port> ports = new HashMap<>();
+    private final Map<InetSocketAddress, InetSocketAddress> moved = new HashMap<>();
     private Predicate<InetSocketAddress> isDropped = (target) -> false;
     private InetSocketAddress hidden;
     private int sentCount;
@@ -52,6 +53,11 @@ final class FakeDatagrams implements DatagramTransport
         isPreviousVersion = true;
     }
 
+    void move(final InetSocketAddress name, final InetSocketAddress address)
+    {
+        moved.put(name, address);
+    }
+
     void hideHostOf(final InetSocketAddress address)
     {
         hidden = address;
@@ -60,7 +66,7 @@ final class FakeDatagrams implements DatagramTransport
     @Override
     public InetSocketAddress resolve(final InetSocketAddress address)
     {
-        return address.equals(hidden) ? null : address;
+        return address.equals(hidden) ? null : moved.getOrDefault(address, address);
     }
 
     @Override

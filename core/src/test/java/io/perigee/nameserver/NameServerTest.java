@@ -120,6 +120,25 @@ class NameServerTest extends NameServerFixture
     }
 
     @Test
+    void shouldFollowNameServerThatMovesAfterTheRegistration()
+    {
+        final RegistrationAgent broker = broker("b0", 1);
+        step(broker);
+        assertEquals(1, broker.registeredCount());
+
+        nameServer.onClose();
+        final NameServerCounters moved = new NameServerCounters();
+        nameServer = new NameServer(context(SECOND).counters(moved));
+        network.move(FIRST, SECOND);
+        for (int second = 0; second < 36; second++)
+        {
+            advanceMs(1_000);
+            step(broker);
+        }
+        assertEquals(1, moved.brokers());
+    }
+
+    @Test
     void shouldRegisterMoreTopicsThanFitOneDatagram()
     {
         topics.addMany("a-topic-with-a-rather-long-name-", 500);
