@@ -39,6 +39,7 @@ class LauncherTest
             assertTrue(started.startsWith("0007 "), started);
             assertTrue(started.contains(" -Dperigee.driver.access=group "), started);
             assertTrue(started.contains(" -XX:GuaranteedSafepointInterval=0 "), started);
+            assertTrue(started.contains(" -Dsun.net.inetaddr.ttl=5 "), started);
             assertTrue(started.endsWith(" " + PerigeeCommand.class.getName() + " " + verb), started);
         }
     }

@@ -131,7 +131,13 @@ public final class AeronClientTransport implements ClientTransport
     private AeronClientLink newLink(
         final Media media, final AeronConnection connection, final BrokerAddress address, final Lane lane)
     {
-        final LinkChannels channels = new LinkChannels(context, media, address, lane);
+        final String host = Media.IPC == media ? address.host() : Hosts.addressOf(address.host());
+        if (null == host)
+        {
+            return new AeronClientLink(ErrorCode.BROKER_UNREACHABLE, "the host " + address.host() + " is not known");
+        }
+
+        final LinkChannels channels = new LinkChannels(context, media, address, host, lane);
         if (!connection.hasRoomFor(channels.lengthBytes()))
         {
             return new AeronClientLink(

@@ -8,6 +8,8 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
+import java.util.Objects;
+
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.powerOfTwo;
 import static io.perigee.settings.Setting.size;
@@ -77,6 +79,7 @@ public final class AeronServerContext extends Settings<AeronServerContext>
                 "an address that clients can reach, unless " + ADVERTISED_HOST + " names one");
             set(ADVERTISED_HOST, get(BIND_HOST));
         }
+        set(BIND_HOST, Objects.requireNonNullElse(Hosts.addressOf(get(BIND_HOST)), get(BIND_HOST)));
         final int mtuLength = Math.max(IPC_MTU_LENGTH, get(UDP_MTU_LENGTH));
         require(Limits.isMtuLength(get(UDP_MTU_LENGTH)), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
         require(Limits.isTermLength(get(ACK_TERM_LENGTH), mtuLength), ACK_TERM_LENGTH,

@@ -25,6 +25,16 @@ final class Hosts
         return null != address && address.isLoopbackAddress() ? LOOPBACK_MTU_LENGTH : NETWORK_MTU_LENGTH;
     }
 
+    /**
+     * The current address of a host as text, or null if the host is not known. Aeron gets addresses instead of names:
+     * it would resolve a name on the thread that serves all links, and keep the old address for a new link.
+     */
+    static String addressOf(final String host)
+    {
+        final InetAddress address = resolve(host);
+        return null == address ? null : address.getHostAddress();
+    }
+
     static boolean isWildcard(final String host)
     {
         final InetAddress address = resolve(host);
@@ -50,7 +60,7 @@ final class Hosts
         }
     }
 
-    /** Returns null for an unknown host; the attempt to connect reports it. */
+    /** Returns null for an unknown host. */
     private static InetAddress resolve(final String host)
     {
         try

@@ -25,15 +25,23 @@ final class LinkChannels
     private final int requestStreamId;
     private final int responseStreamId;
 
-    LinkChannels(final AeronClientContext context, final Media media, final BrokerAddress address, final Lane lane)
+    /**
+     * @param host the current address of the broker's host; not used over IPC.
+     */
+    LinkChannels(
+        final AeronClientContext context,
+        final Media media,
+        final BrokerAddress address,
+        final String host,
+        final Lane lane)
     {
         this.media = media;
         final int termLength = Lane.REQUEST == lane ? context.get(SEND_TERM_LENGTH) : context.get(PULL_TERM_LENGTH);
         lengthBytes = LogBufferDescriptor.PARTITION_COUNT * ((long)termLength + SERVER_TERM_LENGTH);
-        requestChannel = Channels.clientRequests(media, address.host(), address.requestPort())
+        requestChannel = Channels.clientRequests(media, host, address.requestPort())
             .termLength(termLength)
-            .mtu(mtuLength(context, media, address.host()));
-        responseChannel = Channels.clientResponses(media, address.host(), address.controlPort());
+            .mtu(mtuLength(context, media, host));
+        responseChannel = Channels.clientResponses(media, host, address.controlPort());
         description = Media.IPC == media ? address.driverDirectory() :
             address.host() + ":" + address.requestPort();
         requestStreamId = Channels.requestStreamId(media, lane, address.requestPort());

@@ -1,0 +1,113 @@
+package io.perigee.server.command;
+
+import io.perigee.server.FreePorts;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.PerigeeServerContext;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Processes that resolve names from a file, in which a host gets another address.
+ */
+@Tag("system")
+@Timeout(180)
+class MovedHostSystemTest
+{
+    private final NameServerProcess nameServer =
+        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final List<ChildCommand> children = new ArrayList<>();
+    private final int port = FreePorts.find("127.0.0.1", 4);
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close()
+    {
+        children.forEach(ChildCommand::close);
+        nameServer.close();
+    }
+
+    /** The master acknowledges only if its slave has found it again. Members of a Raft group use the same sessions. */
+    @Test
+    void shouldFollowMasterWithSlaveAndSubscriber() throws Exception
+    {
+        final ChildCommand master = startMasterAt("127.0.0.2");
+        awaitLine(start("broker", "--of", "b0", "--data", directory + "/slave", "--port", "" + (port + 2)), "ready");
+        awaitSuccess("topics", "create", "orders", "--queues", "1");
+        awaitSuccess("pub", "orders", "one");
+        final ChildCommand subscriber = start("sub", "orders", "--from", "0", "--raw", "--group", "risk");
+        awaitLine(subscriber, "one");
+
+        master.signal("TERM");
+        assertEquals(0, awaitEnd(master));
+        startMasterAt("127.0.0.3");
+        awaitSuccess("pub", "orders", "two");
+
+        awaitLine(subscriber, "two");
+    }
+
+    private ChildCommand startMasterAt(final String address) throws IOException, InterruptedException
+    {
+        Files.move(Files.writeString(directory.resolve("hosts.new"), address + " master.test\n"),
+            directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
+        final ChildCommand master = start("broker", "--bind", "master.test", "--port", "" + port,
+            "--required-slaves", "1", "--data", directory + "/master");
+        awaitLine(master, "ready");
+        return master;
+    }
+
+    private ChildCommand start(final String... args) throws IOException
+    {
+        final ChildCommand child = ChildCommand.start(
+            Files.createDirectory(directory.resolve("child-" + children.size())),
+            List.of("jdk.net.hosts.file=" + directory.resolve("hosts"), "sun.net.inetaddr.ttl=1",
+                "perigee.client.transport=udp", "perigee.journal.segment.length=8m"),
+            Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
+        children.add(child);
+        return child;
+    }
+
+    private void awaitSuccess(final String... args) throws IOException, InterruptedException
+    {
+        int exitCode;
+        do
+        {
+            exitCode = awaitEnd(start(args));
+        }
+        while (0 != exitCode);
+    }
+
+    private static int awaitEnd(final ChildCommand child) throws InterruptedException
+    {
+        while (child.isAlive())
+        {
+            Thread.sleep(20);
+        }
+        return child.exitValue();
+    }
+
+    private static void awaitLine(final ChildCommand child, final String start) throws InterruptedException
+    {
+        while (child.lines().stream().noneMatch((line) -> line.startsWith(start)))
+        {
+            assertTrue(child.isAlive(), child::errors);
+            Thread.sleep(20);
+        }
+    }
+}
