@@ -8,6 +8,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.attribute.BasicFileAttributeView;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,7 +21,8 @@ public final class PrivateDirectory
     private static final int DIRECTORY_TYPE = 0040000;
     private static final int WRITABLE_BY_OTHERS = 0022;
     private static final Path STATUS = Path.of("/proc/self/status");
-    private static final String USER_IDS = "Uid:";
+    /** It follows the real, effective and saved id. */
+    private static final int FILE_SYSTEM_ID = 3;
 
     private PrivateDirectory()
     {
@@ -72,14 +74,30 @@ public final class PrivateDirectory
      */
     public static int userId()
     {
+        return Integer.parseUnsignedInt(status("Uid:").get(FILE_SYSTEM_ID));
+    }
+
+    /**
+     * Whether this process has the rights of a group.
+     *
+     * @param groupId of its primary group or a supplementary one.
+     * @return false also for root outside the group.
+     */
+    public static boolean isInGroup(final int groupId)
+    {
+        final String id = Integer.toUnsignedString(groupId);
+        return id.equals(status("Gid:").get(FILE_SYSTEM_ID)) || status("Groups:").contains(id);
+    }
+
+    private static List<String> status(final String key)
+    {
         try
         {
             for (final String line : Files.readAllLines(STATUS))
             {
-                if (line.startsWith(USER_IDS))
+                if (line.startsWith(key))
                 {
-                    // Real, effective, saved and file-system user id.
-                    return Integer.parseUnsignedInt(line.substring(line.lastIndexOf('\t') + 1));
+                    return List.of(line.substring(key.length()).strip().split("\\s"));
                 }
             }
         }
@@ -88,7 +106,7 @@ public final class PrivateDirectory
             throw new UncheckedIOException(ex);
         }
 
-        throw new IllegalStateException(STATUS + " does not name the user");
+        throw new IllegalStateException(STATUS + " has no line " + key);
     }
 
     private static void delete(final SecureDirectoryStream<Path> parent, final Path name) throws IOException

@@ -37,6 +37,8 @@ public final class DriverDirectories
     private static final long CHECK_INTERVAL_MS = 50;
     private static final long UNKNOWN = -1;
     private static final int ROOT = 0;
+    /** The account that the package creates for servers. */
+    private static final String SERVICE_USER = "perigee";
     /** Other users can open the directory of a driver if it gives them access, but cannot list all directories. */
     private static final Set<PosixFilePermission> PARENT_PERMISSIONS = PosixFilePermissions.fromString("rwx--x--x");
 
@@ -206,7 +208,7 @@ public final class DriverDirectories
     /**
      * Why this process does not share memory with the media driver of a directory that a route names. Any host can
      * register a route, and an Aeron client writes to all files that its driver names. So the driver must belong to
-     * this user or to root, unless the user trusts all drivers.
+     * this user, to root, or to the service account and a group of this process, unless the user trusts all drivers.
      *
      * @return null if it shares memory.
      */
@@ -220,7 +222,7 @@ public final class DriverDirectories
             {
                 return "the path " + directory + " is relative or has a link in it";
             }
-            attributes = Files.readAttributes(path, "unix:uid,owner,group,permissions", LinkOption.NOFOLLOW_LINKS);
+            attributes = Files.readAttributes(path, "unix:*", LinkOption.NOFOLLOW_LINKS);
         }
         catch (final IOException | InvalidPathException ignore)
         {
@@ -237,13 +239,20 @@ public final class DriverDirectories
                 " only";
         }
 
-        final int userId = (int)attributes.get("uid");
-        if (ROOT != userId && PrivateDirectory.userId() != userId && !isAnyOwnerTrusted)
+        if (!isAnyOwnerTrusted &&
+            !isTrusted((int)attributes.get("uid"), attributes.get("owner").toString(), (int)attributes.get("gid")))
         {
             return owner + ", who is trusted only with perigee.client.transport=ipc";
         }
 
         return isLive(directory) ? null : "no media driver is alive in " + directory;
+    }
+
+    /** Only root can create the service account and add users to its group. A shared group alone proves nothing. */
+    static boolean isTrusted(final int userId, final String userName, final int groupId)
+    {
+        return ROOT == userId || PrivateDirectory.userId() == userId ||
+            SERVICE_USER.equals(userName) && PrivateDirectory.isInGroup(groupId);
     }
 
     private static void deleteIfAbandoned(final Path directory)
