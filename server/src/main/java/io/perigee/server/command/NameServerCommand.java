@@ -4,6 +4,7 @@ import io.perigee.server.ConfigFile;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.transport.aeron.AeronServerContext;
 import picocli.CommandLine.Command;
@@ -64,6 +65,7 @@ final class NameServerCommand implements Callable<Integer>
             terminal.out().println(
                 "ready  nameserver " + nameServer.address() + ServerOptions.httpText(nameServer.httpAddress()));
             terminal.out().flush();
+            Systemd.notifyReady(terminal.err());
             terminal.shutdownSignal().await();
         }
 

@@ -14,6 +14,7 @@ import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
+import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.settings.Setting;
 import io.perigee.transport.aeron.AeronServerContext;
@@ -196,6 +197,7 @@ final class ServerOptions
         {
             awaitReady(server);
             printReady(server, terminal.out(), startedMs);
+            Systemd.notifyReady(terminal.err());
             final AutoCloseable dependent = onReady.apply(server);
             end.await();
             CloseHelper.quietClose(dependent);
