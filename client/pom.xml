@@ -11,6 +11,7 @@
 
   <artifactId>perigee-client</artifactId>
   <name>Perigee: client</name>
+  <description>Producers and consumers in the shape of the RocketMQ client, and a low-latency API.</description>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,7 @@
 
   <artifactId>perigee-core</artifactId>
   <name>Perigee: core</name>
+  <description>The broker, its replication and the NameServer.</description>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,7 @@
 
   <artifactId>perigee-journal</artifactId>
   <name>Perigee: journal</name>
+  <description>The commit log, consume queues and key index, with their recovery.</description>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,7 @@
 
   <artifactId>perigee-perf</artifactId>
   <name>Perigee: perf</name>
+  <description>The load rig and microbenchmarks.</description>
 
   <dependencies>
     <dependency>

@@ -11,6 +11,7 @@
 
   <artifactId>perigee-server</artifactId>
   <name>Perigee: server</name>
+  <description>The servers and the perigee command.</description>
 
   <dependencies>
     <dependency>

@@ -11,4 +11,5 @@
 
   <artifactId>perigee-settings</artifactId>
   <name>Perigee: settings</name>
+  <description>Typed settings with defaults, bounds and descriptions.</description>
 </project>

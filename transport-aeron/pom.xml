@@ -11,6 +11,7 @@
 
   <artifactId>perigee-transport-aeron</artifactId>
   <name>Perigee: transport over Aeron</name>
+  <description>The protocol, and its transport over Aeron and UDP.</description>
 
   <dependencies>
     <dependency>

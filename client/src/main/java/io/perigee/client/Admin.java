@@ -247,7 +247,8 @@ public interface Admin extends AutoCloseable
      * Query a member of a Raft group, or change the group at its leader. A transfer returns when it has started,
      * the other changes when they are committed.
      *
-     * @param action   of {@link ReplicaAction}: QUERY, ADD_MEMBER, PROMOTE, REMOVE_MEMBER or TRANSFER_LEADER.
+     * @param action   of {@link io.perigee.protocol.ReplicaAction}: QUERY, ADD_MEMBER, PROMOTE, REMOVE_MEMBER or
+     *                 TRANSFER_LEADER.
      * @param memberId that the change concerns.
      * @param address  HOST:PORT of a member that is added; otherwise empty.
      * @return the state of the member that has answered.

@@ -26,7 +26,8 @@ public final class NameCheck implements AutoCloseable
     /**
      * Do the next step.
      *
-     * @throws TransportException if another master answers, unless a promotion decides between the two.
+     * @throws io.perigee.transport.TransportException if another master answers, unless a promotion decides between
+     *                                                 the two.
      */
     public int doWork(final long nowNs)
     {
