@@ -30,7 +30,6 @@ import org.agrona.DirectBuffer;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -139,20 +138,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public List<TopicInfo> listTopics()
     {
-        final List<TopicInfo> topics = new ArrayList<>();
-        int topicCount = 1;
-        for (int topicId = 1; topicId <= topicCount; topicId++)
-        {
-            final int id = topicId;
-            final PendingRequest request = awaitDone(add(() -> requests.topicDescribe("", id)));
-            topicCount = request.topicCount();
-            if (ErrorCode.TOPIC_NOT_FOUND != request.status())
-            {
-                topics.add(check(request, "topic id " + topicId).topic());
-            }
-        }
-
-        return topics;
+        return TopicList.read((topicId) -> add(() -> requests.topicDescribe("", topicId)), this::awaitDone);
     }
 
     @Override

@@ -8,10 +8,12 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,36 +27,46 @@ public record TopicSum(int queues, int permission, long messages)
 {
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final int WINDOW = 32;
 
     /** The topics of a broker in the order of their creation. */
     public static Map<String, TopicSum> list(final Admin admin)
     {
-        final Map<String, TopicSum> topics = new LinkedHashMap<>();
-        admin.listTopics().forEach((topic) -> topics.put(topic.name(), of(admin, topic)));
-        return topics;
+        return of(admin, admin.listTopics());
     }
 
-    public static TopicSum of(final Admin admin, final TopicInfo topic)
+    /** Some topics of a broker by name, in the given order. The requests for small topics are sent together. */
+    public static Map<String, TopicSum> of(final Admin admin, final List<TopicInfo> topics)
     {
-        return new TopicSum(topic.queueCount(), topic.permission(), messages(admin, topic));
+        final Map<String, TopicSum> sums = new LinkedHashMap<>();
+        final Queue<AdminRequest> inFlight = new ArrayDeque<>();
+        int requestedCount = 0;
+        for (final TopicInfo topic : topics)
+        {
+            while (requestedCount < topics.size() && inFlight.size() < Math.max(WINDOW, topic.queueCount()))
+            {
+                final TopicInfo next = topics.get(requestedCount++);
+                for (int queueId = 0; queueId < next.queueCount(); queueId++)
+                {
+                    inFlight.add(admin.requestMaxOffset(next.topicId(), queueId));
+                }
+            }
+
+            final List<AdminRequest> requests = new ArrayList<>();
+            while (requests.size() < topic.queueCount())
+            {
+                requests.add(inFlight.remove());
+            }
+            await(admin, requests);
+            sums.put(topic.name(), new TopicSum(topic.queueCount(), topic.permission(),
+                requests.stream().mapToLong((request) -> Math.max(0, request.queueOffset())).sum()));
+        }
+        return sums;
     }
 
     public TopicSum add(final TopicSum other)
     {
         return new TopicSum(queues + other.queues, permission | other.permission, messages + other.messages);
-    }
-
-    private static long messages(final Admin admin, final TopicInfo topic)
-    {
-        final List<AdminRequest> requests = new ArrayList<>();
-        for (int queueId = 0; queueId < topic.queueCount(); queueId++)
-        {
-            requests.add(admin.requestMaxOffset(topic.topicId(), queueId));
-        }
-
-        await(admin, requests);
-
-        return requests.stream().mapToLong((request) -> Math.max(0, request.queueOffset())).sum();
     }
 
     /** Wait until a broker has answered all requests. */

@@ -55,9 +55,11 @@ record BrokerSample(String name, ClusterTable replicas, List<String> faults, Con
             final double elapsedS = Math.max(1, nowMs - previous.asOfMs) / 1e3;
             final Map<String, Topic> topics = new HashMap<>();
             final Map<Integer, String> topicNames = new HashMap<>();
-            for (final TopicInfo topic : admin.listTopics())
+            final List<TopicInfo> listed = admin.listTopics();
+            final Map<String, TopicSum> sums = TopicSum.of(admin, listed);
+            for (final TopicInfo topic : listed)
             {
-                final TopicSum sum = TopicSum.of(admin, topic);
+                final TopicSum sum = sums.get(topic.name());
                 final Topic before = previous.topics.get(topic.name());
                 final long added = null == before ? 0 : Math.max(0, sum.messages() - before.sum.messages());
                 topics.put(topic.name(), new Topic(sum, added / elapsedS));

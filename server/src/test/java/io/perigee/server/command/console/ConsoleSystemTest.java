@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import static io.perigee.server.command.console.ConsoleFixture.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -95,6 +96,25 @@ class ConsoleSystemTest
         assertEquals(2, browsed.size());
         assertEquals(length, browsed.at("/0/length").asInt());
         assertEquals(128 * 1024, Base64.getDecoder().decode(browsed.at("/0/bodyBase64").asString()).length);
+    }
+
+    @Test
+    void shouldListMoreTopicsThanAreRequestedTogether() throws Exception
+    {
+        final List<String> names = IntStream.range(10, 50).mapToObj((i) -> "many" + i).toList();
+        try (Admin admin = fixture.client.admin())
+        {
+            names.forEach((name) -> admin.requestCreateTopic(name, 3));
+            admin.createTopic("many50", 1);
+            admin.deleteTopic("many10");
+        }
+        fixture.send(2, new Message("many49", new byte[1]));
+
+        final JsonNode page = await(() -> fixture.get("topics?search=many&sort=-messages"),
+            (json) -> 1 == json.at("/rows/0/messages").asInt(0));
+        assertEquals(40, page.get("found").asInt());
+        assertEquals("many49", page.at("/rows/0/name").asString());
+        assertEquals(0, page.at("/rows/1/messages").asInt());
     }
 
     @Test
