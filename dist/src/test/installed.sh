@@ -85,7 +85,7 @@ expect "root does not trust the service account" 'through UDP: .*trusted only' p
 
 kill -KILL "$(property MainPID)"
 expect "a killed broker is restarted" 'exit 0$' await_restart
-expect "its messages are kept" 'first.*second|second.*first' as alice perigee sub demo --until-end --raw
+expect "its messages are kept" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
 systemctl stop perigee-broker
 expect "a stop is clean" '^success' property Result
 expect "it leaves no shared memory" $'^\nexit 0$' ls -A /dev/shm/perigee-perigee
@@ -107,7 +107,7 @@ expect "an upgrade installs" 'exit 0$' apt-get install -y ./newer.deb
 expect "it restarts the broker" 'exit 0$' test "$(property MainPID)" -ne "$before" -a "$(property SubState)" = running
 expect "it keeps the settings" 'retention.time=96h' \
     sh -c 'grep " pid " /var/lib/perigee/broker/logs/server.log | tail -n 1'
-expect "it keeps the messages" 'first.*second|second.*first' as alice perigee sub demo --until-end --raw
+expect "it keeps the messages" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
 systemctl disable --quiet --now perigee-nameserver
 apt-get install -y --reinstall ./newer.deb > /dev/null
 expect "a disabled service stays off" '^inactive' systemctl is-active perigee-nameserver
