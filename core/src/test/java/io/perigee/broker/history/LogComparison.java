@@ -1,6 +1,7 @@
 package io.perigee.broker.history;
 
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
@@ -63,6 +64,12 @@ public record LogComparison(StorageIo storageIo, Path directory, int segmentLeng
             record += Math.max(RecordLayout.HEADER_LENGTH, RecordLayout.length(bytes, (int)record)))
         {
             bytes.putLong((int)record + RecordLayout.DURABLE_MARK_OFFSET, 0);
+            if (RecordType.PADDING == RecordLayout.type(bytes, (int)record))
+            {
+                // It has no body. After a power loss its unused bytes can be older ones of the tail window.
+                final int unused = (int)record + RecordLayout.HEADER_LENGTH;
+                bytes.setMemory(unused, length - unused, (byte)0);
+            }
         }
         return bytes.byteArray();
     }

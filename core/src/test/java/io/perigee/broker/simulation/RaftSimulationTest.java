@@ -17,7 +17,7 @@ class RaftSimulationTest
 {
     private static final int SEEDS = 300;
     /** Seeds that have failed once. */
-    private static final long[] KEPT_SEEDS = {42, 54, 129, 1443};
+    private static final long[] KEPT_SEEDS = {42, 54, 129, 1443, 5921};
 
     @Test
     void shouldKeepItsPromisesUnderFaults()
