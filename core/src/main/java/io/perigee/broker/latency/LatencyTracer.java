@@ -121,7 +121,7 @@ public final class LatencyTracer
     }
 
     /**
-     * Find the first dispatched sample of a queue in a range of the log. Delivery.
+     * Find the first sample of a queue in a range of the log. Delivery.
      *
      * @param from number of the first sample to consider.
      * @return its number, or {@link #NONE}.
@@ -129,7 +129,8 @@ public final class LatencyTracer
     public long find(
         final long from, final int topicId, final int queueId, final long startPosition, final long endPosition)
     {
-        final long end = dispatchedCount;
+        // On a thread of its own, delivery can read a message before the dispatcher has ended its cycle.
+        final long end = committedCount;
         if (from >= end || sample(end - 1).position < startPosition)
         {
             return NONE;
@@ -174,7 +175,7 @@ public final class LatencyTracer
     public long onSent(final long number)
     {
         final long nowNs = clock.nanoTime();
-        add(Stage.SENT, nowNs - sample(number).dispatchedNs);
+        add(Stage.SENT, number < dispatchedCount ? nowNs - sample(number).dispatchedNs : 0);
         add(Stage.BROKER, nowNs - sample(number).receivedNs);
 
         return nowNs;

@@ -98,14 +98,25 @@ class LatencyTracerTest
         {
             append(i % 2, (long)i * LENGTH, 0);
         }
-        tracer.onCommitted(Long.MAX_VALUE);
-        tracer.onDispatched(8 * LENGTH);
+        tracer.onCommitted(8 * LENGTH);
 
         assertEquals(3, tracer.find(0, TOPIC, 1, 2 * LENGTH, 8 * LENGTH));
         assertEquals(5, tracer.find(4, TOPIC, 1, 0, 8 * LENGTH));
         assertEquals(LatencyTracer.NONE, tracer.find(0, TOPIC, 1, 2 * LENGTH, 3 * LENGTH));
         assertEquals(LatencyTracer.NONE, tracer.find(0, TOPIC + 1, 1, 0, 8 * LENGTH));
         assertEquals(LatencyTracer.NONE, tracer.find(0, TOPIC, 0, 8 * LENGTH, 10 * LENGTH));
+    }
+
+    @Test
+    void shouldCountAMessageThatIsSentBeforeTheDispatcherReportsIt()
+    {
+        nowNs = 5_000;
+        append(0, 0, 200);
+        tracer.onCommitted(LENGTH);
+        tracer.onSent(tracer.find(0, TOPIC, 0, 0, LENGTH));
+
+        assertSamples(Stage.SENT, 0);
+        assertSamples(Stage.BROKER, 200);
     }
 
     @Test
