@@ -37,6 +37,10 @@ public final class BrokerMonitor
     private final AppendBudget space;
     private final LogReader reader;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    /** Of a pass over the lagging queues: time that is left, queues so far, and the first one that may be read. */
+    private long remainingNs;
+    private int laggingCount;
+    private int firstToRead;
 
     /** Receives one value after the other. */
     @FunctionalInterface
@@ -114,11 +118,16 @@ public final class BrokerMonitor
         });
     }
 
-    /** For the same queues the age of the oldest such message. Omits those whose message cannot be read now. */
+    /**
+     * For the same queues the age of the oldest such message. If it cannot be read now, the age is that of the last one
+     * that was read, which is too high; without one the queue is omitted.
+     */
     public void lagMs(final Rows rows)
     {
-        final long deadlineNs = ctx.nanoClock().nanoTime() + READ_TIME_NS;
-        addOffsets(rows, (offset, queue) -> ageMs(offset, queue, deadlineNs));
+        remainingNs = READ_TIME_NS;
+        laggingCount = 0;
+        addOffsets(rows, this::ageMs);
+        firstToRead = remainingNs > 0 ? 0 : firstToRead;
     }
 
     private void addTopics(final Rows rows, final ToLongFunction<TopicQueue> value)
@@ -155,28 +164,32 @@ public final class BrokerMonitor
         }
     }
 
-    private long ageMs(final CommittedOffset offset, final ConsumeQueue queue, final long deadlineNs)
+    private long ageMs(final CommittedOffset offset, final ConsumeQueue queue)
     {
         final long queueOffset = nextOffset(offset, queue);
         if (queueOffset >= queue.maxOffset())
         {
+            offset.datedOffset = Group.NO_OFFSET;
             return 0;
         }
-        if (queueOffset != offset.datedOffset && ctx.nanoClock().nanoTime() - deadlineNs < 0 &&
-            ConsumeQueue.FOUND == queue.read(queueOffset, entry) && !entry.isLost())
+        if (laggingCount++ >= firstToRead && remainingNs > 0 && queueOffset != offset.datedOffset)
         {
-            date(offset, queueOffset);
+            final long startNs = ctx.nanoClock().nanoTime();
+            date(offset, queue, queueOffset);
+            remainingNs -= ctx.nanoClock().nanoTime() - startNs;
+            firstToRead = laggingCount;
         }
 
-        return queueOffset == offset.datedOffset ?
-            Math.max(0, ctx.epochClock().time() - offset.datedTimestampMs) : UNKNOWN;
+        return Group.NO_OFFSET == offset.datedOffset ?
+            UNKNOWN : Math.max(0, ctx.epochClock().time() - offset.datedTimestampMs);
     }
 
-    private void date(final CommittedOffset offset, final long queueOffset)
+    private void date(final CommittedOffset offset, final ConsumeQueue queue, final long queueOffset)
     {
         try
         {
-            if (reader.verifiedAt(entry.position()) > 0)
+            if (ConsumeQueue.FOUND == queue.read(queueOffset, entry) && !entry.isLost() &&
+                reader.verifiedAt(entry.position()) > 0)
             {
                 offset.datedOffset = queueOffset;
                 offset.datedTimestampMs = RecordLayout.storeTimestampMs(reader.buffer(), reader.offset());
