@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * The decision rule. A metric passes when a test rejects "worse by the whole budget". Otherwise it is a regression when
- * a test rejects "no worse". To demand proof that the budget is exceeded would never find a loss of exactly the budget.
+ * a test rejects "no worse", and the estimate is nearer to the budget than to no loss. To demand proof that the budget
+ * is exceeded would never find a loss of exactly the budget.
  */
 final class Gate
 {
@@ -67,14 +68,18 @@ final class Gate
         {
             // A tail is too noisy to prove that it is within any limit, so it has the benefit of the doubt.
             final double pGross = SignFlipTest.pValue(Arrays.stream(losses).map((loss) -> loss - allowed).toArray());
-            return new Finding(metric, pGross, pWithin, pGross <= level ? Verdict.REGRESSION : Verdict.PASS);
+            final boolean needsPairs =
+                pairs.size() < LOOKS.get(LOOKS.size() - 1).pairCount() && Estimate.centre(losses) > allowed;
+            return new Finding(metric, pGross, pWithin,
+                pGross <= level ? Verdict.REGRESSION : needsPairs ? Verdict.INCONCLUSIVE : Verdict.PASS);
         }
 
         // Any metric can cause a false alarm, so they share that level. A pass needs all of them.
         final long shares = metrics.stream().filter((other) -> Metric.P99 != other).count();
         final double pWorse = SignFlipTest.pValue(losses);
+        final boolean isWorse = pWorse <= level / shares && Estimate.centre(losses) > allowed / 2;
         return new Finding(metric, pWorse, pWithin,
-            pWithin <= level ? Verdict.PASS : pWorse <= level / shares ? Verdict.REGRESSION : Verdict.INCONCLUSIVE);
+            pWithin <= level ? Verdict.PASS : isWorse ? Verdict.REGRESSION : Verdict.INCONCLUSIVE);
     }
 
     private record Look(int pairCount, double level)

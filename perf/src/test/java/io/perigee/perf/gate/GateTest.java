@@ -29,6 +29,8 @@ class GateTest
     private final Random random = new Random(1);
     private final StringBuilder order = new StringBuilder();
     private IntToDoubleFunction controlUs = (index) -> 5;
+    /** Further factor of the first pair. */
+    private double disturbance = 1;
 
     @ParameterizedTest
     @CsvSource({
@@ -66,7 +68,16 @@ class GateTest
     }
 
     @Test
-    void shouldRarelyErrWhateverTheNoise()
+    void shouldNotDecideByOneDisturbedPair()
+    {
+        disturbance = 1.1;
+        assertEquals(Verdict.PASS, new Gate(List.of(P50), BUDGET).decide(runs(P50, 1.02, 0.001)).verdict());
+        disturbance = 0.4;
+        assertEquals(Verdict.REGRESSION, new Gate(List.of(P50, P99), BUDGET).decide(runs(P99, 3, 0.001)).verdict());
+    }
+
+    @Test
+    void shouldRarelyErrWithMuchNoise()
     {
         assertTrue(share(Verdict.REGRESSION, List.of(P50), 1, 0.3) <= 0.01);
         assertTrue(share(Verdict.REGRESSION, List.of(P50, P99, THROUGHPUT, CPU), 1, 0.3) <= 0.01);
@@ -128,8 +139,9 @@ class GateTest
             @Override
             public Pair nextPair(final boolean isBaselineFirst)
             {
+                final double factor = order.indexOf("B") < 0 ? disturbance : 1;
                 order.append(isBaselineFirst ? 'B' : 'C');
-                return new Pair(sample(1), sample(ratio));
+                return new Pair(sample(1), sample(factor * ratio));
             }
 
             @Override
