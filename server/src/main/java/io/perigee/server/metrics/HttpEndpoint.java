@@ -2,7 +2,6 @@ package io.perigee.server.metrics;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import org.agrona.ErrorHandler;
 
@@ -10,7 +9,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
@@ -22,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
+import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
@@ -36,13 +35,6 @@ public final class HttpEndpoint implements AutoCloseable
     private static final long SCRAPE_WAIT_S = 5;
     /** After each chunk of a scrape, so that it takes a shared core only for moments. */
     private static final long CHUNK_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
-
-    static
-    {
-        // Seconds. By default a client that stops in a request or a response keeps its thread for ever.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
-    }
 
     private final HttpServer server;
     private final ErrorHandler errorHandler;
@@ -67,19 +59,11 @@ public final class HttpEndpoint implements AutoCloseable
      */
     public static HttpEndpoint start(final InetSocketAddress address, final ErrorHandler errorHandler)
     {
-        try
-        {
-            final HttpEndpoint endpoint = new HttpEndpoint(HttpServer.create(address, 0), errorHandler);
-            endpoint.server.start();
-            return endpoint;
-        }
-        catch (final IOException ex)
-        {
-            final boolean isInUse = ex instanceof BindException && String.valueOf(ex.getMessage()).contains("in use");
-            throw new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
-                "/metrics and /health cannot be served on TCP " + address.getHostString() + ":" + address.getPort() +
-                ": " + ex.getMessage(), "Choose another address with --http HOST:PORT, or none with --http off.", ex);
-        }
+        final HttpEndpoint endpoint = new HttpEndpoint(HttpListener.bind(
+            address, "/metrics and /health cannot be served on TCP",
+            "Choose another address with --http HOST:PORT, or none with --http off."), errorHandler);
+        endpoint.server.start();
+        return endpoint;
     }
 
     /**
@@ -97,7 +81,7 @@ public final class HttpEndpoint implements AutoCloseable
     /** HOST:PORT. */
     public String address()
     {
-        return server.getAddress().getHostString() + ":" + server.getAddress().getPort();
+        return HttpListener.text(server.getAddress().getHostString(), server.getAddress().getPort());
     }
 
     /** Returns when no scrape reads the broker any more. Idempotent. */
@@ -123,6 +107,10 @@ public final class HttpEndpoint implements AutoCloseable
             exchange.getResponseHeaders().set("Allow", "GET, HEAD");
             answer(exchange, HTTP_BAD_METHOD, "only GET and HEAD are served");
         }
+        else if (isRebound(HttpListener.hostName(exchange.getRequestHeaders())))
+        {
+            answer(exchange, HTTP_FORBIDDEN, "on loopback this server answers only to localhost and IP addresses");
+        }
         else if ("/health".equals(path))
         {
             final String sentence = problem.get();
@@ -138,6 +126,12 @@ public final class HttpEndpoint implements AutoCloseable
         }
         // Not after an exception: the connection is closed then, so that half a scrape does not look complete.
         exchange.close();
+    }
+
+    private boolean isRebound(final String hostName)
+    {
+        return server.getAddress().getAddress().isLoopbackAddress() && !hostName.isEmpty() &&
+            !HttpListener.isDirect(hostName);
     }
 
     private void scrape(final HttpExchange exchange) throws IOException

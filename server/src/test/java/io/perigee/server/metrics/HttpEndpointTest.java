@@ -116,6 +116,19 @@ class HttpEndpointTest
     }
 
     @Test
+    void shouldNotAnswerToTheNameOfAWebSite() throws IOException
+    {
+        try (Socket socket = new Socket())
+        {
+            socket.connect(socketAddress);
+            socket.getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: site.example:80\r\n\r\n"
+                .getBytes(StandardCharsets.US_ASCII));
+
+            assertEquals("HTTP/1.1 403", new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+        }
+    }
+
+    @Test
     void shouldNameAPortInUse()
     {
         final CommandException refusal =

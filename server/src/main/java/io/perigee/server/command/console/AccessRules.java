@@ -2,6 +2,7 @@ package io.perigee.server.command.console;
 
 import com.sun.net.httpserver.Headers;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 
 import java.security.MessageDigest;
@@ -11,7 +12,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,8 +20,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class AccessRules
 {
-    private static final Pattern IP_ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
-    private static final Pattern PORT = Pattern.compile(":\\d+$");
     private static final int TOKEN_LENGTH = 16;
 
     private final Set<String> hostNames = new HashSet<>();
@@ -29,7 +27,6 @@ final class AccessRules
 
     AccessRules(final String bindHost, final List<String> furtherNames, final boolean areWritesAllowed)
     {
-        hostNames.add("localhost");
         hostNames.add(bindHost.toLowerCase(Locale.ROOT));
         furtherNames.forEach((name) -> hostNames.add(name.toLowerCase(Locale.ROOT)));
         token = areWritesAllowed ? newToken() : null;
@@ -41,11 +38,10 @@ final class AccessRules
         return token;
     }
 
-    /** A site that points its DNS name at this host becomes the same origin, but its requests carry that name. */
     void checkHost(final Headers request)
     {
-        final String name = PORT.matcher(host(request)).replaceFirst("");
-        if (!hostNames.contains(name) && !IP_ADDRESS.matcher(name).matches())
+        final String name = HttpListener.hostName(request);
+        if (!hostNames.contains(name) && !HttpListener.isDirect(name))
         {
             throw denied("the console does not answer to the host name '" + name + "'",
                 "Use its IP address, or start it with --host NAME.");

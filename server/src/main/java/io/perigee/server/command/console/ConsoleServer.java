@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.perigee.client.ClientContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import org.agrona.CloseHelper;
@@ -92,7 +93,7 @@ public final class ConsoleServer implements AutoCloseable
         final String host =
             address.getAddress().isAnyLocalAddress() ? ConsoleOptions.LOOPBACK : address.getHostString();
 
-        return "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort() + "/" +
+        return "http://" + HttpListener.text(host, address.getPort()) + "/" +
             (null == access.token() ? "" : "#token=" + access.token());
     }
 
@@ -111,21 +112,8 @@ public final class ConsoleServer implements AutoCloseable
             throw new CommandException(ErrorCode.COMMAND_INVALID, portOption + " is 0 to 65535, not " + port);
         }
 
-        // By default, a client that never completes a request or never reads its answer keeps a thread for ever.
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
-        try
-        {
-            return HttpServer.create(new InetSocketAddress(host, port), 0);
-        }
-        catch (final IOException ex)
-        {
-            final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");
-            throw new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
-                "the console cannot listen on " + host + ":" + port + ": " + ex.getMessage(),
-                isInUse ? "Stop what uses it, or choose another port with " + portOption + "." :
-                "Choose an address of this host, and a port that this user may use.", ex);
-        }
+        return HttpListener.bind(new InetSocketAddress(host, port), "the console cannot listen on",
+            "Choose an address of this host, and a free port with " + portOption + ".");
     }
 
     private void onRequest(final HttpExchange exchange) throws IOException

@@ -1,0 +1,69 @@
+package io.perigee.server.metrics;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpServer;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * What the HTTP servers of metrics and console have in common.
+ */
+public final class HttpListener
+{
+    private static final Pattern DIRECT_NAME = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
+    private static final Pattern PORT = Pattern.compile(":\\d+$");
+
+    private HttpListener()
+    {
+    }
+
+    /**
+     * Create a server that is not started yet.
+     *
+     * @param failure start of the sentence if that fails, up to the address.
+     * @param hint    how to choose another address.
+     */
+    public static HttpServer bind(final InetSocketAddress address, final String failure, final String hint)
+    {
+        // Seconds. By default a client that stops in a request or a response keeps its thread for ever.
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
+        try
+        {
+            return HttpServer.create(address, 0);
+        }
+        catch (final IOException ex)
+        {
+            final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");
+            throw new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
+                failure + " " + text(address.getHostString(), address.getPort()) + ": " + ex.getMessage(), hint, ex);
+        }
+    }
+
+    /** HOST:PORT as in a URL. */
+    public static String text(final String host, final int port)
+    {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** The host that a request is addressed to, in lower case; empty if it names none. */
+    public static String hostName(final Headers request)
+    {
+        final String host = request.getFirst("Host");
+        return null == host ? "" : PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
+    }
+
+    /**
+     * Whether a name needs no DNS. A web site that points its own name at this host can read the answers in the
+     * operator's browser, but its requests carry that name.
+     */
+    public static boolean isDirect(final String hostName)
+    {
+        return DIRECT_NAME.matcher(hostName).matches();
+    }
+}
