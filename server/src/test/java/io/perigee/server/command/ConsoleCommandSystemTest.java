@@ -54,7 +54,7 @@ class ConsoleCommandSystemTest
             assertEquals(ExitCode.UNFIT, result.exitCode());
             assertEquals(List.of(
                 "error PG-4002: the console cannot listen on 127.0.0.1:" + port + ": Address already in use",
-                "  Stop what uses it, or choose another port with --console."), result.err().lines().toList());
+                "  Choose an address of this host, and a free port with --console."), result.err().lines().toList());
             assertFalse(Files.exists(data));
         }
     }
