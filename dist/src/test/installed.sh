@@ -80,6 +80,7 @@ adduser --quiet alice perigee
 expect "members of the group share memory" 'answers through shared memory' as alice perigee doctor
 expect "they send" '^stored demo/.*exit 0$' as alice perigee pub demo second
 expect "they see the counters" 'durable.*exit 0$' as alice perigee stat
+expect "they cannot read the token either" 'Permission denied' as alice cat /etc/perigee/broker.conf
 expect "they cannot read the data directory" 'Permission denied' as alice ls /var/lib/perigee
 expect "root does not trust the service account" 'through UDP: .*trusted only' perigee doctor
 
