@@ -236,6 +236,7 @@ public class MetadataTest
     public static Metadata newMetadata()
     {
         return new Metadata(ConsumeQueueStore.open(new JournalContext()
+            .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
             .set(JournalContext.DIRECTORY, Path.of("/data"))
             .storageIo(new SimulatedStorageIo())));
     }

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class LogPreparerTest
 {
     private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
+    /** A simulated force takes as long as all mapped files are. */
+    private static final int CYCLES_PER_FORCE = 16;
 
     private final LogFixture fixture = new LogFixture(
         LogFixture.context(new SimulatedStorageIo(), SEGMENT_LENGTH).set(JournalContext.IS_SYNC, true));
@@ -28,13 +30,16 @@ class LogPreparerTest
         final LogPreparer preparer = fixture.log.preparer();
         final long endPosition = fixture.appender.appendPosition() + (long)segmentCount * SEGMENT_LENGTH;
         long longest = 0;
-        while (fixture.appender.appendPosition() < endPosition)
+        for (int cycle = 0; fixture.appender.appendPosition() < endPosition; cycle++)
         {
             final long before = preparer.preparedPosition();
             preparer.doWork(nowNs);
             longest = Math.max(longest, preparer.preparedPosition() - before);
             fixture.appendMany(0, 50, LogFixture.MAX_PAYLOAD);
-            fixture.force();
+            if (0 == cycle % CYCLES_PER_FORCE)
+            {
+                fixture.force();
+            }
         }
         nowNs += LogPreparer.RATE_INTERVAL_NS;
 

@@ -120,6 +120,8 @@ class SegmentRemovalConcurrencyTest
         {
             return 0;
         }
+        // Lets the appender run while this reader holds the segment.
+        Thread.yield();
         assertEquals(RECORD_LENGTH, reader.length());
         assertEquals(position / RECORD_LENGTH, RecordLayout.queueOffset(reader.buffer(), reader.offset()));
         return 1;
