@@ -63,7 +63,7 @@ public final class BrokerCounters
     public static final int TYPE_SEGMENTS_REMOVED = 7023;
     /** Bytes of pages and entries that were brought into memory for readers far behind. */
     public static final int TYPE_PREFETCHED_BYTES = 7024;
-    /** Files of the key index that were not what was written, and were made anew from the log. */
+    /** Files of the key index that were damaged, and were rebuilt from the log. */
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
     /** Blocks of consume queues that were damaged or gone and have been built again from the log. */
     public static final int TYPE_REPAIRED_BLOCKS = 7050;
@@ -126,7 +126,7 @@ public final class BrokerCounters
         ringFull = factory.newCounter(TYPE_RING_FULL, "ring full");
         slabFull = factory.newCounter(TYPE_SLAB_FULL, "slab full");
         repairedBlocks = factory.newCounter(TYPE_REPAIRED_BLOCKS, "consume queue blocks repaired");
-        remadeIndexFiles = factory.newCounter(TYPE_REMADE_INDEX_FILES, "key index files made anew");
+        remadeIndexFiles = factory.newCounter(TYPE_REMADE_INDEX_FILES, "key index files rebuilt");
         checkpointPosition = factory.newCounter(TYPE_CHECKPOINT, "checkpoint position");
         durableMarks = factory.newCounter(TYPE_DURABLE_MARKS, "durable marks");
         corruptRecords = factory.newCounter(TYPE_CORRUPT_RECORDS, "corrupt records");

@@ -200,7 +200,7 @@ final class MessagePage
             .sum();
         if (missed > 0)
         {
-            bounds.add(missed + " messages were removed meanwhile, or are damaged.");
+            bounds.add(missed + " messages were removed during the read, or are damaged.");
         }
     }
 
