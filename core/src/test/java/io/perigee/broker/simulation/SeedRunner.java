@@ -4,10 +4,12 @@ import io.perigee.sim.Occurrences;
 import io.perigee.sim.Seeds;
 import io.perigee.sim.Trace;
 
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.PrimitiveIterator;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +20,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 final class SeedRunner
 {
     private static final int FAILURE_LIMIT = 5;
+    /** Each run has one thread and shares nothing with the others. More runs at a time need a larger heap. */
+    private static final int THREADS = 2;
 
     private SeedRunner()
     {
@@ -40,18 +44,30 @@ final class SeedRunner
     static Occurrences run(final Class<?> test, final LongStream seeds, final LongFunction<Run> runs)
     {
         final Occurrences occurrences = new Occurrences();
-        final List<Long> failedSeeds = new ArrayList<>();
-        final PrimitiveIterator.OfLong iterator = seeds.iterator();
-        while (iterator.hasNext() && failedSeeds.size() < FAILURE_LIMIT)
+        final List<Long> failedSeeds = new CopyOnWriteArrayList<>();
+        final Iterator<Long> iterator = seeds.iterator();
+        final Supplier<Long> nextSeed = () ->
         {
-            final Run run = runs.apply(iterator.nextLong());
-            if (!succeeds(run, test))
+            synchronized (iterator)
             {
-                failedSeeds.add(run.seed());
+                return iterator.hasNext() && failedSeeds.size() < FAILURE_LIMIT ? iterator.next() : null;
             }
-
-            occurrences.add(run.trace());
-        }
+        };
+        IntStream.range(0, THREADS).parallel().forEach((thread) ->
+        {
+            for (Long seed = nextSeed.get(); null != seed; seed = nextSeed.get())
+            {
+                final Run run = runs.apply(seed);
+                if (!succeeds(run, test))
+                {
+                    failedSeeds.add(seed);
+                }
+                synchronized (occurrences)
+                {
+                    occurrences.add(run.trace());
+                }
+            }
+        });
 
         if (occurrences.runCount() > 1)
         {
@@ -70,11 +86,14 @@ final class SeedRunner
         }
         catch (final RuntimeException | AssertionError error)
         {
-            System.out.println(run.trace().tail());
-            System.out.println(run.swarm());
-            error.printStackTrace(System.out);
-            System.out.println("seed " + run.seed() + " failed: " + error.getMessage() + "\nrun it again: " +
-                Seeds.replayCommand(test, run.seed()));
+            synchronized (SeedRunner.class)
+            {
+                System.out.println(run.trace().tail());
+                System.out.println(run.swarm());
+                error.printStackTrace(System.out);
+                System.out.println("seed " + run.seed() + " failed: " + error.getMessage() + "\nrun it again: " +
+                    Seeds.replayCommand(test, run.seed()));
+            }
             return false;
         }
     }
