@@ -3,12 +3,13 @@ package io.perigee.perf.gate;
 import io.perigee.perf.gate.Recording.Kind;
 
 import java.util.Arrays;
-import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,9 +23,9 @@ public final class Calibration
     private static final double MAX_ACCUSED = 0.01;
     /** The standard deviation of a normal distribution, in medians of the absolute deviations. */
     private static final double DEVIATIONS = 1.4826;
-    private static final String ROW = "%-10s  %8s  %10s  %12s";
+    private static final String ROW = "%-22s  %8s  %10s  %12s";
 
-    private final Map<Kind, int[]> verdictCounts = new EnumMap<>(Kind.class);
+    private final Map<Case, int[]> verdictCounts = new LinkedHashMap<>();
     /** A fixed seed: the same recording gives the same rates. */
     private final SplittableRandom random = new SplittableRandom(0);
     private final Recording recording;
@@ -39,8 +40,10 @@ public final class Calibration
     {
         this.recording = recording;
         controls = recording.samples(Kind.CONTROL);
-        resample(Kind.IDENTICAL);
-        resample(Kind.DELAYED);
+        resample(new Case(Kind.IDENTICAL, false));
+        resample(new Case(Kind.DELAYED, false));
+        resample(new Case(Kind.IDENTICAL, true));
+        resample(new Case(Kind.DELAYED, true));
     }
 
     /** Whether the gate finds the delay in at least 90 % of its decisions, and accuses at most 1 % of the others. */
@@ -61,15 +64,19 @@ public final class Calibration
             recording.samples(Kind.IDENTICAL).stream().mapToDouble((sample) -> sample.value(Metric.P50)))),
             100 * (delayedRatio() - 1), 100 * noise()),
             String.format(ROW, "CANDIDATE", Verdict.PASS, Verdict.REGRESSION, Verdict.INCONCLUSIVE),
-            row(Kind.IDENTICAL),
-            row(Kind.DELAYED),
+            verdictCounts.keySet().stream().map(this::row).collect(Collectors.joining("\n")),
             String.format(Locale.ROOT, "%s: of %,d decisions each, at least 90 %% must find the delay, and at most " +
             "1 %% may accuse identical builds", isFit() ? "FIT" : "NOT FIT", DECISIONS));
     }
 
     double share(final Kind candidate, final Verdict verdict)
     {
-        return (double)verdictCounts.get(candidate)[verdict.ordinal()] / DECISIONS;
+        return share(new Case(candidate, false), verdict);
+    }
+
+    double share(final Case ofCase, final Verdict verdict)
+    {
+        return (double)verdictCounts.get(ofCase)[verdict.ordinal()] / DECISIONS;
     }
 
     /** The measured effect of the delay on p50. A delay can cost more or less than its length. */
@@ -92,18 +99,18 @@ public final class Calibration
         return Estimate.logRatios(pairs, Metric.P50);
     }
 
-    private String row(final Kind candidate)
+    private String row(final Case ofCase)
     {
         return String.format(ROW, Stream.concat(
-            Stream.of(candidate.name().toLowerCase(Locale.ROOT)),
+            Stream.of(ofCase.candidate().name().toLowerCase(Locale.ROOT) + (ofCase.isSequence() ? ", in order" : "")),
             Arrays.stream(Verdict.values())
-            .map((verdict) -> String.format(Locale.ROOT, "%.2f %%", 100 * share(candidate, verdict)))).toArray());
+            .map((verdict) -> String.format(Locale.ROOT, "%.2f %%", 100 * share(ofCase, verdict)))).toArray());
     }
 
-    private void resample(final Kind candidate)
+    private void resample(final Case ofCase)
     {
-        final List<Pair> baselineFirst = recording.pairs(Kind.IDENTICAL, candidate, true);
-        final List<Pair> candidateFirst = recording.pairs(Kind.IDENTICAL, candidate, false);
+        final List<Pair> baselineFirst = recording.pairs(Kind.IDENTICAL, ofCase.candidate(), true);
+        final List<Pair> candidateFirst = recording.pairs(Kind.IDENTICAL, ofCase.candidate(), false);
         if (baselineFirst.isEmpty() || candidateFirst.isEmpty())
         {
             throw new IllegalArgumentException("the recording has too few runs: continue it with --scenario");
@@ -113,9 +120,21 @@ public final class Calibration
         final int[] counts = new int[Verdict.values().length];
         for (int i = 0; i < DECISIONS; i++)
         {
-            counts[gate.decide(new DrawnRuns(baselineFirst, candidateFirst)).verdict().ordinal()]++;
+            final Runs runs = new DrawnRuns(baselineFirst, candidateFirst, ofCase.isSequence());
+            counts[gate.decide(runs).verdict().ordinal()]++;
         }
-        verdictCounts.put(candidate, counts);
+        verdictCounts.put(ofCase, counts);
+    }
+
+    /**
+     * A row of the table.
+     *
+     * @param candidate  the runs that play the candidate.
+     * @param isSequence whether only the first pair is drawn, and the others follow it in the order of the recording.
+     *                   This keeps a disturbance that lasts for many pairs, but gives few different decisions.
+     */
+    record Case(Kind candidate, boolean isSequence)
+    {
     }
 
     /** Pairs are drawn with replacement and keep their order. Controls are consecutive, so that they keep a drift. */
@@ -123,19 +142,23 @@ public final class Calibration
     {
         private final List<Pair> baselineFirst;
         private final List<Pair> candidateFirst;
+        private final boolean isSequence;
+        private int pairIndex;
         private int controlIndex = random.nextInt(Math.max(1, controls.size()));
 
-        DrawnRuns(final List<Pair> baselineFirst, final List<Pair> candidateFirst)
+        DrawnRuns(final List<Pair> baselineFirst, final List<Pair> candidateFirst, final boolean isSequence)
         {
             this.baselineFirst = baselineFirst;
             this.candidateFirst = candidateFirst;
+            this.isSequence = isSequence;
+            pairIndex = 2 * random.nextInt(baselineFirst.size());
         }
 
         @Override
         public Pair nextPair(final boolean isBaselineFirst)
         {
             final List<Pair> pairs = isBaselineFirst ? baselineFirst : candidateFirst;
-            return pairs.get(random.nextInt(pairs.size()));
+            return pairs.get(isSequence ? pairIndex++ / 2 % pairs.size() : random.nextInt(pairs.size()));
         }
 
         @Override
