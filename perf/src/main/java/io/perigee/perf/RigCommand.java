@@ -96,7 +96,7 @@ abstract class RigCommand implements Callable<Integer>
             settings.workload().label() + "  " + load +
             "  " + settings.carrier().name().toLowerCase(Locale.ROOT) +
             (isEcho ? "" : "  flush " + settings.flush() + "  threading " + settings.threading()) +
-            "  window " + settings.window() + "  idle " + settings.idle() +
+            "  window " + settings.window() + "  idle " + settings.idle() + (settings.isScaled() ? "  scaled" : "") +
             "  " + Runtime.getRuntime().availableProcessors() + " cores";
     }
 

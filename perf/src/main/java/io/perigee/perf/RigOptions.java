@@ -88,6 +88,9 @@ final class RigOptions
     @Option(names = "--single-jvm", description = "run all in one JVM")
     private boolean isSingleJvm;
 
+    @Option(names = "--scaled", description = "on one core: scale latencies by the current speed of that core")
+    private boolean isScaled;
+
     @Option(names = "--jvm-options", paramLabel = "FLAGS", defaultValue = "",
         description = "additional flags of every measured JVM")
     private String jvmOptions;
@@ -156,6 +159,7 @@ final class RigOptions
             .forceBytes((int)(null == forceBytes ? RecordLayout.recordLength((int)sizeBytes) : forceBytes))
             .nameserver(nameserver)
             .isSingleJvm(isSingleJvm)
+            .isScaled(isScaled)
             .slaves(slaves, "replicated".equalsIgnoreCase(level) ? slaves : 0)
             .replicas(replicas, replicas > 0 ? BrokerContext.LEVEL.parse(level) : AckLevel.DURABLE)
             .isClassic(null != api)
@@ -240,6 +244,10 @@ final class RigOptions
         if (isSingleJvm && !nameserver.isEmpty())
         {
             throw invalid("--single-jvm and --nameserver exclude each other");
+        }
+        if (isScaled && !isSingleJvm)
+        {
+            throw invalid("--scaled needs --single-jvm, because it measures the core of one process");
         }
         if (null != api && hasTransport())
         {

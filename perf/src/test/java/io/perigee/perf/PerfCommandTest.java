@@ -36,6 +36,7 @@ class PerfCommandTest
         "run e2e --transport tcp",
         "run e2e --idle doze",
         "run e2e --runs 0",
+        "run e2e --scaled",
         "run e2e --single-jvm --nameserver 127.0.0.1:9876",
         "throughput --window 0",
         "throughput --flush sometimes",

@@ -44,6 +44,7 @@ final class LoadRun
     private final LatencyRecorder recorder = new LatencyRecorder();
     private final Histogram slaveLags = LatencyRecorder.newHistogram();
     private final HostPause hostPause = new HostPause();
+    private final CoreSpeed coreSpeed = new CoreSpeed(System::nanoTime);
     private final PublisherLoop publisher;
     private final SubscriberLoop subscriber;
     private Thread publisherThread;
@@ -91,6 +92,11 @@ final class LoadRun
 
     private void connect()
     {
+        if (settings.isScaled() && 1 != Runtime.getRuntime().availableProcessors())
+        {
+            throw new RunException("--scaled measures the speed of one core: start the command with 'taskset -c 1', " +
+                "or set cpus = \"1\" in the scenario");
+        }
         if (settings.workload().isReceiving())
         {
             subscriberThread = start(subscriber, SubscriberLoop.THREAD_NAME);
@@ -221,9 +227,14 @@ final class LoadRun
         long nextIntervalNs = System.nanoTime() + intervalNs;
         final LongSupplier lagNs = settings.slaves() > 0 ? target.slaveLagNs() : null;
         long nextLagNs = System.nanoTime();
+        final boolean isScaled = settings.isScaled();
         while (phase != control.publisherDone() && null == control.failure())
         {
             hostPause.sleep();
+            if (isScaled)
+            {
+                recorder.coreSpeed(coreSpeed.measure());
+            }
             if (null != lagNs && System.nanoTime() - nextLagNs >= 0)
             {
                 nextLagNs += LAG_INTERVAL_NS;

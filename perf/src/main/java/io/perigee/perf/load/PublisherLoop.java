@@ -239,7 +239,7 @@ final class PublisherLoop implements Runnable, AckListener
     {
         if (delayNs > 0)
         {
-            spin(delayNs);
+            spin((long)(delayNs / ackRecorder.coreSpeed()));
         }
         message.putLong(0, dueNs);
         message.putLong(Long.BYTES, sent);
@@ -256,10 +256,13 @@ final class PublisherLoop implements Runnable, AckListener
 
     private static void spin(final long durationNs)
     {
-        final long endNs = System.nanoTime() + durationNs;
-        while (System.nanoTime() - endNs < 0)
+        final long startNs = System.nanoTime();
+        long nowNs = System.nanoTime();
+        // One reading of the clock lies outside the measured time, and half of one after its end.
+        final long endNs = startNs + durationNs - (nowNs - startNs) * 3 / 2;
+        while (nowNs - endNs < 0)
         {
-            Thread.onSpinWait();
+            nowNs = System.nanoTime();
         }
     }
 

@@ -19,6 +19,7 @@ public final class LatencyRecorder
     private final SingleWriterRecorder recorder = new SingleWriterRecorder(1, HIGHEST_NS, SIGNIFICANT_DIGITS);
     private final Histogram total = newHistogram();
     private Histogram interval;
+    private volatile double coreSpeed = 1;
 
     public static Histogram newHistogram()
     {
@@ -32,7 +33,19 @@ public final class LatencyRecorder
      */
     public void record(final long latencyNs)
     {
-        recorder.recordValue(Math.min(Math.max(0, latencyNs), HIGHEST_NS));
+        recorder.recordValue(Math.min(Math.max(0, (long)(latencyNs * coreSpeed)), HIGHEST_NS));
+    }
+
+    /** The factor of all latencies: 1, unless the run is scaled. */
+    public double coreSpeed()
+    {
+        return coreSpeed;
+    }
+
+    /** Scale the latencies that follow. Called by the conductor. */
+    public void coreSpeed(final double speed)
+    {
+        coreSpeed = speed;
     }
 
     /** Discard the warm-up. Called by the conductor while nothing is recorded. */

@@ -284,6 +284,17 @@ public final class LoadSettings
         return set("single-jvm", isSingleJvm);
     }
 
+    /** Whether latencies and the planted delay are those of a core with a nominal speed. */
+    public boolean isScaled()
+    {
+        return Boolean.parseBoolean(text("scaled"));
+    }
+
+    public LoadSettings isScaled(final boolean isScaled)
+    {
+        return set("scaled", isScaled);
+    }
+
     /** Whether the load uses RocketMQ's API. */
     public boolean isClassic()
     {
@@ -423,6 +434,7 @@ public final class LoadSettings
         node.put("warmupSeconds", warmupNs() / NANOS_PER_SECOND);
         node.put("idle", idle());
         node.put("singleJvm", isSingleJvm());
+        node.put("scaled", isScaled());
         if (!nameserver().isEmpty())
         {
             node.put("nameserver", nameserver());

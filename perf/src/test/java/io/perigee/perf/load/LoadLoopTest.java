@@ -43,6 +43,15 @@ class LoadLoopTest
     }
 
     @Test
+    void shouldScaleLatenciesByTheSpeedOfTheCore()
+    {
+        recorder.coreSpeed(0.5);
+        recorder.record(1_000);
+
+        assertEquals(500, recorder.takeInterval().getMaxValue());
+    }
+
+    @Test
     void shouldRecordFromTheIntendedTimeUntilTheAcknowledgement()
     {
         final PublisherLoop publisher = new PublisherLoop(
