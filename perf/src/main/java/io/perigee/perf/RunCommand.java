@@ -29,6 +29,7 @@ final class RunCommand extends RigCommand
         List.of("roll", "retention", "replay", "topics", "connects", "polls", "copy", "scrapes");
     private static final String BOUNDED = "p999";
     private static final double MAX_RATIO = 1.5;
+    private static final double MAX_RATIO_OF_SCRAPES = 1.2;
 
     @Parameters(paramLabel = "SCENARIO", converter = ScenarioConverter.class,
         description = "e2e: until the subscriber has the message; ack: until the publisher has its acknowledgement")
@@ -125,11 +126,12 @@ final class RunCommand extends RigCommand
         report.addLines(RigTable.ratios("times undisturbed", comparison.pairCount(), ratios));
         final double ratio = ratios.get(BOUNDED).median();
         final double noise = undisturbed.noise(BOUNDED);
-        final boolean isGood = ratio <= MAX_RATIO * noise;
+        final double bound = Disturbance.SCRAPES == disturbed.settings().during() ? MAX_RATIO_OF_SCRAPES : MAX_RATIO;
+        final boolean isGood = ratio <= bound * noise;
         report.addRatio("noise", noise);
         report.addLines(List.of(String.format(Locale.ROOT,
             "  p99.9: %.2f times undisturbed; halves of the undisturbed runs differ by %.2f; bound %.1f times that: %s",
-            ratio, noise, MAX_RATIO, isGood ? "within" : "MISSED")));
+            ratio, noise, bound, isGood ? "within" : "MISSED")));
         report.addVerdict(!isGood);
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.perf.load;
 
+import io.perigee.broker.config.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
@@ -10,8 +11,10 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY;
@@ -143,17 +147,29 @@ public final class DisturbanceProcess
             {
                 admin.resetOffsets(TOPIC, TOPIC + i, 0);
             }
-            final int port = admin.brokers().get(0).address().requestPort();
+            final BrokerAddress broker = admin.brokers().get(0).address();
+            awaitCheckpoint(broker.driverDirectory());
             System.out.println("ready");
             long nextNs = System.nanoTime();
             while (Disturbance.SCRAPES == settings.during())
             {
-                System.out.println("scraped " + scrape(port) + " bytes");
+                System.out.println("scraped " + scrape(broker.requestPort()) + " bytes");
                 nextNs += SCRAPE_INTERVAL_NS;
                 LockSupport.parkNanos(nextNs - System.nanoTime());
             }
         }
         ParentWatch.awaitEndOfInput();
+    }
+
+    /** The first checkpoint creates and forces the files of all queues, which disturbs more than any scrape. */
+    private static void awaitCheckpoint(final String driverDirectory)
+    {
+        final long position = AeronCounters.watch(driverDirectory, BrokerCounters.TYPE_APPEND).getAsLong();
+        final LongSupplier checkpoint = AeronCounters.watch(driverDirectory, BrokerCounters.TYPE_CHECKPOINT);
+        while (checkpoint.getAsLong() < position)
+        {
+            LockSupport.parkNanos(CONNECT_INTERVAL_NS);
+        }
     }
 
     private static long scrape(final int port)
