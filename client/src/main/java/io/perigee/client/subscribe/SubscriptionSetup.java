@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 final class SubscriptionSetup
 {
     private static final int MAX_QUERIES = 128;
+    /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
+    private static final int MAX_SEARCHES = 4;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private enum Step
@@ -321,7 +323,8 @@ final class SubscriptionSetup
         else if (TopicFilter.BY_TIME == queue.startOffset() ||
             TopicFilter.LATEST == queue.startOffset() && 0 != topic.startTimestampMs())
         {
-            sequence = requests.offsetByTime(topic.topicId(), queue.queueId(), topic.startTimestampMs());
+            sequence = pendingQueries >= MAX_SEARCHES ? 0 :
+                requests.offsetByTime(topic.topicId(), queue.queueId(), topic.startTimestampMs());
         }
         else
         {
