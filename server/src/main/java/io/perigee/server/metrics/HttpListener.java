@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
  */
 public final class HttpListener
 {
+    static final int MAX_CONNECTIONS = 128;
+
     private static final Pattern DIRECT_NAME = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
@@ -32,7 +34,10 @@ public final class HttpListener
     {
         // Seconds. By default a client that stops in a request or a response keeps its thread for ever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
-        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "60");
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
+        // Without these bounds, clients can use up the files and the heap of a broker.
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
+        System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "32768");
         try
         {
             return HttpServer.create(address, 0);

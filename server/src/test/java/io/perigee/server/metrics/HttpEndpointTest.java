@@ -2,6 +2,7 @@ package io.perigee.server.metrics;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -126,6 +128,34 @@ class HttpEndpointTest
 
             assertEquals("HTTP/1.1 403", new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
         }
+    }
+
+    @Test
+    void shouldCloseConnectionsAboveItsLimit() throws IOException
+    {
+        final List<Socket> sockets = new ArrayList<>();
+        try
+        {
+            // The answer shows that the server has accepted a connection, which then stays open for 30 s.
+            while (sockets.size() < HttpListener.MAX_CONNECTIONS)
+            {
+                sockets.add(new Socket(socketAddress.getAddress(), socketAddress.getPort()));
+                final Socket last = sockets.get(sockets.size() - 1);
+                last.getOutputStream().write("HEAD /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertEquals('H', last.getInputStream().read());
+            }
+            assertThrows(IOException.class, () -> get(address, "/health"));
+        }
+        finally
+        {
+            CloseHelper.closeAll(sockets);
+        }
+    }
+
+    @Test
+    void shouldCloseTheConnectionOfAHugeRequest()
+    {
+        assertThrows(IOException.class, () -> get(address, "/" + "x".repeat(100_000)));
     }
 
     @Test
