@@ -15,7 +15,7 @@ import java.util.zip.Inflater;
 public final class BodyCompression
 {
     /** Longest body that any broker accepts. */
-    private static final int MAX_LENGTH = 64 * 1024 * 1024;
+    public static final int MAX_LENGTH = 64 * 1024 * 1024;
     private static final char SEPARATOR = ':';
 
     private BodyCompression()
@@ -52,6 +52,12 @@ public final class BodyCompression
      */
     public static byte[] restore(final byte[] compressed, final String mark)
     {
+        return restore(compressed, mark, MAX_LENGTH);
+    }
+
+    /** As {@link #restore(byte[], String)}, but also null if the body would be longer than a bound. */
+    public static byte[] restore(final byte[] compressed, final String mark, final int maxLength)
+    {
         final int separator = mark.indexOf(SEPARATOR);
         if (separator < 0)
         {
@@ -61,7 +67,7 @@ public final class BodyCompression
         {
             final CompressionType type = CompressionType.valueOf(mark.substring(0, separator));
             final int length = Integer.parseInt(mark.substring(separator + 1));
-            if (length < 1 || length > MAX_LENGTH)
+            if (length < 1 || length > maxLength)
             {
                 return null;
             }

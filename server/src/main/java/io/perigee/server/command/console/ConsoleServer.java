@@ -36,6 +36,7 @@ public final class ConsoleServer implements AutoCloseable
 {
     private static final int THREAD_COUNT = 16;
     private static final int MAX_PORT = 65_535;
+    private static final int SLICE_LENGTH = 8 * 1024;
     private static final String API = "/api/v1/";
     private static final String JSON = "application/json";
     private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|css|js|svg)");
@@ -133,7 +134,12 @@ public final class ConsoleServer implements AutoCloseable
                 return;
             }
             exchange.sendResponseHeaders(response.status, response.body.length);
-            exchange.getResponseBody().write(response.body);
+            // Each open connection keeps a buffer of twice its longest write.
+            for (int offset = 0; offset < response.body.length; offset += SLICE_LENGTH)
+            {
+                exchange.getResponseBody()
+                    .write(response.body, offset, Math.min(SLICE_LENGTH, response.body.length - offset));
+            }
         }
     }
 

@@ -24,8 +24,10 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -38,8 +40,10 @@ final class MessagePage
 
     private static final int COUNT_DEFAULT = 25;
     private static final int MAX_COUNT = 200;
-    /** For the bodies of all messages of a page together. */
+    /** For the bodies of all messages of a page together, and again for their keys and properties. */
     private static final int BODY_BYTES = 256 * 1024;
+    /** The console may share its heap with a broker. */
+    private static final int MAX_RESTORED_BYTES = 4 * 1024 * 1024;
     private static final int DECODED_CHARACTERS_PER_BYTE = 4;
     private static final int CREDIT_BYTES = 64 * 1024;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
@@ -55,7 +59,7 @@ final class MessagePage
     private final long offset;
     private final long timeMs;
     private final TreeSet<Entry> entries;
-    private final List<String> bounds = new ArrayList<>();
+    private final Set<String> bounds = new LinkedHashSet<>();
     /** In the queues that were read. */
     private long storedCount;
 
@@ -221,11 +225,22 @@ final class MessagePage
 
     private String json(final StoredMessage message)
     {
-        final byte[] body = MessageText.bodyBytes(message.record());
+        final RecordView record = message.record();
+        final byte[] body = MessageText.bodyBytes(record, MAX_RESTORED_BYTES);
         final int maxLength = BODY_BYTES / count;
+        final JsonText json =
+            MessageText.addOrigin(new JsonText().beginObject(), topic, message.broker().name(), record);
+        if (record.keysLength() + record.propertiesLength() <= maxLength)
+        {
+            MessageText.addAttributes(json, record);
+        }
+        else
+        {
+            json.field("key", "").field("tag", "");
+            bounds.add("Keys and properties of more than " + maxLength + " bytes are left out: show fewer messages.");
+        }
 
-        return MessageText.addFields(new JsonText().beginObject(), topic, message.broker().name(), message.record())
-            .field("position", message.record().position())
+        return json.field("position", record.position())
             .field("id", QueryResultTable.id(message))
             .field("length", body.length)
             .field("bodyBase64",

@@ -95,13 +95,19 @@ public final class MessageText
         return text(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
-    /** The body as it was sent. One that cannot be decompressed is returned as it is stored. */
-    public static byte[] bodyBytes(final RecordView message)
+    static byte[] bodyBytes(final RecordView message)
+    {
+        return bodyBytes(message, BodyCompression.MAX_LENGTH);
+    }
+
+    /** The body as it was sent. One that cannot be decompressed within a length is returned as it is stored. */
+    public static byte[] bodyBytes(final RecordView message, final int maxRestoredLength)
     {
         final byte[] stored = copy(message.buffer(), message.bodyOffset(), message.bodyLength());
         final String compression =
             0 == message.propertiesLength() ? null : properties(message).get(MessageConst.PROPERTY_COMPRESSED);
-        final byte[] restored = null == compression ? null : BodyCompression.restore(stored, compression);
+        final byte[] restored =
+            null == compression ? null : BodyCompression.restore(stored, compression, maxRestoredLength);
         return null == restored ? stored : restored;
     }
 
@@ -128,23 +134,27 @@ public final class MessageText
     static JsonText addTo(
         final JsonText json, final String topic, final String broker, final RecordView message)
     {
-        return addBody(addFields(json, topic, broker, message), message);
+        return addBody(addAttributes(addOrigin(json, topic, broker, message), message), message);
     }
 
-    /** Appends all fields but the body. */
-    public static JsonText addFields(
+    /** Appends where and when a message was stored. */
+    public static JsonText addOrigin(
         final JsonText json, final String topic, final String broker, final RecordView message)
     {
-        final Map<String, String> properties = properties(message);
-        final String tag = properties.remove(TAGS_PROPERTY);
-        json.field("topic", topic)
+        return json.field("topic", topic)
             .field("broker", broker)
             .field("queue", message.queueId())
             .field("offset", message.queueOffset())
             .field("bornTimestampMs", message.bornTimestampMs())
-            .field("storeTimestampMs", message.storeTimestampMs())
-            .field("key", keys(message))
-            .field("tag", null == tag ? "" : tag);
+            .field("storeTimestampMs", message.storeTimestampMs());
+    }
+
+    /** Appends key, tag and properties. */
+    public static JsonText addAttributes(final JsonText json, final RecordView message)
+    {
+        final Map<String, String> properties = properties(message);
+        final String tag = properties.remove(TAGS_PROPERTY);
+        json.field("key", keys(message)).field("tag", null == tag ? "" : tag);
         if (!properties.isEmpty())
         {
             json.field("properties", properties);

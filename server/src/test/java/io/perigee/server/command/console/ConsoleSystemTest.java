@@ -41,7 +41,8 @@ class ConsoleSystemTest
     static void launch(@TempDir final Path directory) throws Exception
     {
         fixture = new ConsoleFixture(directory, new PerigeeServerContext()
-            .topic("orders", 2).topic("large", 1).topic("wide", MessagePage.MAX_QUEUES + 1));
+            .topic("orders", 2).topic("large", 1).topic("headers", 1)
+            .topic("wide", MessagePage.MAX_QUEUES + 1));
         for (int i = 0; i < 10; i++)
         {
             SENT.add(fixture.send(i % 2, new Message("orders", "", "k" + i % 3, ("m" + i).getBytes(UTF_8))));
@@ -141,6 +142,18 @@ class ConsoleSystemTest
                 assertEquals(expected, admin.committedOffset("risk", "orders", 1));
             }
         }
+    }
+
+    @Test
+    void shouldBoundThePropertiesOfAPage() throws Exception
+    {
+        final Message message = new Message("headers", new byte[1]);
+        message.putUserProperty("long", "x".repeat(30_000));
+        fixture.send(0, message);
+
+        assertTrue(fixture.get("messages?topic=headers&count=200").toString().length() < 2_000);
+        assertTrue(bounds("topic=headers&count=200").contains("properties of more than 1310 bytes"));
+        assertTrue(fixture.get("messages?topic=headers&count=1").toString().length() > 30_000);
     }
 
     @Test
