@@ -169,6 +169,15 @@ public interface Subscriber extends AutoCloseable
     void returnCredit(int topicId, int queueId, int recordLengthBytes);
 
     /**
+     * Called by a handler that passes its message to another thread, so that the stage {@code handled} of
+     * {@link Admin#stageLatencies()} includes the work of that thread. Allocates for a sampled message only.
+     *
+     * @param position {@code message.position()}.
+     * @return to be run once, by any thread, when the message is done; null if the message is not sampled.
+     */
+    Runnable deferHandled(long position);
+
+    /**
      * Offset of the next message of a queue.
      *
      * @return -1 if it is not known.

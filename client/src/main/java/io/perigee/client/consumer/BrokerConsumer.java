@@ -227,7 +227,8 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         {
             submitBatch();
         }
-        final CachedMessage cached = new CachedMessage(message, view.queueOffset(), view.length());
+        final CachedMessage cached =
+            new CachedMessage(message, view.queueOffset(), view.length(), subscriber.deferHandled(view.position()));
         window.add(cached);
         batchWindow = window;
         batch.add(cached);

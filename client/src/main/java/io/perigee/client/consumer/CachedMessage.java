@@ -11,11 +11,16 @@ final class CachedMessage
     private final long queueOffset;
     private final int lengthBytes;
     private final long position;
+    private final Runnable whenDone;
     private volatile boolean isDone;
     private boolean isSentBack;
 
-    CachedMessage(final MessageExt message, final long queueOffset, final int lengthBytes)
+    /**
+     * @param whenDone null for nothing.
+     */
+    CachedMessage(final MessageExt message, final long queueOffset, final int lengthBytes, final Runnable whenDone)
     {
+        this.whenDone = whenDone;
         this.message = message;
         this.queueOffset = queueOffset;
         this.lengthBytes = lengthBytes;
@@ -62,5 +67,9 @@ final class CachedMessage
     void done()
     {
         isDone = true;
+        if (null != whenDone)
+        {
+            whenDone.run();
+        }
     }
 }

@@ -92,6 +92,7 @@ public final class BrokerSession
     {
         link = context.transport().connect(address, lane);
         handshake.begin();
+        tracer.reset();
         tracer.sharesClock = context.transport().mayShareClock(address);
         sessionId = 0;
         nextOutSequence = 1;
@@ -280,6 +281,7 @@ public final class BrokerSession
     void adopt(final BrokerSession other)
     {
         handshake.adopt(other.handshake);
+        tracer.reset();
         tracer.sharesClock = other.tracer.sharesClock;
         link = other.link;
         sessionId = other.sessionId;

@@ -8,6 +8,9 @@ import io.perigee.protocol.TraceSampler;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Sends the broker the client's times of sampled messages, for its histograms of latency by stage. A sample is omitted
  * if the transport has no room for it.
@@ -15,6 +18,7 @@ import org.agrona.concurrent.NanoClock;
 public final class SessionTracer
 {
     private static final long NO_POSITION = -1;
+    private static final int MAX_DEFERRED = 64;
 
     private final BrokerSession session;
     private final NanoClock clock;
@@ -23,6 +27,7 @@ public final class SessionTracer
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final TraceEncoder encoder = new TraceEncoder();
     private final TraceDecoder decoder = new TraceDecoder();
+    private final List<Deferred> deferred = new ArrayList<>();
     private long position = NO_POSITION;
     private long sentNs;
     private long receivedNs;
@@ -64,6 +69,44 @@ public final class SessionTracer
         }
     }
 
+    /** As {@link io.perigee.client.Subscriber#deferHandled(long)}. */
+    public Runnable defer(final long messagePosition)
+    {
+        if (messagePosition != position)
+        {
+            return null;
+        }
+        position = NO_POSITION;
+        if (deferred.size() == MAX_DEFERRED)
+        {
+            return null;
+        }
+        final Deferred sample = new Deferred(messagePosition);
+        deferred.add(sample);
+        return sample;
+    }
+
+    /** Send the deferred samples that have ended. */
+    public void poll()
+    {
+        for (int i = deferred.size() - 1; i >= 0; i--)
+        {
+            final Deferred sample = deferred.get(i);
+            if (sample.isHandled)
+            {
+                deferred.remove(i);
+                write(sample.messagePosition, sample.atSentNs, sample.atReceivedNs, sample.atHandledNs);
+            }
+        }
+    }
+
+    /** Forget the samples of the last session, whose broker may have had another clock. */
+    void reset()
+    {
+        position = NO_POSITION;
+        deferred.clear();
+    }
+
     private void write(final long ofPosition, final long atSentNs, final long atReceivedNs, final long atHandledNs)
     {
         final long sequence = session.claim(MessageHeaderEncoder.ENCODED_LENGTH + TraceEncoder.BLOCK_LENGTH);
@@ -77,6 +120,27 @@ public final class SessionTracer
                 .receivedNs(atReceivedNs)
                 .handledNs(atHandledNs);
             session.commit();
+        }
+    }
+
+    private final class Deferred implements Runnable
+    {
+        private final long messagePosition;
+        private final long atSentNs = sentNs;
+        private final long atReceivedNs = receivedNs;
+        private long atHandledNs;
+        private volatile boolean isHandled;
+
+        Deferred(final long messagePosition)
+        {
+            this.messagePosition = messagePosition;
+        }
+
+        @Override
+        public void run()
+        {
+            atHandledNs = clock.nanoTime();
+            isHandled = true;
         }
     }
 }

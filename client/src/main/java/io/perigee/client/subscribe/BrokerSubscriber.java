@@ -93,15 +93,11 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         {
             throw new IllegalStateException("a message handler must not poll its subscriber");
         }
-        if (isClosed)
-        {
-            return 0;
-        }
 
         isPolling = true;
         try
         {
-            return poll(context.nanoClock().nanoTime(), handler, limit);
+            return isClosed ? 0 : poll(context.nanoClock().nanoTime(), handler, limit);
         }
         finally
         {
@@ -228,6 +224,12 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
             queue.pull().onReturned(recordLengthBytes);
             delivery.pulls().giveCredit(queue);
         }
+    }
+
+    @Override
+    public Runnable deferHandled(final long position)
+    {
+        return delivery.session().tracer().defer(position);
     }
 
     @Override
@@ -455,16 +457,14 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
 
     private void onErrorReply(final ErrorReplyDecoder reply)
     {
-        final long sequence = reply.correlationId();
         final ErrorCode code = ErrorCode.of(reply.status());
-        final String explanation = reply.explanation();
         if (setup.isDone())
         {
-            session.end(code, explanation);
+            session.end(code, reply.explanation());
         }
         else
         {
-            setup.onError(sequence, code, explanation);
+            setup.onError(reply.correlationId(), code, reply.explanation());
         }
     }
 

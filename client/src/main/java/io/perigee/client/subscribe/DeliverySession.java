@@ -114,6 +114,7 @@ final class DeliverySession implements SessionFrameHandler
         delivered = 0;
         session.poll(nowNs, Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT));
         pulls.poll(nowNs);
+        session.tracer().poll();
         handler = null;
 
         final boolean isSlavePolled = null != slave && null == pollFailure && session.isOpen() && !isDropping;

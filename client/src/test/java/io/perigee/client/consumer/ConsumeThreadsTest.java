@@ -158,7 +158,7 @@ class ConsumeThreadsTest
         final QueueWindow window = new QueueWindow(new MessageQueue("t", "b0", 0), 1, () -> true, (failed) -> {});
         for (int offset = 0; offset < minutes.size(); offset++)
         {
-            final CachedMessage message = new CachedMessage(new MessageExt(), offset, 200);
+            final CachedMessage message = new CachedMessage(new MessageExt(), offset, 200, null);
             window.add(message);
             dispatcher.submit(window, List.of(message));
         }

@@ -361,7 +361,7 @@ class DispatcherTest
         {
             final MessageExt message = new MessageExt();
             message.setQueueOffset(offset);
-            final CachedMessage cached = new CachedMessage(message, offset, 200);
+            final CachedMessage cached = new CachedMessage(message, offset, 200, null);
             window.add(cached);
             messages.add(cached);
         }

@@ -88,6 +88,12 @@ final class FakeSubscriber implements Subscriber
     }
 
     @Override
+    public Runnable deferHandled(final long position)
+    {
+        return null;
+    }
+
+    @Override
     public long nextOffset(final int topicId, final int queueId)
     {
         return nextOffsets.getOrDefault(queueId, -1L);

@@ -184,7 +184,7 @@ class PollDispatcherTest
             final MessageExt message = new MessageExt();
             message.setQueueId(window.queue().getQueueId());
             message.setQueueOffset(offset);
-            final CachedMessage cached = new CachedMessage(message, offset, 200);
+            final CachedMessage cached = new CachedMessage(message, offset, 200, null);
             window.add(cached);
             messages.add(cached);
         }

@@ -8,6 +8,9 @@ import io.perigee.client.Publisher;
 import io.perigee.client.StageLatency;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
@@ -32,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import static io.perigee.server.PerigeeServerContext.HTTP_ADDRESS;
@@ -125,6 +129,39 @@ class MonitoringSystemTest
         assertTrue(lines.get(0).matches("STAGE +SAMPLES +P50 +P90 +P99 +P99.9 +MAX"), lines.get(0));
         assertTrue(lines.get(2).matches("appended +301( +\\d+\\.\\d\\d [um]s){5}"), lines.get(2));
         assertTrue(run("stat", "latency", "-o", "json").out().contains("\"stage\":\"sent\",\"samples\":30"));
+    }
+
+    @Test
+    void shouldCountTheListenerOfAPushConsumerAsHandling() throws Exception
+    {
+        launch(1);
+        final long listenerNs = TimeUnit.MILLISECONDS.toNanos(50);
+        final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("slow");
+        consumer.setNamesrvAddr(server.nameServer());
+        consumer.subscribe(TOPIC, "*");
+        consumer.registerMessageListener((MessageListenerConcurrently)(messages, context) ->
+        {
+            final long startNs = System.nanoTime();
+            while (System.nanoTime() - startNs < listenerNs)
+            {
+                Thread.yield();
+            }
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        });
+        consumer.start();
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+            Admin admin = client.admin())
+        {
+            while (0 == admin.stageLatencies().get(7).count())
+            {
+                publish("a\n");
+            }
+            assertTrue(admin.stageLatencies().get(7).valueAtPercentile(0) >= 0.99 * listenerNs);
+        }
+        finally
+        {
+            consumer.shutdown();
+        }
     }
 
     @Test
