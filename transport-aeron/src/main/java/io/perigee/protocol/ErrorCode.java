@@ -31,6 +31,8 @@ public enum ErrorCode
     MACHINE_UNFIT(8, "this machine does not meet the requirements of Perigee", "Install what the message names."),
     /** The measurement is not possible. */
     MEASUREMENT_FAILED(9, "the measurement failed", "Nothing was measured. The message names the reason."),
+    /** A command could not write its standard output. */
+    OUTPUT_FAILED(10, "the output cannot be written", "It is incomplete. Make room, or write it elsewhere."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",

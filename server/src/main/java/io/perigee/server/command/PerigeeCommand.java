@@ -6,6 +6,7 @@ import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ShutdownHook;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.SimilarNames;
+import io.perigee.server.terminal.StandardOutput;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.UserErrors;
 import io.perigee.transport.ModuleFlags;
@@ -17,6 +18,7 @@ import picocli.CommandLine.ParameterException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -58,9 +60,10 @@ public final class PerigeeCommand implements Runnable
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "%5$s%6$s%n");
         final ShutdownSignal shutdownSignal = new ShutdownSignal();
         final ShutdownHook hook = ShutdownHook.install(shutdownSignal);
+        final StandardOutput out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         final Terminal terminal = new Terminal(
-            System.in, stream(FileDescriptor.out, false), stream(FileDescriptor.err, true), shutdownSignal);
-        final int exitCode = execute(terminal, args);
+            System.in, stream(out, false), stream(new FileOutputStream(FileDescriptor.err), true), shutdownSignal);
+        final int exitCode = out.exitCode(terminal, execute(terminal, args));
         hook.ended(exitCode);
         System.exit(exitCode);
     }
@@ -180,10 +183,9 @@ public final class PerigeeCommand implements Runnable
         return new CommandLine.RunLast().execute(parsed);
     }
 
-    private static PrintStream stream(final FileDescriptor descriptor, final boolean isFlushedByLine)
+    private static PrintStream stream(final OutputStream out, final boolean isFlushedByLine)
     {
         return new PrintStream(
-            new BufferedOutputStream(new FileOutputStream(descriptor), OUTPUT_BUFFER_LENGTH), isFlushedByLine,
-            StandardCharsets.UTF_8);
+            new BufferedOutputStream(out, OUTPUT_BUFFER_LENGTH), isFlushedByLine, StandardCharsets.UTF_8);
     }
 }
