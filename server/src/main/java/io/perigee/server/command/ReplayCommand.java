@@ -58,10 +58,11 @@ final class ReplayCommand implements Callable<Integer>
     {
         read.check(false);
         read.limitToStored();
+        // The publisher comes last: its session would expire while the reader waits for a silent broker.
         try (PerigeeClient perigee = client.connect();
             PerigeeClient other = null == targetNameServer ? null : ClientOptions.connect(targetNameServer);
-            Publisher publisher = PubCommand.connect(null == other ? perigee : other, target, null).publisher();
-            TopicReader reader = read.open(terminal, perigee, (it) -> it.returnsCredit(true).creditBytes(CREDIT_BYTES)))
+            TopicReader reader = read.open(terminal, perigee, (it) -> it.returnsCredit(true).creditBytes(CREDIT_BYTES));
+            Publisher publisher = PubCommand.connect(null == other ? perigee : other, target, null).publisher())
         {
             final ReplaySource source = new ReplaySource(reader, speed, publisher.topic().queueCount());
             final int exitCode = new PublishRun(terminal, publisher, false, true, client.isJson()).run(source);

@@ -124,17 +124,13 @@ final class SubCommand implements Callable<Integer>
             !terminal.shutdownSignal().isRequested())
         {
             final int received = reader.poll(printer::print, () -> (int)Math.min(POLL_LIMIT, count - printer.count()));
-            if (0 == received)
+            if (!printer.flush())
             {
-                printer.flush();
-                if (printer.isOutputClosed())
-                {
-                    return;
-                }
+                return;
             }
+            reader.commit();
             idleStrategy.idle(received);
         }
-        printer.flush();
     }
 
     private boolean isOver(final long startNs)

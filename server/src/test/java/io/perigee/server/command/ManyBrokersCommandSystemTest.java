@@ -201,6 +201,8 @@ class ManyBrokersCommandSystemTest
         final Commands.Result consumed = run(ExitCode.PARTIAL, "sub", "orders", "--until", "end", "--raw");
         assertEquals(List.of("one"), consumed.lines());
         assertEquals("broker b2 did not answer" + System.lineSeparator(), consumed.err());
+        assertEquals(List.of("published 1 messages, 0 failed"),
+            run(ExitCode.PARTIAL, "replay", "orders", "--to", "orders").lines());
         assertTrue(run(ExitCode.UNREACHABLE, "topics", "create", "trades").err()
             .startsWith("error PG-1002: topic 'trades' was created, but broker b2 did not answer"));
     }

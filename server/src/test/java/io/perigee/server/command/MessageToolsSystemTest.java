@@ -11,6 +11,8 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.ShutdownSignal;
+import io.perigee.server.terminal.Terminal;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,10 +33,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Headers, ranges and formats of {@code pub}, {@code sub} and {@code replay}. Arguments are separated by spaces. */
@@ -53,6 +61,7 @@ class MessageToolsSystemTest
             .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF);
         List.of("headers", "timed", "future", "merged", "replayed").forEach((topic) -> context.topic(topic, 1));
         List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
+        context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("wide", 1024);
         server = PerigeeServer.launch(context);
         assertTrue(server.awaitReady(Duration.ofSeconds(30)));
     }
@@ -147,6 +156,44 @@ class MessageToolsSystemTest
         final List<Long> recorded = times("recorded");
         assertTrue(times("replayed").get(1) - startMs >= 2 * (recorded.get(1) - recorded.get(0)));
         assertEquals("K,T,n=1,a;", run("sub replayed --count 1 --tag T -f %k,%g,%h,%v;"));
+    }
+
+    @Test
+    void shouldCommitOnlyWhatWasPrinted() throws IOException
+    {
+        run("m\n".repeat(20_000), "pub piped --quiet");
+        final OutputStream failing = OutputStream.nullOutputStream();
+        failing.close();
+        final PrintStream closed = new PrintStream(failing);
+
+        PerigeeCommand.execute(new Terminal(InputStream.nullInputStream(), closed, System.err, new ShutdownSignal()),
+            "sub", "piped", "--group", "head", "--until", "end", "-n", server.nameServer());
+
+        assertEquals(20_000, run("sub piped --group head --until end --raw").lines().count());
+    }
+
+    @Test
+    void shouldStartAtATimeInManyQueues()
+    {
+        run("a\n", "pub wide --queue 1000");
+
+        assertEquals("a\n", run("sub wide --from -1h --count 1 --raw"));
+    }
+
+    @Test
+    void shouldEndAReplayWhoseTopicIsDeleted() throws Exception
+    {
+        run("first\n", "pub deleted");
+        pass(300);
+        // More than the credit of the replay, which therefore has to read again after its pause.
+        run(("x".repeat(1_000) + "\n").repeat(1_000), "pub deleted --quiet");
+        final CompletableFuture<Commands.Result> replay = CompletableFuture.supplyAsync(
+            () -> Commands.run("replay", "deleted", "--to", "sink", "--speed", "0.05x", "-n", server.nameServer()));
+        run("sub sink --count 1");
+        run("topics delete deleted");
+
+        assertNotEquals(ExitCode.OK, replay.get().exitCode());
+        assertTrue(replay.get().err().contains("the replay has stopped after"), replay.get().err());
     }
 
     @ParameterizedTest

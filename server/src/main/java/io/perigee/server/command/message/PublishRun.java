@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PublishRun implements AckHandler
 {
-    private static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final int MAX_ERRORS = 10;
 

@@ -3,7 +3,9 @@ package io.perigee.server.command.message;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.StoredMessage;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.message.TopicReader.Queue;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.DurationConverter;
 import org.agrona.collections.Object2IntCounterMap;
 
@@ -38,6 +40,9 @@ public final class ReplaySource implements MessageSource
     private final double speed;
     private final int queueCount;
     private boolean isStarted;
+    private boolean wasStarved;
+    private long starvedNs;
+    private long releasedCount;
     private long firstMs;
     private long lastMs;
     private long startNs;
@@ -60,8 +65,9 @@ public final class ReplaySource implements MessageSource
     @Override
     public OutgoingMessage poll()
     {
-        reader.poll(this::onMessage, () -> POLL_LIMIT);
+        final int readCount = reader.poll(this::onMessage, () -> POLL_LIMIT);
         awaited.removeIf(reader::isAtEnd);
+        checkProgress(0 == readCount && !awaited.isEmpty());
         if (!awaited.isEmpty() || waiting.isEmpty() || !isDue(waiting.peek().record().storeTimestampMs()))
         {
             return null;
@@ -74,6 +80,7 @@ public final class ReplaySource implements MessageSource
             awaited.add(next.queue());
         }
         reader.release(next.queue().broker(), record);
+        releasedCount++;
 
         return message.queueId(record.queueId() % queueCount).userFlag(record.userFlag()).tagHash(record.tagHash())
             .keys(record.buffer(), record.keysOffset(), record.keysLength())
@@ -92,6 +99,22 @@ public final class ReplaySource implements MessageSource
     {
         return "replayed " + DurationConverter.text(lastMs - firstMs) + " in " + text(elapsedNs) +
             (Double.isInfinite(speed) ? "" : ", at most " + text(maxLateNs) + " late");
+    }
+
+    private void checkProgress(final boolean isStarved)
+    {
+        if (isStarved && !wasStarved)
+        {
+            starvedNs = System.nanoTime();
+        }
+        else if (isStarved && System.nanoTime() - starvedNs > PublishRun.STUCK_TIMEOUT_NS)
+        {
+            final Queue queue = awaited.iterator().next();
+            final ErrorCode code = reader.fault(queue.broker());
+            throw new CommandException(code, "the replay has stopped after " + releasedCount + " messages, because " +
+                "queue " + queue.queueId() + " of broker " + queue.broker() + " cannot be read: " + code.sentence());
+        }
+        wasStarved = isStarved;
     }
 
     private void onMessage(final String broker, final RecordView record)

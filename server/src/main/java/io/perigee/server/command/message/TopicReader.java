@@ -2,8 +2,10 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.Subscriber;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +14,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Reads a topic at all its brokers, up to an optional end. In a group it commits the messages before the end.
+ * Reads a topic at all its brokers, up to an optional end. A group can commit the messages before the end.
  */
 public final class TopicReader implements AutoCloseable
 {
@@ -32,6 +34,7 @@ public final class TopicReader implements AutoCloseable
     private final String topic;
     private final Map<String, Subscriber> subscribers;
     private final List<String> tags;
+    private final Map<Queue, Long> uncommitted = new HashMap<>();
     private long untilMs = NEVER;
     private Supplier<Map<Queue, Long>> endLookup;
     private Map<Queue, Long> ends;
@@ -93,6 +96,13 @@ public final class TopicReader implements AutoCloseable
         return count;
     }
 
+    /** In a group, commit the messages that were handed out. Call it before the next poll, which may lose a queue. */
+    public void commit()
+    {
+        uncommitted.forEach((queue, offset) -> subscribers.get(queue.broker()).commit(queue.queueId(), offset));
+        uncommitted.clear();
+    }
+
     public boolean isAtEnd()
     {
         return null != ends && ends.keySet().stream().allMatch(this::isAtEnd);
@@ -118,6 +128,13 @@ public final class TopicReader implements AutoCloseable
         return nextOffset >= ends.get(queue) || nextOffset < 0 && subscriber.isConnected();
     }
 
+    /** Why a broker delivers nothing. */
+    ErrorCode fault(final String broker)
+    {
+        final ErrorCode fault = subscribers.get(broker).fault();
+        return ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault;
+    }
+
     /** Make room for further messages, if the subscriptions leave that to the application. */
     void release(final String broker, final RecordView message)
     {
@@ -141,6 +158,6 @@ public final class TopicReader implements AutoCloseable
         {
             release(broker, message);
         }
-        subscribers.get(broker).commit(message.queueId(), message.queueOffset() + 1);
+        uncommitted.put(new Queue(broker, message.queueId()), message.queueOffset() + 1);
     }
 }

@@ -65,14 +65,9 @@ public final class MessagePrinter
         return count;
     }
 
-    public void flush()
+    /** Returns false if the reader of the output has closed it, as {@code head} does. */
+    public boolean flush()
     {
-        out.flush();
-    }
-
-    /** Whether the reader of the output has closed it, as {@code head} does. */
-    public boolean isOutputClosed()
-    {
-        return out.checkError();
+        return !out.checkError();
     }
 }
