@@ -125,12 +125,13 @@ final class SupportBundleCommand implements Callable<Integer>
         final List<Integer> ports = brokers.stream().map(BrokerInfo::address)
             .filter((address) -> AeronCounters.isDriverLive(address.driverDirectory()))
             .map(BrokerAddress::requestPort).toList();
-        // A broker may run although no NameServer knows it.
+        // A broker may run although no NameServer knows it. With -n alone, the default port is that of another one.
+        final boolean isPortKnown = !client.areNameServersGiven() || !ofBroker.isEmpty();
         final int configuredPort = ofBroker.isEmpty() ?
             context.get(PerigeeServerContext.PORT) + 1 : context.get(PerigeeServerContext.BROKER_PORT);
         try
         {
-            (ports.isEmpty() ? List.of(configuredPort) : ports).stream().distinct().map(context::httpAddress)
+            (ports.isEmpty() && isPortKnown ? List.of(configuredPort) : ports).stream().map(context::httpAddress)
                 .filter(Objects::nonNull).distinct().forEach((address) -> HttpPages.collect(bundle, address));
         }
         catch (final IllegalArgumentException ex)
