@@ -8,8 +8,6 @@ import java.util.Map;
  */
 public final class JsonText
 {
-    private static final int FIRST_PRINTABLE = 0x20;
-
     private final StringBuilder text = new StringBuilder(256);
     private boolean isFirst = true;
 
@@ -136,7 +134,7 @@ public final class JsonText
                 case '\t' -> text.append("\\t");
                 default ->
                 {
-                    if (c < FIRST_PRINTABLE)
+                    if (Character.isISOControl(c))
                     {
                         text.append(String.format("\\u%04x", (int)c));
                     }
