@@ -21,6 +21,8 @@ import io.perigee.transport.aeron.AeronCounters;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -80,10 +82,13 @@ final class StatCommand implements Callable<Integer>
                 throw new CommandException(ErrorCode.CONFIGURATION_INVALID, "no broker measures latencies",
                     "Start the brokers with " + BrokerContext.TRACE_INTERVAL + " above 0.");
             }
+            final String caption = !repetition.isWatching() || options.isJson() ? "" :
+                Instant.now().truncatedTo(ChronoUnit.SECONDS) +
+                (before.isEmpty() ? ", since the start\n" : ", since the table before\n");
             final Map<String, List<StageLatency>> added = new TreeMap<>(now);
             added.replaceAll((broker, stages) -> since(before.put(broker, stages), stages));
 
-            return LatencyTable.text(added, brokers.column(), options.isJson());
+            return caption + LatencyTable.text(added, brokers.column(), options.isJson());
         });
     }
 

@@ -26,6 +26,11 @@ final class WatchOptions
         return interval;
     }
 
+    boolean isWatching()
+    {
+        return isWatching;
+    }
+
     /** Waits for the interval if there is a next time; for verbs that do not wait to measure rates. */
     void pause(final Terminal terminal)
     {
