@@ -87,7 +87,8 @@ public record Scenario(String name, String definition, String build, List<Metric
         require(!isRig || !given.hasPath("timeout"), "timeout is only for a command: the rig ends its runs itself");
         final Config config = given.withFallback(DEFAULTS);
         final Duration timeout = config.getDuration("timeout");
-        require(timeout.toSeconds() >= 1 && timeout.toDays() < 1, "timeout must be at least 1s and less than a day");
+        require(timeout.toSeconds() >= 1 && timeout.toDays() < 1,
+            "timeout must be at least 1s and less than a day, with a unit as in 60s");
         final List<String> launcher = launcher(config.getString("cpus"));
         final String control = config.getString("control");
 
