@@ -31,15 +31,15 @@ import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 public final class HttpEndpoint implements AutoCloseable
 {
     private static final String STARTING = "the server is starting";
-    private static final int THREADS = 8;
+    private static final int MAX_WAITING_SCRAPES = 4;
     private static final long SCRAPE_WAIT_S = 5;
     /** After each chunk of a scrape, so that it takes a shared core only for moments. */
     private static final long CHUNK_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final HttpServer server;
     private final ErrorHandler errorHandler;
-    private final ExecutorService threads =
-        Executors.newFixedThreadPool(THREADS, (task) -> new Thread(task, "perigee-http"));
+    /** At most one for each connection, so that a few slow clients do not block {@code /health}. */
+    private final ExecutorService threads = Executors.newCachedThreadPool((task) -> new Thread(task, "perigee-http"));
     private final ReentrantLock scrapeLock = new ReentrantLock(true);
     private volatile Supplier<String> problem = () -> STARTING;
     private volatile Consumer<MetricsWriter> metrics;
@@ -170,12 +170,12 @@ public final class HttpEndpoint implements AutoCloseable
         }
     }
 
-    /** At most half of the threads wait for a scrape, so that {@code /health} has the others. */
     private boolean isScrapeLocked()
     {
         try
         {
-            return scrapeLock.getQueueLength() < THREADS / 2 && scrapeLock.tryLock(SCRAPE_WAIT_S, TimeUnit.SECONDS);
+            return scrapeLock.getQueueLength() < MAX_WAITING_SCRAPES &&
+                scrapeLock.tryLock(SCRAPE_WAIT_S, TimeUnit.SECONDS);
         }
         catch (final InterruptedException ignore)
         {

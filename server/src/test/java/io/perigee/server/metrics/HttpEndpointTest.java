@@ -153,6 +153,29 @@ class HttpEndpointTest
     }
 
     @Test
+    void shouldServeHealthBesideUnfinishedRequests() throws IOException
+    {
+        final List<Socket> sockets = new ArrayList<>();
+        try
+        {
+            for (int i = 0; i < 20; i++)
+            {
+                sockets.add(new Socket(socketAddress.getAddress(), socketAddress.getPort()));
+                sockets.get(i).getOutputStream().write('G');
+            }
+            assertEquals(503, get(address, "/health").status());
+
+            // The answer came before the server gave up on the others.
+            sockets.get(0).getOutputStream().write("ET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', sockets.get(0).getInputStream().read());
+        }
+        finally
+        {
+            CloseHelper.closeAll(sockets);
+        }
+    }
+
+    @Test
     void shouldCloseTheConnectionOfAHugeRequest()
     {
         assertThrows(IOException.class, () -> get(address, "/" + "x".repeat(100_000)));
