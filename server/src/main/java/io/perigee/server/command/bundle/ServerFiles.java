@@ -10,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -29,6 +30,8 @@ public final class ServerFiles
     private final SupportBundle bundle;
     /** Of the last start in the logs. */
     private String pid;
+    /** Of the log that names it. */
+    private UserPrincipal owner;
 
     public ServerFiles(final SupportBundle bundle)
     {
@@ -85,6 +88,7 @@ public final class ServerFiles
             while (!isPidKnown && start.find())
             {
                 pid = start.group(1);
+                owner = Files.getOwner(log, LinkOption.NOFOLLOW_LINKS);
             }
             return text;
         }
@@ -107,7 +111,9 @@ public final class ServerFiles
             final boolean isOpen = Files.isDirectory(parent) && Files.isReadable(parent);
             for (final Path directory : isOpen ? list(parent, pid() + "-*") : List.<Path>of())
             {
-                if (Files.isDirectory(directory))
+                // Any user can create a directory of this name.
+                if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS) &&
+                    owner.equals(Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS)))
                 {
                     return directory.toString();
                 }
