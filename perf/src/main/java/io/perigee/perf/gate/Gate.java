@@ -63,11 +63,13 @@ final class Gate
     {
         final double[] losses = pairs.stream().mapToDouble((pair) -> metric.loss(pair.ratio(metric))).toArray();
         final double allowed = metric.loss(metric.limit(budget));
-        final double pWithin = SignFlipTest.pValue(Arrays.stream(losses).map((loss) -> allowed - loss).toArray());
+        final double pWithin =
+            SignFlipTest.pValue(allowed, Arrays.stream(losses).map((loss) -> allowed - loss).toArray());
         if (Metric.P99 == metric)
         {
             // A tail is too noisy to prove that it is within any limit, so it has the benefit of the doubt.
-            final double pGross = SignFlipTest.pValue(Arrays.stream(losses).map((loss) -> loss - allowed).toArray());
+            final double pGross =
+                SignFlipTest.pValue(allowed, Arrays.stream(losses).map((loss) -> loss - allowed).toArray());
             final boolean needsPairs =
                 pairs.size() < LOOKS.get(LOOKS.size() - 1).pairCount() && Estimate.centre(losses) > allowed;
             return new Finding(metric, pGross, pWithin,
@@ -76,7 +78,7 @@ final class Gate
 
         // Any metric can cause a false alarm, so they share that level. A pass needs all of them.
         final long shares = metrics.stream().filter((other) -> Metric.P99 != other).count();
-        final double pWorse = SignFlipTest.pValue(losses);
+        final double pWorse = SignFlipTest.pValue(allowed, losses);
         final boolean isWorse = pWorse <= level / shares && Estimate.centre(losses) > allowed / 2;
         return new Finding(metric, pWorse, pWithin,
             pWithin <= level ? Verdict.PASS : isWorse ? Verdict.REGRESSION : Verdict.INCONCLUSIVE);

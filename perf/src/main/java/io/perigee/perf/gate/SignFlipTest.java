@@ -4,11 +4,14 @@ import java.util.Arrays;
 
 /**
  * The exact, one-sided sign-flip test. If both sides of the pairs are the same, each difference is as likely to have
- * the other sign, so all 2^n assignments of signs are equally likely. The statistic is the sum of the ranks of the
- * positive differences (Wilcoxon's): a run that meets a pause of the host then weighs no more than any other pair.
+ * the other sign, so all 2^n assignments of signs are equally likely. The statistic is the sum of the differences, each
+ * limited to a cap: a run that the host disturbs then weighs no more than a pair that shows the effect in question.
  */
 final class SignFlipTest
 {
+    /** A difference is rounded to so many parts of the cap. */
+    private static final int STEPS = 100;
+
     private SignFlipTest()
     {
     }
@@ -16,35 +19,25 @@ final class SignFlipTest
     /**
      * The probability of differences at least as positive as these, if their true centre is zero.
      *
-     * @param differences at most 62; zeros have no sign, and are ignored.
+     * @param cap         above 0.
+     * @param differences at most 62.
      */
-    static double pValue(final double... differences)
+    static double pValue(final double cap, final double... differences)
     {
-        final double[] values = Arrays.stream(differences).filter((value) -> 0 != value).toArray();
-        // Ranks are doubled, so that the mean rank of equal values is whole. Index: sum of the positive ranks.
-        final long[] assignments = new long[values.length * (values.length + 1) + 1];
+        // Index: sum of the weights of the positive differences.
+        final long[] assignments = new long[differences.length * STEPS + 1];
         assignments[0] = 1;
         int observed = 0;
-        for (final double value : values)
+        for (final double difference : differences)
         {
-            final int rank = doubledRank(Math.abs(value), values);
-            observed += value > 0 ? rank : 0;
-            for (int sum = assignments.length - 1; sum >= rank; sum--)
+            final int weight = (int)Math.round(STEPS * Math.min(1, Math.abs(difference) / cap));
+            observed += difference > 0 ? weight : 0;
+            for (int sum = assignments.length - 1; sum >= weight; sum--)
             {
-                assignments[sum] += assignments[sum - rank];
+                assignments[sum] += assignments[sum - weight];
             }
         }
 
-        return Arrays.stream(assignments, observed, assignments.length).sum() / Math.pow(2, values.length);
-    }
-
-    private static int doubledRank(final double size, final double[] values)
-    {
-        int rank = 1;
-        for (final double other : values)
-        {
-            rank += 1 + Double.compare(size, Math.abs(other));
-        }
-        return rank;
+        return Arrays.stream(assignments, observed, assignments.length).sum() / Math.pow(2, differences.length);
     }
 }
