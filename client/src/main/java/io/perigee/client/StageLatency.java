@@ -1,30 +1,63 @@
 package io.perigee.client;
 
-import java.util.Collections;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How long the sampled messages of a broker have spent in one stage. Immutable.
- *
- * @param stage   received, appended, durable, committed, dispatched, sent, delivered or handled, each measured from the
- *                stage before it; or broker, which is no stage but the whole time from received to sent.
- * @param buckets numbers of samples by their latency in ns, which is exact to 1 %.
+ * How long the sampled messages of a broker have spent in one stage. Immutable. It holds arrays instead of a map,
+ * because the console computes with thousands of buckets each second, often on the broker's cores.
  */
-public record StageLatency(String stage, SortedMap<Long, Long> buckets)
+public final class StageLatency
 {
     private static final double ALL = 100;
 
-    public StageLatency
+    private final String stage;
+    private final long[] latenciesNs;
+    /** For each bucket, its samples and those of all lower buckets. */
+    private final long[] totals;
+
+    /**
+     * @param stage as {@link #stage()}.
+     * @param pairs for each bucket with samples its latency in ns and then their number, the lowest latency first.
+     */
+    public StageLatency(final String stage, final long... pairs)
     {
-        buckets = Collections.unmodifiableSortedMap(new TreeMap<>(buckets));
+        this.stage = stage;
+        latenciesNs = new long[pairs.length / 2];
+        totals = new long[latenciesNs.length];
+        for (int i = 0; i < latenciesNs.length; i++)
+        {
+            latenciesNs[i] = pairs[2 * i];
+            totals[i] = totalBefore(i) + pairs[2 * i + 1];
+        }
+    }
+
+    /**
+     * One of received, appended, durable, committed, dispatched, sent, delivered and handled, each measured from the
+     * stage before it; or broker, which is no stage but the whole time from received to sent.
+     */
+    public String stage()
+    {
+        return stage;
+    }
+
+    /** A new map with the numbers of samples by their latency in ns, which is exact to 1 %. */
+    public SortedMap<Long, Long> buckets()
+    {
+        final SortedMap<Long, Long> buckets = new TreeMap<>();
+        for (int i = 0; i < latenciesNs.length; i++)
+        {
+            buckets.put(latenciesNs[i], samples(i));
+        }
+
+        return buckets;
     }
 
     /** Number of samples. */
     public long count()
     {
-        return buckets.values().stream().mapToLong(Long::longValue).sum();
+        return totalBefore(totals.length);
     }
 
     /**
@@ -36,26 +69,64 @@ public record StageLatency(String stage, SortedMap<Long, Long> buckets)
     public long valueAtPercentile(final double percent)
     {
         // Math.nextDown: 99.9 % of 1,000 must not be rounded up to 1,000.
-        long remaining = (long)Math.ceil(Math.nextDown(percent) / ALL * count());
-        for (final Map.Entry<Long, Long> bucket : buckets.entrySet())
-        {
-            remaining -= bucket.getValue();
-            if (remaining <= 0)
-            {
-                return bucket.getKey();
-            }
-        }
+        final int found = Arrays.binarySearch(totals, (long)Math.ceil(Math.nextDown(percent) / ALL * count()));
 
-        return buckets.isEmpty() ? 0 : buckets.lastKey();
+        return 0 == totals.length ? 0 : latenciesNs[Math.min(found < 0 ? -found - 1 : found, totals.length - 1)];
     }
 
     /** The samples that were added after an earlier query; all of them if the broker was restarted in between. */
     public StageLatency since(final StageLatency earlier)
     {
-        final SortedMap<Long, Long> added = new TreeMap<>(buckets);
-        earlier.buckets.forEach((latencyNs, samples) -> added.merge(latencyNs, -samples, Long::sum));
-        added.values().removeIf((samples) -> 0 == samples);
+        return merge(earlier, -1);
+    }
 
-        return added.values().stream().anyMatch((samples) -> samples < 0) ? this : new StageLatency(stage, added);
+    /** The samples of both. */
+    public StageLatency plus(final StageLatency other)
+    {
+        return merge(other, 1);
+    }
+
+    @Override
+    public String toString()
+    {
+        return stage + " " + buckets();
+    }
+
+    /** Returns this if a bucket would have fewer than no samples. */
+    private StageLatency merge(final StageLatency other, final int sign)
+    {
+        final long[] theirsNs = other.latenciesNs;
+        final long[] pairs = new long[2 * (latenciesNs.length + theirsNs.length)];
+        int length = 0;
+        int i = 0;
+        int j = 0;
+        while (i < latenciesNs.length || j < theirsNs.length)
+        {
+            final int order = i == latenciesNs.length ? 1 :
+                j == theirsNs.length ? -1 : Long.compare(latenciesNs[i], theirsNs[j]);
+            final long latencyNs = order <= 0 ? latenciesNs[i] : theirsNs[j];
+            final long samples = (order <= 0 ? samples(i++) : 0) + (order >= 0 ? sign * other.samples(j++) : 0);
+            if (samples < 0)
+            {
+                return this;
+            }
+            if (samples > 0)
+            {
+                pairs[length++] = latencyNs;
+                pairs[length++] = samples;
+            }
+        }
+
+        return new StageLatency(stage, Arrays.copyOf(pairs, length));
+    }
+
+    private long samples(final int index)
+    {
+        return totals[index] - totalBefore(index);
+    }
+
+    private long totalBefore(final int index)
+    {
+        return 0 == index ? 0 : totals[index - 1];
     }
 }

@@ -2,11 +2,10 @@ package io.perigee.client.admin;
 
 import io.perigee.client.StageLatency;
 import io.perigee.protocol.LatencyReplyDecoder;
+import org.agrona.collections.LongArrayList;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -19,13 +18,17 @@ final class LatencyRequests
 {
     private static final int MAX_STAGES = 64;
 
-    record Part(String stage, int stageCount, long nextNs, SortedMap<Long, Long> buckets)
+    record Part(String stage, int stageCount, long nextNs, long[] pairs)
     {
         static Part decode(final LatencyReplyDecoder reply)
         {
-            final SortedMap<Long, Long> buckets = new TreeMap<>();
-            reply.buckets().forEach((bucket) -> buckets.put(bucket.latencyNs(), bucket.samples()));
-            return new Part(reply.stageName(), reply.stageCount(), reply.nextNs(), buckets);
+            final LongArrayList pairs = new LongArrayList();
+            for (final LatencyReplyDecoder.BucketsDecoder bucket : reply.buckets())
+            {
+                pairs.addLong(bucket.latencyNs());
+                pairs.addLong(bucket.samples());
+            }
+            return new Part(reply.stageName(), reply.stageCount(), reply.nextNs(), pairs.toLongArray());
         }
     }
 
@@ -36,7 +39,7 @@ final class LatencyRequests
     static List<StageLatency> collect(final AdminProxy requests, final Function<LongSupplier, PendingRequest> sender)
     {
         final List<StageLatency> stages = new ArrayList<>();
-        final SortedMap<Long, Long> buckets = new TreeMap<>();
+        StageLatency stage = null;
         long nextNs = 0;
         int stageCount = 1;
         while (stages.size() < stageCount)
@@ -44,12 +47,12 @@ final class LatencyRequests
             final long fromNs = nextNs;
             final Part part = check(sender.apply(() -> requests.latencyQuery(stages.size(), fromNs)), "").latency();
             stageCount = Math.min(part.stageCount(), MAX_STAGES);
-            buckets.putAll(part.buckets());
+            final StageLatency added = new StageLatency(part.stage(), part.pairs());
+            stage = 0 == fromNs ? added : stage.plus(added);
             nextNs = part.nextNs() > fromNs ? part.nextNs() : 0;
             if (0 == nextNs && stages.size() < stageCount)
             {
-                stages.add(new StageLatency(part.stage(), buckets));
-                buckets.clear();
+                stages.add(stage);
             }
         }
 

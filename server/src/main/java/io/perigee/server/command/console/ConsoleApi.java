@@ -10,6 +10,7 @@ import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.command.admin.TopicQueues;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
+import org.agrona.concurrent.BackoffIdleStrategy;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,8 @@ import java.util.function.Function;
  */
 final class ConsoleApi implements AutoCloseable
 {
+    private static final long MIN_PARK_NS = 200_000;
+    private static final long MAX_PARK_NS = 1_000_000;
     private static final int MAX_REQUESTS = 4;
     private static final long REQUEST_WAIT_S = 2;
     private static final long MAX_FOUND_BYTES = 16 * 1024 * 1024;
@@ -33,6 +36,8 @@ final class ConsoleApi implements AutoCloseable
     ConsoleApi(final ClientContext context, final SbeSchemas schemas)
     {
         this.schemas = schemas;
+        // Waiting for an answer must not take a core from a broker of this host.
+        context.idleStrategy(() -> new BackoffIdleStrategy(0, 0, MIN_PARK_NS, MAX_PARK_NS));
         this.client = PerigeeClient.connect(context.set(ClientContext.MAX_FOUND_BYTES, MAX_FOUND_BYTES));
         try
         {

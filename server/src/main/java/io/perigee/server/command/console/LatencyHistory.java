@@ -7,10 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -51,7 +48,7 @@ final class LatencyHistory
         tails.add(timeMs, percentiles(added, 99));
         state = new State(timeMs, replicaId, stages, Stream.concat(
             last.intervals.stream().skip(last.intervals.size() < MAX_WINDOW_S ? 0 : 1),
-            Stream.of(new Interval(last.timeMs, added.stream().map(LatencyHistory::pack).toList()))).toList());
+            Stream.of(new Interval(last.timeMs, added))).toList());
     }
 
     /**
@@ -111,34 +108,19 @@ final class LatencyHistory
         return values;
     }
 
-    private static long[] pack(final StageLatency stage)
-    {
-        return stage.buckets().entrySet().stream()
-            .flatMapToLong((bucket) -> LongStream.of(bucket.getKey(), bucket.getValue())).toArray();
-    }
-
     private static StageLatency sum(final List<Interval> intervals, final int index, final String stage)
     {
-        final SortedMap<Long, Long> buckets = new TreeMap<>();
-        for (final Interval interval : intervals)
-        {
-            final long[] pairs = interval.stages.get(index);
-            for (int i = 0; i < pairs.length; i += 2)
-            {
-                buckets.merge(pairs[i], pairs[i + 1], Long::sum);
-            }
-        }
-
-        return new StageLatency(stage, buckets);
+        return intervals.stream().map((interval) -> interval.stages.get(index))
+            .reduce(new StageLatency(stage), StageLatency::plus);
     }
 
     /**
      * The samples between two queries.
      *
      * @param fromMs time of the first query.
-     * @param stages as pairs of latency and count, which take far less memory than a map.
+     * @param stages that were added until the second one.
      */
-    private record Interval(long fromMs, List<long[]> stages)
+    private record Interval(long fromMs, List<StageLatency> stages)
     {
     }
 

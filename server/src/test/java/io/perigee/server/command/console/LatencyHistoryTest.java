@@ -7,6 +7,7 @@ import tools.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 import static io.perigee.server.command.console.ConsoleFixture.JSON;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -46,7 +47,9 @@ class LatencyHistoryTest
 
     private void add(final long second, final int replicaId, final Map<Long, Long> buckets)
     {
-        history.add(startMs + second * 1_000, replicaId, List.of(new StageLatency("sent", new TreeMap<>(buckets))));
+        final long[] pairs = new TreeMap<>(buckets).entrySet().stream()
+            .flatMapToLong((bucket) -> LongStream.of(bucket.getKey(), bucket.getValue())).toArray();
+        history.add(startMs + second * 1_000, replicaId, List.of(new StageLatency("sent", pairs)));
     }
 
     private JsonNode json(final int windowS)
