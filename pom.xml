@@ -36,7 +36,7 @@
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
 
-    <!-- These three move together: aeron-all carries the classes of exactly this Agrona inside it. -->
+    <!-- These three move together: Aeron is built with exactly this Agrona and SBE. -->
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.4.1</agrona.version>
     <sbe.version>1.38.1</sbe.version>
@@ -75,7 +75,17 @@
       </dependency>
       <dependency>
         <groupId>io.aeron</groupId>
-        <artifactId>aeron-all</artifactId>
+        <artifactId>aeron-client</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-driver</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-archive</artifactId>
         <version>${aeron.version}</version>
       </dependency>
       <dependency>
@@ -311,8 +321,9 @@
                     <exclude>net.jqwik</exclude>
                     <exclude>org.lz4</exclude>
                     <exclude>uk.co.real-logic:sbe-all</exclude>
+                    <exclude>io.aeron:aeron-all</exclude>
                   </excludes>
-                  <message>jqwik's terms do not fit; org.lz4 is unmaintained; sbe-all carries another Agrona.</message>
+                  <message>jqwik's terms do not fit; org.lz4 is unmaintained; the -all jars carry a second Agrona.</message>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -23,12 +23,8 @@
       <groupId>io.perigee</groupId>
       <artifactId>perigee-client</artifactId>
       <version>${project.version}</version>
-      <!-- They would double the distribution, whose commands show such bodies as they are stored. -->
+      <!-- Its native libraries would double the distribution, whose commands show such bodies as they are stored. -->
       <exclusions>
-        <exclusion>
-          <groupId>at.yawk.lz4</groupId>
-          <artifactId>lz4-java</artifactId>
-        </exclusion>
         <exclusion>
           <groupId>com.github.luben</groupId>
           <artifactId>zstd-jni</artifactId>

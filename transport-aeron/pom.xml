@@ -21,7 +21,11 @@
     </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
-      <artifactId>aeron-all</artifactId>
+      <artifactId>aeron-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-driver</artifactId>
     </dependency>
     <dependency>
       <groupId>org.agrona</groupId>
