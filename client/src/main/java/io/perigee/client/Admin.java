@@ -302,8 +302,8 @@ public interface Admin extends AutoCloseable
     /**
      * Get the message that an offset message id names.
      *
-     * @param address  of the broker that has stored it.
-     * @param position of its record in the log of that broker.
+     * @param address  of the decoded id: it names the log, or is the address of the broker.
+     * @param position of its record in that log.
      */
     StoredMessage messageAt(InetSocketAddress address, long position);
 

@@ -185,6 +185,17 @@ public interface Publisher extends AutoCloseable
     AckLevel ackLevel();
 
     /**
+     * The born time of the messages of the last successful offer or claim, for their
+     * {@linkplain io.perigee.protocol.OffsetMessageId offset message ids}.
+     *
+     * @return milliseconds since the epoch; 0 before the first offer.
+     */
+    default long lastBornTimestampMs()
+    {
+        return 0;
+    }
+
+    /**
      * Number of sends that wait for an answer.
      */
     int inFlight();

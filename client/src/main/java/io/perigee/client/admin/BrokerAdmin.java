@@ -22,6 +22,7 @@ import io.perigee.client.session.Deadline;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
+import io.perigee.protocol.OffsetMessageId;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.transport.BrokerAddress;
@@ -49,6 +50,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private static final Duration SEARCH_PAUSE = Duration.ofMillis(20);
 
     private final ClientContext context;
+    private final String brokerName;
     private final Function<Subscription, Subscriber> subscribers;
     private final Connection connection;
     private final BrokerSession session;
@@ -70,6 +72,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final Function<Subscription, Subscriber> subscribers)
     {
         this.context = context;
+        this.brokerName = brokerName;
         this.subscribers = subscribers;
         this.connection = new Connection(context, "", brokerName, brokerId, this);
         this.session = connection.session();
@@ -279,6 +282,18 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public StoredMessage messageAt(final InetSocketAddress address, final long position)
     {
+        if (OffsetMessageId.namesLog(address))
+        {
+            final StoredMessage message =
+                brokerName.isEmpty() || OffsetMessageId.mayBeAt(address, brokerName) ? messageAt(position) : null;
+            if (null == message ||
+                !OffsetMessageId.matches(address, message.broker().name(), message.record().bornTimestampMs()))
+            {
+                throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, "position " + position + " of another log");
+            }
+            return message;
+        }
+
         final String detail = "position " + position + " of the broker at " + address;
         final PendingRequest found = search(() -> requests.messageAt(position));
         final BrokerAddress known = connection.broker().address();
@@ -432,9 +447,9 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
 
     private MessageFetch fetch(final String topic, final List<MessageLocation> locations)
     {
-        final String brokerName = connection.broker().name();
+        final String name = connection.broker().name();
         return new MessageFetch(
-            context, (subscription) -> subscribers.apply(subscription.broker(brokerName)), topic, locations);
+            context, (subscription) -> subscribers.apply(subscription.broker(name)), topic, locations);
     }
 
     private StoredMessage fetch(final MessageLocation location, final String detail)

@@ -11,7 +11,7 @@ public class MessageClientExt extends MessageExt
     /**
      * Id that names the location of the message.
      *
-     * @return broker address and log position, in hexadecimal.
+     * @return log and position, in hexadecimal; the same from every replica.
      */
     public String getOffsetMsgId()
     {

@@ -8,8 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Offset message ids: the broker's IP address (4 or 16 bytes), its port (4) and the position of the message in its log
- * (8), in hexadecimal.
+ * Offset message ids: an IP address (4 or 16 bytes), a port (4) and the position of the message in its log (8), in
+ * hexadecimal. In the ids of results and messages, address and port {@linkplain io.perigee.protocol.OffsetMessageId
+ * name the log}, not a host.
  */
 public final class MessageDecoder
 {
@@ -25,7 +26,7 @@ public final class MessageDecoder
     }
 
     /**
-     * The id of a stored message.
+     * An id that finds a stored message as long as the broker at this address serves it.
      *
      * @param socketAddress         of the broker, resolved.
      * @param transactionIdhashCode position in its log, in bytes. (RocketMQ's name for the parameter.)

@@ -1,5 +1,7 @@
 package io.perigee.common.message;
 
+import io.perigee.protocol.OffsetMessageId;
+
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 
@@ -278,7 +280,12 @@ public class MessageExt extends Message
     /** Made only if it is wanted. */
     private String offsetMsgId()
     {
-        return null == msgId && null != storeHost ? MessageDecoder.createMessageId(storeHost, commitLogOffset) : msgId;
+        if (null != msgId || null == storeHost)
+        {
+            return msgId;
+        }
+        return null == brokerName ? MessageDecoder.createMessageId(storeHost, commitLogOffset) :
+            OffsetMessageId.of(brokerName, bornTimestamp, commitLogOffset);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package io.perigee.server.command.print;
 
 import io.perigee.client.StoredMessage;
-import io.perigee.client.common.MessageReader;
-import io.perigee.common.message.MessageDecoder;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.OffsetMessageId;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -56,7 +55,8 @@ public final class QueryResultTable
     public static String id(final StoredMessage message)
     {
         return null != message.uniqueId() ? message.uniqueId() :
-            MessageDecoder.createMessageId(MessageReader.address(message.broker()), message.record().position());
+            OffsetMessageId.of(
+                message.broker().name(), message.record().bornTimestampMs(), message.record().position());
     }
 
     private static String headers(final RecordView record)
