@@ -57,6 +57,8 @@ public final class LogRetention
     private boolean hasStarted;
     private LongSupplier limit;
     private volatile boolean refuses;
+    private volatile long diskUsedBytes;
+    private volatile long diskFreeBytes;
     private boolean isAnnounced;
 
     LogRetention(
@@ -132,6 +134,18 @@ public final class LogRetention
         return refuses;
     }
 
+    /** Used bytes of the file system at the last check, 0 before the first. Any agent. */
+    public long diskUsedBytes()
+    {
+        return diskUsedBytes;
+    }
+
+    /** Bytes that the broker could still write at the last check, 0 before the first. Any agent. */
+    public long diskFreeBytes()
+    {
+        return diskFreeBytes;
+    }
+
     /**
      * Start to remove the first segment if it lies before a position and before the checkpoint. The segment of the last
      * record always stays. {@link #doWork(long)} removes it when the listener is ready, and deletes the file when no
@@ -192,6 +206,8 @@ public final class LogRetention
         noteFilled(nowNs);
         final long usedBytes = storageIo.usedSpaceBytes(directory);
         final long availableBytes = storageIo.usableSpaceBytes(directory);
+        diskUsedBytes = usedBytes;
+        diskFreeBytes = availableBytes;
         refuses = policy.refuses(usedBytes, availableBytes);
 
         if (isAnnounced)
