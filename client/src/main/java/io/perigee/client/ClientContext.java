@@ -85,6 +85,7 @@ public final class ClientContext extends Settings<ClientContext>
     private int clientIdLength;
     private ClientTransport transport;
     private boolean ownsTransport;
+    private Supplier<ClientTransport> transportLauncher = this::launchAeron;
     private AeronClientContext aeronContext;
     private DatagramTransport datagrams;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
@@ -131,12 +132,16 @@ public final class ClientContext extends Settings<ClientContext>
         datagrams = null == datagrams ? new UdpDatagramTransport() : datagrams;
         if (null == transport)
         {
-            transport = AeronClientTransport.launch(
-                null == aeronContext ? new AeronClientContext() : aeronContext);
+            transport = transportLauncher.get();
             ownsTransport = true;
         }
 
         return this;
+    }
+
+    private ClientTransport launchAeron()
+    {
+        return AeronClientTransport.launch(null == aeronContext ? new AeronClientContext() : aeronContext);
     }
 
     void release()
@@ -200,6 +205,13 @@ public final class ClientContext extends Settings<ClientContext>
     public ClientTransport transport()
     {
         return transport;
+    }
+
+    /** Launches the transport if none is set, in the place of Aeron's. The client closes that transport. */
+    public ClientContext transportLauncher(final Supplier<ClientTransport> transportLauncher)
+    {
+        this.transportLauncher = transportLauncher;
+        return this;
     }
 
     /** Settings of the Aeron transport that is launched if no transport is set. */

@@ -220,13 +220,21 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
-            return PerigeeClient.connect(settings.apply(new ClientContext())
+            return PerigeeClient.connect(settings.apply(newContext())
                 .nameServers(nameServers).clientId(buildMQClientId()));
         }
         catch (final PerigeeException ex)
         {
             throw failure(ex);
         }
+    }
+
+    /**
+     * The context of a client, before its settings. A simulation overrides this with its own network and clocks.
+     */
+    protected ClientContext newContext()
+    {
+        return new ClientContext().transportLauncher(SharedTransport::lease);
     }
 
     /**

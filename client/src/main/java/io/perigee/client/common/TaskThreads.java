@@ -27,6 +27,8 @@ public final class TaskThreads implements Executor
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ThreadFactory factory;
     private final NanoClock clock;
+    /** That of the application: the I/O threads that start these threads serve other applications, too. */
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
     private volatile int maxThreads;
     private volatile boolean isClosed;
 
@@ -95,7 +97,10 @@ public final class TaskThreads implements Executor
         }
         else if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
         {
-            factory.newThread(this::run).start();
+            final Thread added = factory.newThread(this::run);
+            added.setDaemon(false);
+            added.setContextClassLoader(classLoader);
+            added.start();
         }
     }
 

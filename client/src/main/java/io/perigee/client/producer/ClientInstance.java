@@ -1,10 +1,8 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.common.PacedIdleStrategy;
+import io.perigee.client.common.SharedAgent;
 import io.perigee.client.exception.MQClientException;
-import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.HashMap;
 import java.util.List;
@@ -14,9 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * What the producers of a process share if they have the same client id and equal settings for connections: an I/O
- * thread, and a low-latency client with one publisher for each broker. The first producer opens it, and the last one
- * closes it.
+ * What the producers of a process share if they have equal settings for connections: an agent, and a low-latency client
+ * with one publisher for each broker. The first producer opens it, and the last one closes it.
  */
 final class ClientInstance
 {
@@ -28,8 +25,7 @@ final class ClientInstance
     private final ConcurrentHashMap<String, TopicRoute> routes = new ConcurrentHashMap<>();
     private final PerigeeClient client;
     private final ProducerAgent agent;
-    private final PacedIdleStrategy idleStrategy;
-    private final AgentRunner runner;
+    private final SharedAgent runner;
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
     private int producerCount = 1;
@@ -44,9 +40,8 @@ final class ClientInstance
     {
         this.client = client;
         this.agent = agent;
-        this.idleStrategy = new PacedIdleStrategy(agent::isExpecting);
-        this.runner = new AgentRunner(idleStrategy, ClientInstance::onFailure, null, agent);
-        AgentRunner.startOnThread(runner);
+        this.runner = new SharedAgent(agent, client, agent::isExpecting);
+        runner.start();
     }
 
     /** The instance for a further producer. */
@@ -63,7 +58,7 @@ final class ClientInstance
         final PerigeeClient client = settings.connect();
         final ProducerAgent agent = new ProducerAgent(
             (brokerName) -> client.addIdempotentPublisher("", brokerName, 0), client::followOrCreateRoutes,
-            new LatencyFaults(settings), SystemNanoClock.INSTANCE);
+            new LatencyFaults(settings), client.context().nanoClock());
         final ClientInstance instance = new ClientInstance(client, agent);
         INSTANCES.put(shared, instance);
         return instance;
@@ -84,11 +79,15 @@ final class ClientInstance
         }
         if (isLast)
         {
-            runner.close();
-            isClosed = true;
-            agent.abandonCommands();
-            client.close();
+            runner.close(this::release);
         }
+    }
+
+    private void release()
+    {
+        isClosed = true;
+        agent.abandonCommands();
+        client.close();
     }
 
     /** Wait briefly for the answer to a send, in this thread: to be woken would take longer. */
@@ -150,7 +149,7 @@ final class ClientInstance
     {
         agent.submit(command);
         exchange();
-        idleStrategy.wake();
+        runner.wake();
         if (isClosed)
         {
             agent.abandonCommands();

@@ -59,7 +59,7 @@ class ClientInstanceTest
         {
             assertNotSame(first.client(), start(other).client());
         }
-        awaitThreads(4);
+        awaitThreads(1);
     }
 
     private DefaultMQProducer start(final DefaultMQProducer producer) throws MQClientException
@@ -73,7 +73,7 @@ class ClientInstanceTest
     private static void awaitThreads(final int count) throws InterruptedException
     {
         while (count != Thread.getAllStackTraces().keySet().stream()
-            .filter((thread) -> "perigee-producer".equals(thread.getName())).count())
+            .filter((thread) -> "perigee-io".equals(thread.getName())).count())
         {
             Thread.sleep(1); // a thread lives a little longer than its work
         }

@@ -1,0 +1,199 @@
+package io.perigee.client.common;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The I/O threads of the producers and consumers of a process. One thread runs all agents that have little to do, and a
+ * busy agent gets a thread of its own for as long as it is busy. An agent may block, as in an application's strategy or
+ * in the last commit at a silent broker: then a watchdog starts another thread for the other agents.
+ * <p>
+ * The threads start with the first agent and end with the last one.
+ */
+final class IoThreads
+{
+    /** Cycles with work in a second from which an agent gets its own thread; it keeps it down to half of that. */
+    static final int BUSY_LOAD = 200;
+
+    /** Cycles with work in a second that are more than the upkeep of sessions: more work is worth polling for. */
+    private static final int ACTIVE_LOAD = 20;
+    private static final int MAX_OWN_THREADS = Math.max(4, Math.min(32, Runtime.getRuntime().availableProcessors()));
+    private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Null without agents; guarded by the class. */
+    private static IoThreads current;
+
+    private final PacedIdleStrategy idleStrategy = new PacedIdleStrategy(() -> this.isAnyExpecting);
+    private final AtomicInteger ownThreadCount = new AtomicInteger();
+    /** Guarded by the class. */
+    private final List<Thread> started = new ArrayList<>();
+    private volatile SharedAgent[] agents = {};
+    private volatile Rounds rounds;
+    private volatile boolean isAnyExpecting;
+    private volatile boolean isEnded;
+
+    private IoThreads()
+    {
+    }
+
+    static synchronized IoThreads add(final SharedAgent agent)
+    {
+        if (null == current)
+        {
+            current = new IoThreads();
+            current.startRounds();
+            current.start("perigee-io-watchdog", current::watch);
+        }
+        final SharedAgent[] more = Arrays.copyOf(current.agents, current.agents.length + 1);
+        more[more.length - 1] = agent;
+        agent.moveTo(current.idleStrategy, false);
+        current.agents = more;
+        agent.wake();
+        return current;
+    }
+
+    /** After the last agent, waits for the end of the threads. Not called by one of them. */
+    void remove(final SharedAgent agent)
+    {
+        final List<Thread> ending;
+        synchronized (IoThreads.class)
+        {
+            agents = Arrays.stream(agents).filter((other) -> other != agent).toArray(SharedAgent[]::new);
+            if (agents.length > 0)
+            {
+                return;
+            }
+            isEnded = true;
+            current = null;
+            ending = List.copyOf(started);
+        }
+        ending.forEach(LockSupport::unpark);
+        ending.forEach(ClientThreads::join);
+    }
+
+    private void start(final String name, final Runnable task)
+    {
+        synchronized (IoThreads.class)
+        {
+            started.removeIf((thread) -> !thread.isAlive());
+            if (!isEnded)
+            {
+                started.add(ClientThreads.start(name, task));
+            }
+        }
+    }
+
+    private void startRounds()
+    {
+        rounds = new Rounds();
+        start("perigee-io", rounds);
+    }
+
+    private void watch()
+    {
+        long lastTurn = 0;
+        while (!isEnded)
+        {
+            LockSupport.parkNanos(WATCH_INTERVAL_NS);
+            Thread.interrupted();
+            final long turn = rounds.turn;
+            if (0 != turn && turn == lastTurn)
+            {
+                startRounds();
+            }
+            lastTurn = turn;
+        }
+    }
+
+    private void tryStartOwnThread(final SharedAgent agent)
+    {
+        if (ownThreadCount.get() < MAX_OWN_THREADS && !agent.isClosing())
+        {
+            final PacedIdleStrategy own = new PacedIdleStrategy(agent::isExpecting);
+            ownThreadCount.incrementAndGet();
+            agent.moveTo(own, true);
+            try
+            {
+                start(agent.name(), () -> runAlone(agent, own));
+            }
+            catch (final OutOfMemoryError ex)
+            {
+                // The system has no more threads. The count stays, which bounds the attempts.
+                agent.moveTo(idleStrategy, false);
+            }
+        }
+    }
+
+    private void runAlone(final SharedAgent agent, final PacedIdleStrategy own)
+    {
+        while (!agent.isClosing() && agent.load() >= BUSY_LOAD / 2)
+        {
+            own.idle(agent.doWork(System.nanoTime()));
+        }
+        agent.moveTo(idleStrategy, false);
+        ownThreadCount.decrementAndGet();
+    }
+
+    /** Gives each agent without a thread of its own its turn, until the watchdog replaces it. */
+    private final class Rounds implements Runnable
+    {
+        /** Identifies the cycle of an agent that is running; 0 between two. */
+        private volatile long turn;
+
+        @Override
+        public void run()
+        {
+            while (isCurrent())
+            {
+                round();
+            }
+        }
+
+        private boolean isCurrent()
+        {
+            return this == rounds && !isEnded;
+        }
+
+        private void round()
+        {
+            final long nowNs = System.nanoTime();
+            boolean hasWorked = false;
+            boolean isActive = false;
+            boolean isExpecting = false;
+            for (final SharedAgent agent : agents)
+            {
+                if (agent.isDue(nowNs))
+                {
+                    turn = nowNs | 1;
+                    final int workCount = agent.doWork(nowNs);
+                    turn = 0;
+                    if (!isCurrent())
+                    {
+                        return;
+                    }
+                    hasWorked |= workCount > 0;
+                    isActive |= workCount > 0 && agent.load() >= ACTIVE_LOAD;
+                    isExpecting |= agent.isExpecting();
+                    if (workCount > 0 && agent.load() >= BUSY_LOAD)
+                    {
+                        tryStartOwnThread(agent);
+                    }
+                }
+            }
+            isAnyExpecting = isExpecting;
+            if (isActive)
+            {
+                idleStrategy.reset();
+            }
+            else if (!hasWorked)
+            {
+                idleStrategy.idle();
+                Thread.interrupted();
+            }
+        }
+    }
+}

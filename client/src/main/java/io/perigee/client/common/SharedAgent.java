@@ -1,0 +1,229 @@
+package io.perigee.client.common;
+
+import io.perigee.client.PerigeeClient;
+import org.agrona.concurrent.Agent;
+
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the agent of a producer or consumer on the {@link IoThreads} of the process. Its cycles never overlap, but may
+ * be in different threads. An idle agent has a cycle every {@link #REST_NS}, when frames arrive for it, and after
+ * {@link #wake()}. Not meant for applications.
+ */
+public final class SharedAgent
+{
+    /** Longest time between two cycles. */
+    static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** Time after work in which the agent has every cycle of its thread: replies of NameServers wake no agent. */
+    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ReentrantLock cycle = new ReentrantLock();
+    private final Agent agent;
+    private final BooleanSupplier isExpecting;
+    private final SharedTransport.Lease transport;
+    private volatile IoThreads threads;
+    private volatile PacedIdleStrategy idleStrategy;
+    private volatile boolean isWoken = true;
+    private volatile boolean isClosing;
+    private volatile boolean hasOwnThread;
+    private Thread closer;
+    private long dueNs = System.nanoTime();
+    private long alertEndNs = dueNs;
+    private long loadStartNs = dueNs;
+    private int load;
+    private int lastLoad;
+
+    /**
+     * The agent does not run yet.
+     *
+     * @param client      whose links the agent polls.
+     * @param isExpecting whether the agent expects an answer soon, and needs frequent cycles. Called by any thread.
+     */
+    public SharedAgent(final Agent agent, final PerigeeClient client, final BooleanSupplier isExpecting)
+    {
+        this.agent = agent;
+        this.isExpecting = isExpecting;
+        this.transport = client.context().transport() instanceof SharedTransport.Lease lease ? lease : null;
+    }
+
+    /** Start the cycles, unless the agent runs or is closed. */
+    public synchronized void start()
+    {
+        if (null == threads && !isClosing)
+        {
+            threads = IoThreads.add(this);
+        }
+    }
+
+    /** Give the agent a cycle soon. Called by any thread. */
+    public void wake()
+    {
+        if (!isWoken)
+        {
+            isWoken = true;
+        }
+        final PacedIdleStrategy current = idleStrategy;
+        if (null != current)
+        {
+            current.wake();
+        }
+    }
+
+    /** Whether the caller is in a cycle of the agent, or closes it, so that it must not wait for the agent. */
+    public boolean isInCycle()
+    {
+        return cycle.isHeldByCurrentThread();
+    }
+
+    /**
+     * End the cycles, and close the agent in a thread that no interrupt reaches. Waits for that and keeps the interrupt
+     * flag; within a cycle of the agent it returns at once, and the agent closes after the cycle. An agent that was
+     * never started closes in the caller's thread. Idempotent.
+     *
+     * @param release runs once, after {@link Agent#onClose()}, even if that fails: closes what the agent has used.
+     */
+    public void close(final Runnable release)
+    {
+        final boolean isFirst;
+        final Thread thread;
+        synchronized (this)
+        {
+            isFirst = !isClosing;
+            isClosing = true;
+            if (isFirst && null != threads)
+            {
+                closer = ClientThreads.start(agent.roleName() + "-close", () -> end(release));
+            }
+            thread = closer;
+        }
+        if (null == thread && isFirst)
+        {
+            end(release);
+        }
+        else if (null != thread && !isInCycle())
+        {
+            ClientThreads.join(thread);
+        }
+    }
+
+    /** Whether the thread of the idle agents must give this one a cycle now. */
+    boolean isDue(final long nowNs)
+    {
+        return !hasOwnThread &&
+            (isWoken || nowNs - dueNs >= 0 || null == transport || transport.needsPolling() || isExpecting());
+    }
+
+    /** One cycle, unless another thread has one. */
+    int doWork(final long nowNs)
+    {
+        if (!cycle.tryLock())
+        {
+            return 0;
+        }
+        try
+        {
+            if (isWoken)
+            {
+                isWoken = false;
+            }
+            final int workCount = isClosing ? 0 : agent.doWork();
+            onCycle(workCount, nowNs);
+            return workCount;
+        }
+        catch (final Throwable failure)
+        {
+            onFailure(failure);
+            onCycle(0, nowNs);
+            return 0;
+        }
+        finally
+        {
+            Thread.interrupted(); // the application's code in a cycle must not interrupt the other agents
+            cycle.unlock();
+        }
+    }
+
+    /** Cycles with work in the current or the last second, whichever had more. */
+    int load()
+    {
+        return Math.max(load, lastLoad);
+    }
+
+    boolean isExpecting()
+    {
+        return isExpecting.getAsBoolean();
+    }
+
+    boolean isClosing()
+    {
+        return isClosing;
+    }
+
+    String name()
+    {
+        return agent.roleName();
+    }
+
+    /** The agent runs in the thread that idles with this strategy from now on. */
+    void moveTo(final PacedIdleStrategy newIdleStrategy, final boolean isOwnThread)
+    {
+        idleStrategy = newIdleStrategy;
+        hasOwnThread = isOwnThread;
+    }
+
+    private void onCycle(final int workCount, final long nowNs)
+    {
+        if (nowNs - loadStartNs >= LOAD_INTERVAL_NS)
+        {
+            loadStartNs = nowNs;
+            lastLoad = load;
+            load = 0;
+        }
+        if (workCount > 0)
+        {
+            load++;
+            alertEndNs = nowNs + ALERT_NS;
+        }
+        dueNs = nowNs - alertEndNs < 0 ? nowNs : nowNs + REST_NS;
+    }
+
+    private void end(final Runnable release)
+    {
+        cycle.lock();
+        try
+        {
+            runLogged(agent::onClose);
+            runLogged(release);
+        }
+        finally
+        {
+            cycle.unlock();
+            if (null != threads)
+            {
+                threads.remove(this);
+            }
+        }
+    }
+
+    private void runLogged(final Runnable task)
+    {
+        try
+        {
+            task.run();
+        }
+        catch (final RuntimeException ex)
+        {
+            onFailure(ex);
+        }
+    }
+
+    private void onFailure(final Throwable failure)
+    {
+        LOGGER.log(System.Logger.Level.WARNING, "I/O of " + agent.roleName(), failure);
+    }
+}
