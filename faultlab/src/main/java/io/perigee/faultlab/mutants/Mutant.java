@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +41,14 @@ record Mutant(String name, Path patch, String breaks, String expected)
         }
         mutants.sort(Comparator.comparing(Mutant::name));
         return mutants;
+    }
+
+    /** At most {@code count} of the mutants, by name. */
+    static List<Mutant> sample(final List<Mutant> mutants, final int count, final long seed)
+    {
+        final List<Mutant> shuffled = new ArrayList<>(mutants);
+        Collections.shuffle(shuffled, new Random(seed));
+        return shuffled.stream().limit(count).sorted(Comparator.comparing(Mutant::name)).toList();
     }
 
     private static void addAll(final Path directory, final List<Mutant> mutants) throws IOException

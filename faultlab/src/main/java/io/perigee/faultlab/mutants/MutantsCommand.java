@@ -28,6 +28,9 @@ public final class MutantsCommand extends ExperimentCommand
         description = "only patches whose names contain this text")
     private String patch;
 
+    @Option(names = "--sample", paramLabel = "N", description = "only so many patches, which the seed chooses")
+    private int sample = Integer.MAX_VALUE;
+
     @Option(names = "--seconds", paramLabel = "S", defaultValue = "90",
         description = "time limit of each experiment (default: ${DEFAULT-VALUE})")
     private long seconds;
@@ -40,13 +43,17 @@ public final class MutantsCommand extends ExperimentCommand
     @Override
     protected long count()
     {
-        return mutants().size() + 1;
+        if (sample < 1)
+        {
+            throw new ParameterException(spec.commandLine(), "--sample must be at least 1, not " + sample);
+        }
+        return Math.min(sample, mutants().size()) + 1;
     }
 
     @Override
     protected Experiment prepare(final long seed) throws IOException
     {
-        return new Mutants(mutants(), new MutantTree(checkout()), seed, seconds);
+        return new Mutants(Mutant.sample(mutants(), sample, seed), new MutantTree(checkout()), seed, seconds);
     }
 
     private List<Mutant> mutants()

@@ -13,6 +13,7 @@ import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,7 @@ class MutantsSystemTest
     private static final int FEWEST_MUTANTS = 15;
 
     @Test
+    @Tag("long")
     void shouldFindAPlantedBug() throws IOException
     {
         final Mutant mutant = mutant("tail-unchecked");
@@ -65,6 +67,17 @@ class MutantsSystemTest
                 Duration.ofMinutes(1));
             assertEquals(0, patched.exitCode(), () -> mutant.name() + ": " + patched.output());
         }
+    }
+
+    @Test
+    void shouldChooseASampleBySeed() throws IOException
+    {
+        final List<Mutant> all = Mutant.findAll(root());
+
+        assertEquals(5, Mutant.sample(all, 5, 1).stream().distinct().count());
+        assertEquals(Mutant.sample(all, 5, 1), Mutant.sample(all, 5, 1));
+        assertNotEquals(Mutant.sample(all, 5, 1), Mutant.sample(all, 5, 2));
+        assertEquals(all, Mutant.sample(all, all.size() + 1, 1));
     }
 
     private static Mutant mutant(final String name) throws IOException
