@@ -8,6 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -16,9 +17,13 @@ import java.util.stream.IntStream;
 public final class FreePorts
 {
     private static final int ATTEMPTS = 1_000;
+    /** Processes that start many servers at the same time, such as forks of tests, each name a range of their own. */
+    private static final Integer OWN_FIRST = Integer.getInteger("free.ports.first");
     /** Below the ports that the system gives out by itself: they stay free while a server restarts. */
-    private static final int FIRST = 20_000;
-    private static final int RANGE = 12_000;
+    private static final int FIRST = null == OWN_FIRST ? 20_000 : OWN_FIRST;
+    private static final int RANGE = null == OWN_FIRST ? 12_000 : 900;
+    /** Goes round the range, so that a port that is not bound yet is not returned again at once. */
+    private static final AtomicInteger NEXT = new AtomicInteger(ThreadLocalRandom.current().nextInt(RANGE));
 
     private FreePorts()
     {
@@ -33,7 +38,7 @@ public final class FreePorts
     {
         for (int i = 0; i < ATTEMPTS; i++)
         {
-            final int first = FIRST + ThreadLocalRandom.current().nextInt(RANGE);
+            final int first = FIRST + Math.floorMod(NEXT.getAndAdd(count), RANGE);
             if (IntStream.range(first, first + count).allMatch((port) -> isFree(host, port)))
             {
                 return first;

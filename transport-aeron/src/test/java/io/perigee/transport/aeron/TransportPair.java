@@ -65,7 +65,7 @@ final class TransportPair implements AutoCloseable
     /** Two ports next to each other that nobody uses now. */
     static int freePorts()
     {
-        int port = 20_000 + (int)(ProcessHandle.current().pid() % 10_000);
+        int port = Integer.getInteger("free.ports.first", 20_000) + 8 * (int)(ProcessHandle.current().pid() % 100);
         while (!isFree(port) || !isFree(port + 1))
         {
             port += 7;
