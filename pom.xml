@@ -60,7 +60,10 @@
     <compiler.warnings>-Werror</compiler.warnings>
     <jvm.module.flags>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --enable-native-access=ALL-UNNAMED</jvm.module.flags>
     <test.groups/>
-    <test.excluded.groups/>
+    <test.excluded.groups>long</test.excluded.groups>
+    <test.forks>2</test.forks>
+    <!-- Modules whose tests mostly start servers use the first compiler only: the second costs more than it gains. -->
+    <test.compiler.level>4</test.compiler.level>
     <argLine/>
   </properties>
 
@@ -197,7 +200,12 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
+            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
+            <forkCount>${test.forks}</forkCount>
+            <systemPropertyVariables>
+              <!-- Each fork has 1,000 ports of its own. -->
+              <free.ports.first>1${surefire.forkNumber}000</free.ports.first>
+            </systemPropertyVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
@@ -348,6 +356,19 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- Adds the tests with the tag "long" and all seeds. Experiments need both cores, so there is one fork. -->
+      <id>long</id>
+      <activation>
+        <property>
+          <name>test.long</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded.groups/>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
     <profile>
       <!-- Newer compilers know further warnings; what counts is what the compiler of the floor says. -->
       <id>newer-jdk</id>

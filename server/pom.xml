@@ -13,6 +13,10 @@
   <name>Perigee: server</name>
   <description>The servers and the perigee command.</description>
 
+  <properties>
+    <test.compiler.level>1</test.compiler.level>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.perigee</groupId>

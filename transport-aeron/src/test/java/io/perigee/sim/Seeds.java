@@ -24,6 +24,12 @@ public final class Seeds
         return null != Long.getLong(SEED_PROP_NAME);
     }
 
+    /** The number of seeds or rounds of a test: {@code full} in {@code scripts/test --long}, otherwise {@code few}. */
+    public static int count(final int few, final int full)
+    {
+        return Boolean.getBoolean("test.long") ? full : few;
+    }
+
     /**
      * The seeds to run.
      *

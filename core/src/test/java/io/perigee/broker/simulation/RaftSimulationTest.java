@@ -15,7 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class RaftSimulationTest
 {
-    private static final int SEEDS = 300;
+    private static final int FULL_SEEDS = 300;
+    private static final int SEEDS = Seeds.count(30, FULL_SEEDS);
+    private static final long LAST_REPEATED_SEED = Seeds.count(3, Integer.MAX_VALUE);
     /** Seeds that have failed once. */
     private static final long[] KEPT_SEEDS = {42, 54, 129, 1443, 5921};
 
@@ -25,9 +27,11 @@ class RaftSimulationTest
         final LongStream seeds = LongStream.concat(
             Seeds.all(SEEDS), Seeds.isReplay() ? LongStream.empty() : LongStream.of(KEPT_SEEDS)).distinct();
         final Occurrences occurrences = SeedRunner.run(
-            RaftSimulationTest.class, seeds, (seed) -> Seeds.isReplay() ? new RaftRun(seed) : new Twice(seed));
+            RaftSimulationTest.class,
+            seeds,
+            (seed) -> Seeds.isReplay() || seed > LAST_REPEATED_SEED ? new RaftRun(seed) : new Twice(seed));
 
-        if (occurrences.runCount() >= SEEDS)
+        if (occurrences.runCount() >= FULL_SEEDS)
         {
             final Set<TraceKind> kinds = EnumSet.range(TraceKind.READ_BESIDE_MASTER, TraceKind.LINEARIZABLE_READ);
             kinds.addAll(EnumSet.range(TraceKind.SLAVE_COPYING, TraceKind.SLAVE_REPAIRED));

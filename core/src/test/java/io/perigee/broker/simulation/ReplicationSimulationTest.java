@@ -14,7 +14,8 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 class ReplicationSimulationTest
 {
-    private static final int SEEDS = 100;
+    private static final int FULL_SEEDS = 100;
+    private static final int SEEDS = Seeds.count(25, FULL_SEEDS);
 
     @Test
     void shouldKeepItsPromisesUnderFaults()
@@ -22,7 +23,7 @@ class ReplicationSimulationTest
         final Occurrences occurrences =
             SeedRunner.run(ReplicationSimulationTest.class, Seeds.all(SEEDS), ReplicationRun::new);
 
-        if (occurrences.runCount() >= SEEDS)
+        if (occurrences.runCount() >= FULL_SEEDS)
         {
             final Set<TraceKind> kinds = EnumSet.range(TraceKind.SLAVE_COPYING, TraceKind.DISK_REPLACED);
             kinds.addAll(EnumSet.range(TraceKind.BROKER_STARTED, TraceKind.BROKER_DIED_IN_STORAGE));

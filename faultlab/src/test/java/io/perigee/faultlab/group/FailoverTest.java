@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
+@Tag("long")
 @Timeout(180)
 class FailoverTest
 {

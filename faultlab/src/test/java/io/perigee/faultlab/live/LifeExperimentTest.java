@@ -41,6 +41,7 @@ class LifeExperimentTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeClientsDuringHostileDatagrams() throws Exception
     {
         final ExperimentRun run = new ExperimentRun(SEED, 0);
@@ -54,6 +55,7 @@ class LifeExperimentTest
     }
 
     @Test
+    @Tag("long")
     void shouldFindMessagesThatAsyncFlushLoses()
     {
         assumeTrue(null == LoopImage.missing(List.of("ext4")) && null == LoopImage.missingForPowerOff());
