@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetMessageId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
+import static io.perigee.client.common.MQAdminMethods.storedMessage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -96,6 +98,28 @@ class AdminSearchTest
         assertCode(ErrorCode.MESSAGE_NOT_FOUND, () -> admin.messageAt(new InetSocketAddress("127.0.0.1", 1), 1200));
         search.refusals.add(ErrorCode.MESSAGE_NOT_FOUND);
         assertCode(ErrorCode.MESSAGE_NOT_FOUND, () -> admin.messageAt(1208));
+    }
+
+    @Test
+    void shouldGetOnlyTheMessageThatAnIdWasMadeFor()
+    {
+        locate(1);
+        final long bornMs = admin.messageAt(1200).record().bornTimestampMs();
+
+        assertEquals("order-1 customer", storedMessage(admin, OffsetMessageId.of("b0", bornMs, 1200)).keys());
+        assertCode(ErrorCode.MESSAGE_NOT_FOUND, () -> storedMessage(admin, OffsetMessageId.of("b1", bornMs, 1200)));
+        assertCode(ErrorCode.MESSAGE_NOT_FOUND, () -> storedMessage(admin, OffsetMessageId.of("b0", bornMs - 1, 1200)));
+    }
+
+    @Test
+    void shouldNotWaitForASilentBrokerWithTheIdOfAnother()
+    {
+        final Fixture silent = new Fixture();
+        silent.broker.silent(true);
+        try (Admin named = silent.client().admin("b0"))
+        {
+            assertCode(ErrorCode.MESSAGE_NOT_FOUND, () -> storedMessage(named, OffsetMessageId.of("b1", 0, 1200)));
+        }
     }
 
     @Test

@@ -71,6 +71,17 @@ class AdminTest
     }
 
     @Test
+    void shouldNotSendAChangeAfterItsCallHasFailed()
+    {
+        Thread.currentThread().interrupt();
+        assertThrows(PerigeeException.class, () -> admin.deleteTopic("orders"));
+        assertTrue(Thread.interrupted());
+
+        admin.createTopic("refunds", 1);
+        assertEquals(List.of("orders", "refunds"), admin.listTopics().stream().map(TopicInfo::name).toList());
+    }
+
+    @Test
     void shouldListBrokers()
     {
         fixture.datagrams.brokerCount(3);

@@ -22,10 +22,8 @@ import io.perigee.client.session.Deadline;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
-import io.perigee.protocol.OffsetMessageId;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
-import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -35,7 +33,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 import static io.perigee.client.ClientContext.ADMIN_TOKEN;
 import static io.perigee.client.admin.PendingRequest.check;
@@ -47,16 +44,14 @@ import static io.perigee.client.admin.PendingRequest.check;
 public final class BrokerAdmin implements Admin, ConnectionHandler
 {
     private static final int FRAME_LIMIT = 16;
-    private static final Duration SEARCH_PAUSE = Duration.ofMillis(20);
 
     private final ClientContext context;
-    private final String brokerName;
-    private final Function<Subscription, Subscriber> subscribers;
     private final Connection connection;
     private final BrokerSession session;
     private final AdminProxy requests;
     private final PendingRequests pending;
     private final GroupRequests groups;
+    private final MessageSearches searches;
     private Duration timeout = TIMEOUT_DEFAULT;
     private boolean isTokenDue;
     private boolean isClosed;
@@ -72,13 +67,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final Function<Subscription, Subscriber> subscribers)
     {
         this.context = context;
-        this.brokerName = brokerName;
-        this.subscribers = subscribers;
         this.connection = new Connection(context, "", brokerName, brokerId, this);
         this.session = connection.session();
         this.requests = new AdminProxy(session);
         this.pending = new PendingRequests(session);
-        this.groups = new GroupRequests(requests, (writer) -> awaitDone(add(writer)));
+        this.groups = new GroupRequests(requests, this::send);
+        this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
     }
 
     @Override
@@ -178,7 +172,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public Backlog backlog(final int topicId, final int queueId, final long queueOffset)
     {
-        final PendingRequest measured = search(() -> requests.backlog(topicId, queueId, queueOffset));
+        final PendingRequest measured = searches.search(() -> requests.backlog(topicId, queueId, queueOffset));
         return check(measured, "topic id " + topicId + ", queue " + queueId).backlog();
     }
 
@@ -241,7 +235,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public List<StageLatency> stageLatencies()
     {
-        return LatencyRequests.collect(requests, (writer) -> awaitDone(add(writer)));
+        return LatencyRequests.collect(requests, this::send);
     }
 
     @Override
@@ -266,7 +260,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final LongSupplier search =
             requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
 
-        return find(topic, search, (message) -> message.hasKey(key));
+        return searches.find(topic, search, (message) -> message.hasKey(key));
     }
 
     @Override
@@ -276,51 +270,26 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final LongSupplier search = requests.keySearch(
             RequestProxy.SEARCH_UNIQUE_ID, topicId, uniqueId, MAX_FOUND, Long.MIN_VALUE, Long.MAX_VALUE);
 
-        return find(topic, search, (message) -> uniqueId.equals(message.uniqueId()));
+        return searches.find(topic, search, (message) -> uniqueId.equals(message.uniqueId()));
     }
 
     @Override
     public StoredMessage messageAt(final InetSocketAddress address, final long position)
     {
-        if (OffsetMessageId.namesLog(address))
-        {
-            final StoredMessage message =
-                brokerName.isEmpty() || OffsetMessageId.mayBeAt(address, brokerName) ? messageAt(position) : null;
-            if (null == message ||
-                !OffsetMessageId.matches(address, message.broker().name(), message.record().bornTimestampMs()))
-            {
-                throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, "position " + position + " of another log");
-            }
-            return message;
-        }
-
-        final String detail = "position " + position + " of the broker at " + address;
-        final PendingRequest found = search(() -> requests.messageAt(position));
-        final BrokerAddress known = connection.broker().address();
-        final InetSocketAddress knownAddress = new InetSocketAddress(known.host(), known.requestPort());
-        final boolean isOfThisBroker = address.getPort() == known.requestPort() &&
-            (knownAddress.isUnresolved() || knownAddress.getAddress().equals(address.getAddress()));
-        if (!isOfThisBroker)
-        {
-            throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND,
-                detail + ", and this one is at " + known.host() + ":" + known.requestPort());
-        }
-
-        return fetch(check(found, detail).locations().get(0), detail);
+        return searches.at(address, position);
     }
 
     @Override
     public StoredMessage messageAt(final long position)
     {
-        final String detail = "position " + position;
-        return fetch(check(search(() -> requests.messageAt(position)), detail).locations().get(0), detail);
+        return searches.at(position);
     }
 
     @Override
     public MessageLocation searchOffset(final String topic, final int queueId, final long timestampMs)
     {
         final int topicId = describeTopic(topic).topicId();
-        final PendingRequest found = search(() -> requests.offsetByTime(topicId, queueId, timestampMs));
+        final PendingRequest found = searches.search(() -> requests.offsetByTime(topicId, queueId, timestampMs));
         return check(found, topic + "/" + queueId).locations().get(0);
     }
 
@@ -407,6 +376,17 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         return pending.onFrame(templateId, buffer, offset);
     }
 
+    Duration timeout()
+    {
+        return timeout;
+    }
+
+    /** Send a request, and wait for its answer. */
+    PendingRequest send(final LongSupplier writer)
+    {
+        return awaitDone(add(writer));
+    }
+
     private int alterBroker(final int permission)
     {
         return await(add(() -> requests.brokerAlter(permission)), "").brokerPermission();
@@ -415,52 +395,6 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private PendingRequest requestOffset(final int topicId, final int queueId, final int groupId, final int kind)
     {
         return add(() -> requests.offsetQuery(topicId, queueId, groupId, kind));
-    }
-
-    private FoundMessages find(
-        final String topic, final LongSupplier search, final Predicate<StoredMessage> predicate)
-    {
-        final PendingRequest found = check(search(search), topic);
-        final MessageFetch fetch = fetch(topic, found.locations());
-        final List<StoredMessage> messages = fetch.get(timeout);
-        return new FoundMessages(messages.stream().filter(predicate).toList(), found.isCut() || fetch.isCut());
-    }
-
-    /** Search until the broker is able to, or the timeout is over. */
-    private PendingRequest search(final LongSupplier writer)
-    {
-        final Deadline deadline = new Deadline(context, timeout);
-        PendingRequest request = awaitDone(add(writer));
-        while (!deadline.isOver() &&
-            (ErrorCode.SEARCH_BUSY == request.status() || ErrorCode.INDEX_NOT_READY == request.status()))
-        {
-            final Deadline pause = new Deadline(context, SEARCH_PAUSE);
-            while (!pause.isOver())
-            {
-                pause.idle(poll());
-            }
-            request = awaitDone(add(writer));
-        }
-
-        return request;
-    }
-
-    private MessageFetch fetch(final String topic, final List<MessageLocation> locations)
-    {
-        final String name = connection.broker().name();
-        return new MessageFetch(
-            context, (subscription) -> subscribers.apply(subscription.broker(name)), topic, locations);
-    }
-
-    private StoredMessage fetch(final MessageLocation location, final String detail)
-    {
-        final String topic = await(add(() -> requests.topicDescribe("", location.topicId())), detail).topic().name();
-        final List<StoredMessage> messages = fetch(topic, List.of(location)).get(timeout);
-        if (messages.isEmpty())
-        {
-            throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, detail);
-        }
-        return messages.get(0);
     }
 
     private PendingRequest add(final LongSupplier writer)
@@ -481,14 +415,22 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         }
         final Deadline deadline = new Deadline(context, timeout);
         connection.clearFault();
-        while (!request.isDone())
+        try
         {
-            final int workCount = poll();
-            if (!request.isDone())
+            while (!request.isDone())
             {
-                deadline.check(connection.fault(), connection.explanation());
-                deadline.idle(workCount);
+                final int workCount = poll();
+                if (!request.isDone())
+                {
+                    deadline.check(connection.fault(), connection.explanation());
+                    deadline.idle(workCount);
+                }
             }
+        }
+        finally
+        {
+            // A change that has failed for its caller must not be written by a later call.
+            pending.remove(request);
         }
 
         return request;

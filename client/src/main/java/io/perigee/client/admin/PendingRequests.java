@@ -68,6 +68,12 @@ final class PendingRequests
         pending.forEach(PendingRequest::onSessionEnded);
     }
 
+    /** The request is not written any more, and its answer is ignored. */
+    void remove(final PendingRequest request)
+    {
+        pending.remove(request);
+    }
+
     void clear()
     {
         pending.clear();
