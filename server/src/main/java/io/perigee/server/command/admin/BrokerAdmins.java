@@ -12,7 +12,9 @@ import io.perigee.server.terminal.SimilarNames;
 import io.perigee.server.terminal.Terminal;
 import org.agrona.CloseHelper;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,13 +22,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Sends requests to several brokers, one after the other. A broker that does not answer gets no further requests, and
- * neither does one without the topic.
+ * Sends requests to several brokers, one after the other. A broker that fails or does not answer does not stop the
+ * others. It gets no further requests, and neither does one without the topic.
  */
 public final class BrokerAdmins implements AutoCloseable
 {
@@ -34,6 +37,7 @@ public final class BrokerAdmins implements AutoCloseable
 
     private final Map<String, Admin> admins = new TreeMap<>();
     private final Set<String> silent = new TreeSet<>();
+    private final TreeMap<String, PerigeeException> failed = new TreeMap<>();
 
     public BrokerAdmins(final Collection<String> names, final Function<String, Admin> connector)
     {
@@ -157,6 +161,15 @@ public final class BrokerAdmins implements AutoCloseable
         return silent;
     }
 
+    /** One sentence for each error that brokers have answered with. */
+    public List<String> errors()
+    {
+        final Map<String, List<String>> byError = failed.keySet().stream().collect(
+            Collectors.groupingBy((name) -> failed.get(name).getMessage(), LinkedHashMap::new, Collectors.toList()));
+        return byError.entrySet().stream().map((error) -> subject(error.getValue()) + " failed: " + error.getKey())
+            .toList();
+    }
+
     /** Send further requests to this broker only. */
     public void retain(final String name)
     {
@@ -174,10 +187,16 @@ public final class BrokerAdmins implements AutoCloseable
     /**
      * Send requests to each broker.
      *
-     * @return the results by broker, without brokers that did not answer or do not have the topic, group or message.
-     * @throws RuntimeException if there is no result, or for any other error.
+     * @return the results by broker, without brokers that failed or do not have the topic, group or message.
+     * @throws RuntimeException if there is no result, or the thread is interrupted.
      */
     public <T> Map<String, T> request(final Function<Admin, T> requests)
+    {
+        return requestNamed((name, admin) -> requests.apply(admin));
+    }
+
+    /** The same for requests that need the name of the broker. */
+    public <T> Map<String, T> requestNamed(final BiFunction<String, Admin, T> requests)
     {
         final Map<String, T> results = new TreeMap<>();
         PerigeeException failure = null;
@@ -186,9 +205,9 @@ public final class BrokerAdmins implements AutoCloseable
         {
             try
             {
-                if (!silent.contains(name))
+                if (!silent.contains(name) && !failed.containsKey(name))
                 {
-                    results.put(name, requests.apply(admins.get(name)));
+                    results.put(name, requests.apply(name, admins.get(name)));
                 }
             }
             catch (final PerigeeException ex)
@@ -200,8 +219,8 @@ public final class BrokerAdmins implements AutoCloseable
 
         if (results.isEmpty() && count > 0)
         {
-            throw silent.isEmpty() || 1 == count ? failure :
-                new CommandException(ErrorCode.BROKER_UNREACHABLE, silence());
+            final boolean isCommon = haveAllAnswered() || 1 == count || count == failed.size() && 1 == errors().size();
+            throw null != failure && isCommon ? failure : new CommandException(code(), faults());
         }
         return results;
     }
@@ -213,27 +232,27 @@ public final class BrokerAdmins implements AutoCloseable
     }
 
     /**
-     * Fail if a broker did not answer.
+     * Fail if a broker failed or did not answer.
      *
      * @param result at the other brokers, as the start of a sentence.
      */
     public void checkAllAnswered(final String result)
     {
-        if (!silent.isEmpty())
+        if (!haveAllAnswered())
         {
-            throw new CommandException(ErrorCode.BROKER_UNREACHABLE, result + ", but " + silence(),
-                "Run the command again when all brokers run.");
+            throw new CommandException(code(), result + ", but " + faults(),
+                failed.isEmpty() ? "Run the command again when all brokers run." : code().hint());
         }
     }
 
-    /** Report brokers that did not answer, and return the exit code. */
+    /** Report brokers that failed or did not answer, and return the exit code. */
     public int report(final Terminal terminal)
     {
-        if (silent.isEmpty())
+        if (haveAllAnswered())
         {
             return ExitCode.OK;
         }
-        terminal.err().println(silence());
+        terminal.err().println(faults());
         return ExitCode.PARTIAL;
     }
 
@@ -245,6 +264,10 @@ public final class BrokerAdmins implements AutoCloseable
 
     private void onFailure(final String name, final PerigeeException failure)
     {
+        if (Thread.currentThread().isInterrupted())
+        {
+            throw failure;
+        }
         switch (failure.code())
         {
             case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER, NOT_LEADER -> silent.add(name);
@@ -252,12 +275,32 @@ public final class BrokerAdmins implements AutoCloseable
             {
             }
             case TOPIC_NOT_FOUND -> admins.remove(name).close();
-            default -> throw failure;
+            default -> failed.put(name, failure);
         }
     }
 
-    private String silence()
+    private boolean haveAllAnswered()
     {
-        return (1 == silent.size() ? "broker " : "brokers ") + String.join(", ", silent) + " did not answer";
+        return silent.isEmpty() && failed.isEmpty();
+    }
+
+    private ErrorCode code()
+    {
+        return failed.isEmpty() ? ErrorCode.BROKER_UNREACHABLE : failed.firstEntry().getValue().code();
+    }
+
+    private String faults()
+    {
+        final List<String> faults = new ArrayList<>(errors());
+        if (!silent.isEmpty())
+        {
+            faults.add(subject(silent) + " did not answer");
+        }
+        return String.join("; ", faults);
+    }
+
+    private static String subject(final Collection<String> names)
+    {
+        return (1 == names.size() ? "broker " : "brokers ") + String.join(", ", names);
     }
 }

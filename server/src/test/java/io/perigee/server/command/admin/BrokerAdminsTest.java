@@ -89,13 +89,44 @@ class BrokerAdminsTest
     }
 
     @Test
-    void shouldFailForOtherErrors()
+    void shouldGoOnAfterTheErrorOfABrokerAndNameIt()
     {
-        results.put("b1", ErrorCode.OK);
-        results.put("b2", ErrorCode.TOPIC_EXISTS);
+        results.put("b1", ErrorCode.CORRUPT);
+        results.put("b2", ErrorCode.OK);
+        results.put("b3", ErrorCode.BROKER_UNREACHABLE);
+        final BrokerAdmins brokers = brokers();
+        final String faults = "broker b1 failed: " + ErrorCode.CORRUPT.sentence() + "; broker b3 did not answer";
+
+        assertEquals(Set.of("b2"), describe(brokers));
+        assertEquals(Set.of("b2"), describe(brokers));
+        assertEquals(List.of("b1", "b2", "b3", "b2"), requests);
+        assertEquals(ExitCode.PARTIAL, report(brokers));
+        assertEquals(faults + System.lineSeparator(), err.toString());
+        final CommandException failure = assertThrows(CommandException.class, () -> brokers.checkAllAnswered("done"));
+        assertEquals("done, but " + faults, failure.getMessage());
+        assertEquals(ErrorCode.CORRUPT, failure.code());
+    }
+
+    @Test
+    void shouldNotReportAMissingGroupIfItsBrokerHasFailed()
+    {
+        results.put("b1", ErrorCode.NOT_AUTHORIZED);
+        results.put("b2", ErrorCode.GROUP_NOT_FOUND);
 
         assertEquals(
-            ErrorCode.TOPIC_EXISTS, assertThrows(PerigeeException.class, () -> describe(brokers())).code());
+            ErrorCode.NOT_AUTHORIZED, assertThrows(CommandException.class, () -> describe(brokers())).code());
+    }
+
+    @Test
+    void shouldStopAtAnInterrupt()
+    {
+        results.put("b1", ErrorCode.BROKER_UNREACHABLE);
+        results.put("b2", ErrorCode.OK);
+        Thread.currentThread().interrupt();
+
+        assertThrows(PerigeeException.class, () -> describe(brokers()));
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of("b1"), requests);
     }
 
     @Test
