@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,6 +37,16 @@ import java.util.function.UnaryOperator;
  */
 public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
 {
+    private Supplier<ClientContext> contextSource = () -> new ClientContext().transportLauncher(SharedTransport::lease);
+
+    /**
+     * Set where the context of this client comes from, before the start. For tests with their own network or clocks.
+     */
+    public final void contextSource(final Supplier<ClientContext> source)
+    {
+        contextSource = source;
+    }
+
     @Override
     public void createTopic(
         final String key,
@@ -160,7 +171,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * Get the message of an offset message id.
      *
-     * @param offsetMsgId broker address and log position, in hexadecimal.
+     * @param offsetMsgId log and position, in hexadecimal.
      * @throws PerigeeException if the id is not valid, there is no such message (any more), or no answer.
      */
     public static StoredMessage storedMessage(final Admin admin, final String offsetMsgId)
@@ -220,21 +231,13 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
-            return PerigeeClient.connect(settings.apply(newContext())
+            return PerigeeClient.connect(settings.apply(contextSource.get())
                 .nameServers(nameServers).clientId(buildMQClientId()));
         }
         catch (final PerigeeException ex)
         {
             throw failure(ex);
         }
-    }
-
-    /**
-     * The context of a client, before its settings. A simulation overrides this with its own network and clocks.
-     */
-    protected ClientContext newContext()
-    {
-        return new ClientContext().transportLauncher(SharedTransport::lease);
     }
 
     /**

@@ -45,6 +45,7 @@ public final class SessionHandshake
     private boolean isStandby;
     private long timeoutNs;
     private int maxInFlight;
+    private int brokerMaxInFlight;
     private int maxMessageLengthBytes;
     private int maxAttributesLengthBytes;
     private ErrorCode previousEnd = ErrorCode.OK;
@@ -192,6 +193,12 @@ public final class SessionHandshake
         return maxInFlight;
     }
 
+    /** The broker's own limit, whatever this client's is; on the delivery lane that of pulls. */
+    public int brokerMaxInFlight()
+    {
+        return brokerMaxInFlight;
+    }
+
     public int maxMessageLengthBytes()
     {
         return maxMessageLengthBytes;
@@ -246,6 +253,7 @@ public final class SessionHandshake
         memberCount = other.memberCount;
         traceInterval = other.traceInterval;
         maxInFlight = other.maxInFlight;
+        brokerMaxInFlight = other.brokerMaxInFlight;
         maxMessageLengthBytes = other.maxMessageLengthBytes;
         maxAttributesLengthBytes = other.maxAttributesLengthBytes;
         timeoutNs = other.timeoutNs;
@@ -265,7 +273,8 @@ public final class SessionHandshake
         memberCount = Math.max(0, replyDecoder.memberCount());
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
-        maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), Math.max(1, replyDecoder.maxInFlight()));
+        brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
+        maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));
         previousEnd = ErrorCode.of(replyDecoder.previousStatus());
