@@ -2,7 +2,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="11"
+                   version="12"
                    semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
@@ -351,6 +351,8 @@
     <field name="groupId" id="5" type="int32"/>
     <field name="groupCount" id="6" type="int32" description="Highest id of a group"/>
     <field name="rowCount" id="7" type="int32" description="Rows of all frames"/>
+    <field name="waitingRetries" id="17" type="int64" sinceVersion="12" description="Messages that wait for the time of their retry"/>
+    <field name="deadLetters" id="18" type="int64" sinceVersion="12" description="Messages of the group's dead-letter topic from the group's offset in that topic on"/>
     <group name="rows" id="8" dimensionType="groupSizeEncoding">
       <field name="queueOffset" id="9" type="int64" description="That the group has committed; -1: none. Of a rebalance: when it was, in ms since 1970"/>
       <field name="topicId" id="10" type="int32" description="0 for a member, -1 for a rebalance"/>
@@ -453,6 +455,7 @@
     <field name="firstBroker" id="16" type="int32" sinceVersion="2" description="As the question says"/>
     <field name="tableVersion" id="17" type="int64" sinceVersion="2" description="Another one in each page: begin again"/>
     <field name="brokerCount" id="18" type="int32" sinceVersion="2" description="Brokers of all pages"/>
+    <field name="partial" id="31" type="int32" sinceVersion="12" description="1: brokers may be missing, because the NameServer has just started or the topic is being created"/>
     <group name="brokers" id="3" dimensionType="groupSizeEncoding">
       <field name="bootIdHigh" id="4" type="int64"/>
       <field name="bootIdLow" id="5" type="int64"/>
@@ -487,6 +490,9 @@
     <field name="lineage" id="22" type="int64" sinceVersion="9" description="Equal for logs that promotions have made from one log"/>
     <field name="epoch" id="23" type="int64" sinceVersion="9" description="Of the last promotion; higher for later ones"/>
     <field name="leaderTerm" id="30" type="int64" sinceVersion="10" description="Last term in which this member of a Raft group has led, or 0; -1 for other brokers"/>
+    <field name="beatIntervalMs" id="31" type="int32" sinceVersion="12" description="Time between two beats of this broker"/>
+    <field name="lastBrokerCount" id="32" type="int32" sinceVersion="12" description="As in the last RegisterReply from this NameServer; 0 before the first"/>
+    <field name="lastBeatIntervalMs" id="33" type="int32" sinceVersion="12" description="As in the last RegisterReply from this NameServer; 0 before the first"/>
     <group name="topics" id="11" dimensionType="groupSizeEncoding">
       <field name="topicId" id="12" type="int32"/>
       <field name="readQueueCount" id="13" type="int32"/>
@@ -510,6 +516,8 @@
     <field name="correlationId" id="1" type="int64"/>
     <field name="status" id="2" type="int32"/>
     <field name="topicsHeld" id="3" type="int32" description="Topics of this version that the NameServer holds so far"/>
+    <field name="brokerCount" id="4" type="int32" sinceVersion="12" description="Brokers that the NameServer has or awaits"/>
+    <field name="beatIntervalMs" id="5" type="int32" sinceVersion="12" description="The longest of these brokers"/>
   </sbe:message>
 
   <sbe:message name="IdentityQuery" id="65" sinceVersion="4" description="A NameServer asks a registered broker whether it is still there">
@@ -612,6 +620,11 @@
     <field name="role" id="9" type="int32" description="0 master, 1 slave, 2 mirror"/>
     <field name="requiredSlaves" id="10" type="int32" description="Of a master"/>
     <field name="peerCount" id="11" type="int32" description="Slaves that a master counts; 1 for a slave that follows its master"/>
+    <field name="logLengthBytes" id="12" type="int64" sinceVersion="12" description="From the start of the log to its end"/>
+    <field name="diskUsedBytes" id="13" type="int64" sinceVersion="12" description="Of the file system of the log"/>
+    <field name="diskFreeBytes" id="14" type="int64" sinceVersion="12" description="That the broker can still use there"/>
+    <field name="retentionTimeMs" id="15" type="int64" sinceVersion="12" description="Time for which messages are kept; 0 for no bound"/>
+    <field name="retentionLengthBytes" id="16" type="int64" sinceVersion="12" description="Longest log; 0 for no bound"/>
   </sbe:message>
 
   <!-- Raft. -->

@@ -33,6 +33,9 @@ public enum ErrorCode
     MEASUREMENT_FAILED(9, "the measurement failed", "Nothing was measured. The message names the reason."),
     /** A command could not write its standard output. */
     OUTPUT_FAILED(10, "the output cannot be written", "It is incomplete. Make room, or write it elsewhere."),
+    /** A library is missing, or has a version that does not work. */
+    LIBRARY_UNSUPPORTED(11, "a library is missing or has an unsupported version",
+        "Correct the dependency that the message names."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",
@@ -88,6 +91,10 @@ public enum ErrorCode
     QUEUE_TAKEN(1021, "another member of the group owns the queue", "Wait until it has released the queue."),
     /** A group that has members cannot be deleted. */
     GROUP_IN_USE(1022, "the consumer group has members", "Stop them first."),
+    /** A route may lack brokers. */
+    ROUTE_INCOMPLETE(1023, "the NameServer does not have all brokers yet",
+        "It has just started, or the topic is being created. Try again: brokers register within their " +
+        "perigee.registration.beat.interval."),
 
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than the limit of 4 MiB (maxMessageLengthBytes)",
@@ -160,6 +167,9 @@ public enum ErrorCode
     /** The file system does not support the guarantees. */
     FILE_SYSTEM_UNSUPPORTED(3007, "the file system does not support the guarantees of the broker",
         "Choose a directory on ext4 or xfs."),
+    /** The limit of open files is too low for a start. */
+    TOO_FEW_OPEN_FILES(3008, "the process may not open enough files",
+        "Raise ulimit -n (systemd: LimitNOFILE), and start the broker again."),
 
     /** Shared memory is too small. */
     SHARED_MEMORY_TOO_SMALL(4001, "there is too little shared memory",

@@ -126,6 +126,11 @@ public final class FrameGuard
         texts(IdentityReplyDecoder.TEMPLATE_ID, IdentityReplyDecoder.BLOCK_LENGTH, 0);
         texts(ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, 1);
 
+        grown(12, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.waitingRetriesEncodingOffset());
+        grown(12, ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.logLengthBytesEncodingOffset());
+        grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());
+        grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
+        grown(12, RegisterReplyDecoder.TEMPLATE_ID, RegisterReplyDecoder.brokerCountEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());
