@@ -191,6 +191,7 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="memberId" id="4" type="int64" sinceVersion="6" description="Random, the same at all brokers; 0 for an only member, which owns all queues"/>
     <field name="subscriptionHash" id="5" type="int64" sinceVersion="6" description="Of the topics, tags and strategy, which all members must share"/>
+    <field name="tagsHash" id="6" type="int64" sinceVersion="12" description="Of the names of the tags, more than 0: subscriptionHash has only their hash codes"/>
     <data name="groupName" id="3" type="text"/>
   </sbe:message>
 
@@ -363,6 +364,29 @@
       <data name="clientId" id="12" type="text" description="Of the member or owner; reason of a rebalance"/>
     </group>
     <data name="groupName" id="13" type="text"/>
+  </sbe:message>
+
+  <sbe:message name="GroupStart" id="54" sinceVersion="12" description="Reads or stores the time from which a group consumes a topic; answered by GroupStartReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="argument" id="3" type="int64" description="Actions 1 and 2: the start, as a store time of this broker. Action 3: a queue offset"/>
+    <field name="action" id="4" type="int32" description="0 read; 1 store; 2 store, and all members start again at the committed offsets; 3 move the group back in a queue"/>
+    <field name="groupId" id="5" type="int32" description="0 reads only the clock"/>
+    <field name="topicId" id="6" type="int32"/>
+    <field name="queueId" id="7" type="int32" description="For action 3"/>
+    <field name="startId" id="8" type="int32" description="Actions 1 and 2: identity of the start, the same at all brokers; more than 0"/>
+    <field name="replacedId" id="9" type="int32" description="Actions 1 to 3 have no effect unless the stored start has this id; 0: none is stored"/>
+  </sbe:message>
+
+  <sbe:message name="GroupStartReply" id="55" sinceVersion="12">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="nowMs" id="4" type="int64" description="Store time that a message would have got"/>
+    <field name="startMs" id="5" type="int64" description="The stored start, as a store time"/>
+    <field name="startId" id="6" type="int32" description="0: no start is stored"/>
+    <field name="hasOffsets" id="7" type="int32" description="1: the group has committed an offset in the topic"/>
+    <field name="status" id="8" type="int32"/>
   </sbe:message>
 
   <sbe:message name="GroupDelete" id="53" sinceVersion="8" description="Deletes a group without members, with its offsets and retries; answered by GroupReply">

@@ -72,6 +72,8 @@ public final class FrameGuard
         texts(GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.BLOCK_LENGTH, 1);
         texts(GroupReplyDecoder.TEMPLATE_ID, GroupReplyDecoder.BLOCK_LENGTH, 0);
         texts(GroupDescribeDecoder.TEMPLATE_ID, GroupDescribeDecoder.BLOCK_LENGTH, 1);
+        texts(GroupStartDecoder.TEMPLATE_ID, GroupStartDecoder.BLOCK_LENGTH, 0);
+        texts(GroupStartReplyDecoder.TEMPLATE_ID, GroupStartReplyDecoder.BLOCK_LENGTH, 0);
         texts(GroupDeleteDecoder.TEMPLATE_ID, GroupDeleteDecoder.BLOCK_LENGTH, 1);
         texts(GroupPollDecoder.TEMPLATE_ID, GroupPollDecoder.BLOCK_LENGTH, 0);
         texts(GroupMembersDecoder.TEMPLATE_ID, GroupMembersDecoder.BLOCK_LENGTH, 0);
@@ -131,6 +133,7 @@ public final class FrameGuard
         grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());
         grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
         grown(12, RegisterReplyDecoder.TEMPLATE_ID, RegisterReplyDecoder.brokerCountEncodingOffset());
+        grown(12, GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.tagsHashEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());

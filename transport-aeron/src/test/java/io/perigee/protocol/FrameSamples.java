@@ -127,6 +127,8 @@ final class FrameSamples
         add(begin(new GroupJoinEncoder()).groupName("group"), new GroupJoinDecoder());
         add(begin(new GroupReplyEncoder()), new GroupReplyDecoder());
         add(begin(new GroupPollEncoder()), new GroupPollDecoder());
+        add(begin(new GroupStartEncoder()), new GroupStartDecoder());
+        add(begin(new GroupStartReplyEncoder()), new GroupStartReplyDecoder());
         add(begin(new GroupDeleteEncoder()).groupName("group"), new GroupDeleteDecoder());
         final GroupMembersEncoder members = begin(new GroupMembersEncoder());
         members.membersCount(2).next().clientId("one").next().clientId("two");
