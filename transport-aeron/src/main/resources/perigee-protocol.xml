@@ -156,6 +156,7 @@
     <field name="writeQueueCount" id="10" type="int32" sinceVersion="5" description="Queues that producers should send to"/>
     <field name="permission" id="11" type="int32" sinceVersion="5" description="Of the topic: 4 read, 2 write"/>
     <field name="brokerPermission" id="12" type="int32" sinceVersion="5" description="Of all topics of the broker: 4 read, 2 write"/>
+    <field name="reachedLimit" id="13" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
     <data name="topicName" id="8" type="text"/>
   </sbe:message>
 
@@ -203,6 +204,7 @@
     <field name="groupId" id="5" type="int32" description="0: there is no such group"/>
     <field name="status" id="6" type="int32"/>
     <field name="hasLeases" id="7" type="int32" sinceVersion="6" description="1: the member owns the queues that it has a lease of; 0: all"/>
+    <field name="reachedLimit" id="8" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="GroupPoll" id="36" sinceVersion="6" description="Renews the leases of a member; answered by GroupReply">
@@ -244,6 +246,7 @@
     <field name="status" id="7" type="int32"/>
     <field name="wasTaken" id="8" type="int32" description="1: another member had the queue after the lease that was named"/>
     <field name="retryMs" id="9" type="int32" description="For QUEUE_TAKEN: when the lease of a lost owner ends; 0 if the owner is connected"/>
+    <field name="reachedLimit" id="10" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="OffsetCommit" id="25" description="Next offset that the group will consume from a queue">
@@ -275,6 +278,7 @@
     <field name="queueOffset" id="4" type="int64" description="-1: none"/>
     <field name="status" id="5" type="int32"/>
     <field name="resetEpoch" id="6" type="int32" sinceVersion="4" description="How often the group's offset in this queue was reset"/>
+    <field name="reachedLimit" id="7" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="SendBack" id="52" sinceVersion="7" description="A member has failed on a message, and its group is to get it again later; answered by OffsetReply when that is stored">
@@ -649,6 +653,7 @@
     <field name="diskFreeBytes" id="14" type="int64" sinceVersion="12" description="That the broker can still use there"/>
     <field name="retentionTimeMs" id="15" type="int64" sinceVersion="12" description="Time for which messages are kept; 0 for no bound"/>
     <field name="retentionLengthBytes" id="16" type="int64" sinceVersion="12" description="Longest log; 0 for no bound"/>
+    <field name="obstacles" id="17" type="int32" sinceVersion="12" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions"/>
   </sbe:message>
 
   <!-- Raft. -->
@@ -674,6 +679,8 @@
     <field name="recoveryId" id="8" type="int64" description="Not 0 from a recovering member, and in the heartbeat that ends its recovery"/>
     <field name="kind" id="9" type="int32" description="0 pre-vote, 1 its grant, 2 vote, 3 vote after a transfer, 4 their grant, 5 heartbeat, 6 its reply, 7 transfer, 8 newer term"/>
     <field name="checksum" id="10" type="int64" description="Of the fields between the sequence and this one"/>
+    <field name="limitPosition" id="11" type="int64" sinceVersion="12" description="Up to where the sender has disk space for messages"/>
+    <field name="unfit" id="12" type="int32" sinceVersion="12" description="1: the sender could not accept messages as the leader"/>
   </sbe:message>
 
   <sbe:message name="LeaderNotice" id="92" sinceVersion="10" description="The broker leads now, and a standby session has become an ordinary one">
@@ -705,6 +712,7 @@
     <field name="recovering" id="11" type="int32" description="1 if it counts for no majority"/>
     <field name="level" id="12" type="int32" description="As in SendAck"/>
     <field name="formatVersion" id="13" type="int32" description="That the group uses"/>
+    <field name="obstacles" id="24" type="int32" sinceVersion="12" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>
       <field name="timestampMs" id="22" type="int64"/>

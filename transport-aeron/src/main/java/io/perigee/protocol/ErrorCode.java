@@ -97,8 +97,9 @@ public enum ErrorCode
         "perigee.registration.beat.interval."),
 
     /** The message is longer than the limit. */
-    MESSAGE_TOO_LARGE(2001, "the message is longer than the limit of 4 MiB (maxMessageLengthBytes)",
-        "Send less, or raise maxMessageLengthBytes on broker and client."),
+    MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",
+        "Send less, or raise perigee.broker.max.message.length (by default 4 MiB; keys and properties: " +
+        "perigee.broker.max.attributes.length) and the limit of the clients."),
     /** A frame is invalid. */
     FRAME_INVALID(2002, "a frame was not valid", "Use a client of the broker's protocol."),
     /** Client and broker have different protocol versions. */
@@ -106,11 +107,13 @@ public enum ErrorCode
     /** The session does not exist, or not any more. */
     SESSION_UNKNOWN(2004, "the session is not known", "Connect again."),
     /** The session was silent for too long. */
-    SESSION_EXPIRED(2005, "the session was silent for too long", "Connect again."),
+    SESSION_EXPIRED(2005, "the session was silent for too long",
+        "Poll more often, or raise perigee.broker.slow.client.timeout."),
     /** Frames of the session are missing. */
     SEQUENCE_GAP(2006, "frames of the session are missing", "Connect again."),
     /** The broker has reached its limit of sessions. */
-    TOO_MANY_SESSIONS(2007, "the broker has reached its limit of sessions", "Close clients, or raise maxSessions."),
+    TOO_MANY_SESSIONS(2007, "the broker has reached its limit of sessions",
+        "Close clients, or raise perigee.broker.max.sessions (by default 1000)."),
     /** It is not known whether a message was stored. */
     OUTCOME_UNKNOWN(2008, "it is not known whether the message was stored",
         "Send it again if a duplicate is harmless."),
@@ -121,7 +124,7 @@ public enum ErrorCode
     /** The request is invalid in the state of its session. */
     REQUEST_INVALID(2011, "the request is not valid", "Correct the request."),
     /** The broker has reached its limit of searches. */
-    SEARCH_BUSY(2012, "the broker has reached its limit of open searches", "Search again in a moment."),
+    SEARCH_BUSY(2012, "the broker has reached its limit of 16 open searches", "Search again in a moment."),
     /** The key index is not complete yet. */
     INDEX_NOT_READY(2013, "the broker is still rebuilding its key index", "Search again in a moment."),
     /** A later epoch of the producer has sent messages. */

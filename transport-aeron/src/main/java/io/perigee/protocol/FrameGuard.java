@@ -134,6 +134,12 @@ public final class FrameGuard
         grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
         grown(12, RegisterReplyDecoder.TEMPLATE_ID, RegisterReplyDecoder.brokerCountEncodingOffset());
         grown(12, GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.tagsHashEncodingOffset());
+        grown(12, TopicReplyDecoder.TEMPLATE_ID, TopicReplyDecoder.reachedLimitEncodingOffset());
+        grown(12, GroupReplyDecoder.TEMPLATE_ID, GroupReplyDecoder.reachedLimitEncodingOffset());
+        grown(12, LeaseReplyDecoder.TEMPLATE_ID, LeaseReplyDecoder.reachedLimitEncodingOffset());
+        grown(12, OffsetReplyDecoder.TEMPLATE_ID, OffsetReplyDecoder.reachedLimitEncodingOffset());
+        grown(12, MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.obstaclesEncodingOffset());
+        grown(12, PeerMessageDecoder.TEMPLATE_ID, PeerMessageDecoder.limitPositionEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());
