@@ -36,6 +36,9 @@ public enum ErrorCode
     /** A library is missing, or has a version that does not work. */
     LIBRARY_UNSUPPORTED(11, "a library is missing or has an unsupported version",
         "Correct the dependency that the message names."),
+    /** A call has ended early because its thread was interrupted. */
+    INTERRUPTED(12, "the calling thread was interrupted",
+        "The request may still take effect. Clear the interrupt flag before the next call."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",
