@@ -80,7 +80,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_SESSIONS = count(
         "perigee.broker.max.sessions", 1000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
     public static final Setting<Integer> MAX_PULLS = count(
-        "perigee.broker.max.pulls", 1024, 1, 1 << 20, "Queues that a client may read at once.");
+        "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.");
     public static final Setting<Integer> MAX_TOPICS = count(
         "perigee.broker.max.topics", 10_000, 1, 1 << 20, "Topics.");
     public static final Setting<Integer> MAX_QUEUES_PER_TOPIC = count(
@@ -94,7 +94,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         "Offsets of all groups, one for each queue that a group has read. Each takes 200 bytes of the heap.");
     public static final Setting<Integer> MAX_DELAYED_MESSAGES = count(
         "perigee.broker.max.delayed.messages", 100_000, 1, 1 << 24,
-        "Messages that may wait for a retry; one group can take half of the places. Each takes 400 bytes of the heap.");
+        "Retries that may wait; a group gets half of the places that others leave. Each takes 500 bytes of the heap.");
     public static final Setting<List<Long>> DELAY_LEVELS = durations(
         "perigee.broker.delay.levels",
         "1s 5s 10s 30s 60s 120s 180s 240s 300s 360s 420s 480s 540s 600s 1200s 1800s 1h 2h", "1ms", "24h",

@@ -35,6 +35,8 @@ public final class ReplicaState
     public volatile int leaderId;
     /** The last term in which this member has served as the leader. The sequencer. */
     public volatile long leaderTerm;
+    /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
+    public volatile int obstacles;
 
     /** Of a member of a Raft group, whose {@link Term} has its current role. */
     ReplicaState(final int memberId)

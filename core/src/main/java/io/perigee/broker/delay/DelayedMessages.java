@@ -1,7 +1,6 @@
 package io.perigee.broker.delay;
 
-import org.agrona.collections.Int2IntCounterMap;
-
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +23,7 @@ public final class DelayedMessages
     /** Those that were not taken. */
     private final TreeSet<DelayedMessage> waiting = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
-    private final Int2IntCounterMap countByTopic = new Int2IntCounterMap(0);
+    private volatile int[] countByTopic = {};
     private long lengthBytes;
 
     public int count()
@@ -32,9 +31,12 @@ public final class DelayedMessages
         return byPosition.size();
     }
 
+    /** Messages that wait for a topic. Any thread; others than the owner may read an older value. */
     public int count(final int topicId)
     {
-        return countByTopic.get(topicId);
+        final int[] counts = countByTopic;
+
+        return topicId < counts.length ? counts[topicId] : 0;
     }
 
     /** Length of all messages together. */
@@ -72,7 +74,11 @@ public final class DelayedMessages
         if (null == byPosition.put(message.position(), message))
         {
             lengthBytes += message.lengthBytes();
-            countByTopic.incrementAndGet(message.topicId());
+            if (message.topicId() >= countByTopic.length)
+            {
+                countByTopic = Arrays.copyOf(countByTopic, 2 * message.topicId() + 1);
+            }
+            countByTopic[message.topicId()]++;
         }
         sources.add(Source.of(message));
         waiting.add(message);
@@ -91,7 +97,7 @@ public final class DelayedMessages
             return position;
         }
         lengthBytes -= removed.lengthBytes();
-        countByTopic.decrementAndGet(removed.topicId());
+        countByTopic[removed.topicId()]--;
         waiting.remove(removed);
         sources.remove(Source.of(removed));
 

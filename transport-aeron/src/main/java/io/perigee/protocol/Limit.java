@@ -1,0 +1,65 @@
+package io.perigee.protocol;
+
+/**
+ * The limits of a broker that a reply can name. A reply has the status that older clients understand, and in its field
+ * {@code limit} the number and the value of the limit. Numbers start at 1 and follow the order of the constants.
+ */
+public enum Limit
+{
+    /** Topics of a broker, those of retries and dead letters included. */
+    TOPICS("perigee.broker.max.topics", "topics"),
+    /** Queues of all topics. */
+    QUEUES("perigee.broker.max.queues", "queues in all topics"),
+    /** Queues of one topic. */
+    QUEUES_PER_TOPIC("perigee.broker.max.queues.per.topic", "queues in one topic"),
+    /** Consumer groups. */
+    GROUPS("perigee.broker.max.groups", "consumer groups"),
+    /** Offsets of all groups. */
+    OFFSETS("perigee.broker.max.offsets", "offsets, one for each queue of each group"),
+    /** Messages that wait for a retry. */
+    DELAYED_MESSAGES("perigee.broker.max.delayed.messages",
+        "waiting retries, and one group half of those that the other groups leave");
+
+    /** The field of a reply that names no limit. */
+    public static final long NONE = 0;
+
+    private static final Limit[] VALUES = values();
+
+    private final String setting;
+    private final String counted;
+
+    Limit(final String setting, final String counted)
+    {
+        this.setting = setting;
+        this.counted = counted;
+    }
+
+    /** Name of the broker's setting. */
+    public String setting()
+    {
+        return setting;
+    }
+
+    /** The field of a reply that names this limit. */
+    public long field(final int value)
+    {
+        return (long)(ordinal() + 1) << Integer.SIZE | Integer.toUnsignedLong(value);
+    }
+
+    /**
+     * Describe the field of a reply, as the detail of an error.
+     *
+     * @return empty if it names no limit that this version supports; older brokers name none.
+     */
+    public static String describe(final long field)
+    {
+        final long number = field >> Integer.SIZE;
+        if (number < 1 || number > VALUES.length)
+        {
+            return "";
+        }
+        final Limit limit = VALUES[(int)number - 1];
+
+        return "it allows " + (int)field + " " + limit.counted + " (" + limit.setting + ")";
+    }
+}

@@ -1,0 +1,61 @@
+package io.perigee.protocol;
+
+import java.util.Arrays;
+import java.util.List;
+
+/** The reasons for which a running broker refuses sends. Frames have one bit for each, in this order. */
+public enum Obstacle
+{
+    /** Its own disk. */
+    DISK_FULL("disk full", "the disk has no room for more messages", ErrorCode.STORAGE_FULL),
+    /** The followers that a leader needs for a majority. */
+    MAJORITY_FULL("followers full", "too few members of the Raft group have room for more messages",
+        ErrorCode.STORAGE_FULL),
+    /** Requests wait, and nothing is appended or committed. */
+    STALLED("stalled", "the log makes no progress, because a disk hangs", ErrorCode.OK),
+    /** By an operator. */
+    DRAINED("drained", "the broker is drained until 'cluster resume'", ErrorCode.BROKER_DRAINED),
+    /** A master. */
+    LACKS_SLAVES("lacks slaves", "the required slaves are missing or too slow", ErrorCode.SLAVE_NOT_AVAILABLE),
+    /** Only further clients are refused. */
+    SESSIONS_FULL("sessions full", "further clients would exceed perigee.broker.max.sessions",
+        ErrorCode.TOO_MANY_SESSIONS);
+
+    private final String label;
+    private final String sentence;
+
+    Obstacle(final String label, final String reason, final ErrorCode code)
+    {
+        this.label = label;
+        this.sentence = label + ": " + reason + (ErrorCode.OK == code ? "" : " (" + code.label() + ")");
+    }
+
+    /** The obstacles of a field; none for that of an older broker. */
+    public static List<Obstacle> of(final int bits)
+    {
+        return Arrays.stream(values()).filter((obstacle) -> obstacle.isIn(bits)).toList();
+    }
+
+    /** Its bit if it is present, otherwise 0. */
+    public int bit(final boolean isPresent)
+    {
+        return isPresent ? 1 << ordinal() : 0;
+    }
+
+    public boolean isIn(final int bits)
+    {
+        return 0 != (bits & bit(true));
+    }
+
+    /** For the cell of a table. */
+    public String label()
+    {
+        return label;
+    }
+
+    /** The label, the reason, and the code that senders get. */
+    public String sentence()
+    {
+        return sentence;
+    }
+}
