@@ -329,7 +329,7 @@ class TestClient
     {
         final GroupJoinEncoder join = new GroupJoinEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence++).memberId(memberId).subscriptionHash(subscriptionHash)
-            .groupName(name);
+            .tagsHash(0).groupName(name);
         deliver(join.encodedLength());
     }
 

@@ -2,6 +2,7 @@ package io.perigee.broker.checkpoint;
 
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.metadata.Group;
+import io.perigee.broker.metadata.GroupStart;
 import io.perigee.broker.metadata.Lease;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Topic;
@@ -201,11 +202,18 @@ final class SnapshotDecoder
         final int groupId = buffer.getInt(row + SnapshotRows.LEASE_GROUP_OFFSET, LITTLE_ENDIAN);
         final int timeoutMs = buffer.getInt(row + SnapshotRows.LEASE_TIMEOUT_OFFSET, LITTLE_ENDIAN);
         check(null != queue && null != metadata.groups().byId(groupId) && timeoutMs >= 0);
-        queue.lease(new Lease(
-            groupId,
-            buffer.getLong(row + SnapshotRows.LEASE_GENERATION_OFFSET, LITTLE_ENDIAN),
-            buffer.getLong(row + SnapshotRows.LEASE_MEMBER_OFFSET, LITTLE_ENDIAN),
-            timeoutMs));
+        final long generation = buffer.getLong(row + SnapshotRows.LEASE_GENERATION_OFFSET, LITTLE_ENDIAN);
+        final long memberId = buffer.getLong(row + SnapshotRows.LEASE_MEMBER_OFFSET, LITTLE_ENDIAN);
+        if (generation >= 0)
+        {
+            queue.lease(new Lease(groupId, generation, memberId, timeoutMs));
+        }
+        else
+        {
+            check(timeoutMs > 0);
+            metadata.groups().byId(groupId)
+                .replaceStart(GroupStart.NONE, new GroupStart(topicId, timeoutMs, -1 - generation));
+        }
     }
 
     private void onProducer(final int epoch)

@@ -3,6 +3,7 @@ package io.perigee.broker.checkpoint;
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.metadata.CommittedOffset;
 import io.perigee.broker.metadata.Group;
+import io.perigee.broker.metadata.GroupStart;
 import io.perigee.broker.metadata.Lease;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Producer;
@@ -12,6 +13,7 @@ import io.perigee.protocol.Permission;
 import org.agrona.MutableDirectBuffer;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 
@@ -32,6 +34,7 @@ final class SnapshotEncoder
     private int id;
     private Producer producer;
     private Iterator<DelayedMessage> delayed;
+    private Iterator<GroupStart> starts;
     /** Next queue, offset or send of the topic, group or producer; -1 before the row of the topic or group. */
     private int entry;
     /** Next lease of the queue. */
@@ -90,6 +93,7 @@ final class SnapshotEncoder
                 case MEMBERS -> encodeMembers();
                 case TOPICS -> encodeTopics();
                 case GROUPS -> encodeGroups();
+                case STARTS -> encodeStart();
                 case LEASES -> encodeLease();
                 case PRODUCERS -> encodeProducer();
                 case DELAYED -> encodeDelayed();
@@ -144,10 +148,9 @@ final class SnapshotEncoder
     {
         if (id > metadata.groups().lastId())
         {
-            part = Part.LEASES;
-            id = 1;
-            entry = 0;
-            lease = 0;
+            part = Part.STARTS;
+            id = 0;
+            starts = Collections.emptyIterator();
             return true;
         }
 
@@ -169,6 +172,29 @@ final class SnapshotEncoder
         if (entry == group.offsets().size())
         {
             next();
+        }
+
+        return true;
+    }
+
+    private boolean encodeStart()
+    {
+        if (starts.hasNext())
+        {
+            final GroupStart start = starts.next();
+            putLease(start.topicId(), 0, new Lease(id, -1 - start.timeMs(), 0, start.id()));
+        }
+        else if (id < metadata.groups().lastId())
+        {
+            final Group group = metadata.groups().byId(++id);
+            starts = null == group ? starts : group.starts().iterator();
+        }
+        else
+        {
+            part = Part.LEASES;
+            id = 1;
+            entry = 0;
+            lease = 0;
         }
 
         return true;
@@ -197,20 +223,20 @@ final class SnapshotEncoder
         }
         else
         {
-            putLease(queue.leases()[lease++]);
+            putLease(id, entry, queue.leases()[lease++]);
         }
 
         return true;
     }
 
-    private void putLease(final Lease ofGroup)
+    private void putLease(final int topicId, final int queueId, final Lease ofGroup)
     {
-        buffer.putInt(length + SnapshotRows.LEASE_QUEUE_OFFSET, entry, LITTLE_ENDIAN);
+        buffer.putInt(length + SnapshotRows.LEASE_QUEUE_OFFSET, queueId, LITTLE_ENDIAN);
         buffer.putInt(length + SnapshotRows.LEASE_GROUP_OFFSET, ofGroup.groupId(), LITTLE_ENDIAN);
         buffer.putInt(length + SnapshotRows.LEASE_TIMEOUT_OFFSET, ofGroup.timeoutMs(), LITTLE_ENDIAN);
         buffer.putLong(length + SnapshotRows.LEASE_GENERATION_OFFSET, ofGroup.generation(), LITTLE_ENDIAN);
         buffer.putLong(length + SnapshotRows.LEASE_MEMBER_OFFSET, ofGroup.memberId(), LITTLE_ENDIAN);
-        putRow(SnapshotRows.LEASE, id, SnapshotRows.LEASE_LENGTH);
+        putRow(SnapshotRows.LEASE, topicId, SnapshotRows.LEASE_LENGTH);
     }
 
     private boolean encodeProducer()
@@ -335,6 +361,6 @@ final class SnapshotEncoder
 
     private enum Part
     {
-        MEMBERS, TOPICS, GROUPS, LEASES, PRODUCERS, DELAYED
+        MEMBERS, TOPICS, GROUPS, STARTS, LEASES, PRODUCERS, DELAYED
     }
 }

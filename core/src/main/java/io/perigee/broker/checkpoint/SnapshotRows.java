@@ -13,6 +13,7 @@ package io.perigee.broker.checkpoint;
  *   DELETED_GROUP  groupId i32
  *   OFFSETS        groupId i32, for each queue: topicId i32, queueId i32, resetEpoch i32, queueOffset i64
  *   LEASE          topicId i32, queueId i32, groupId i32, timeoutMs i32, generation i64, memberId i64
+ *                  or, for the start of a group: topicId i32, 0 i32, groupId i32, id i32, -1 - time i64, 0 i64
  *   PRODUCER       epoch i32, producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
  *   DELAYED        topicId i32, position i64, time i64, length of the record i32, position of its source i64
@@ -20,7 +21,8 @@ package io.perigee.broker.checkpoint;
  * </pre>
  * SETTINGS and BROKER are left out while they were never changed: then both queue counts are that of the topic, and
  * clients may read and write. Topics and groups, deleted ones too, stand in the order of their ids, from 1 on, each
- * before the rows that name it; producers in the order of their last sends, each with one row or more.
+ * before the rows that name it; producers in the order of their last sends, each with one row or more. A version that
+ * has no starts takes one for a released lease of queue 0; so starts stand before the leases, which replace them there.
  */
 final class SnapshotRows
 {

@@ -6,6 +6,8 @@ import org.agrona.collections.MutableInteger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -21,6 +23,7 @@ public final class Group
     private final Long2ObjectHashMap<CommittedOffset> byQueue = new Long2ObjectHashMap<>();
     private final List<CommittedOffset> offsets = new ArrayList<>(0);
     private final Collection<CommittedOffset> sharedOffsets = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, GroupStart> starts = new TreeMap<>();
     private final MutableInteger offsetCount;
 
     /**
@@ -92,14 +95,37 @@ public final class Group
         return offset;
     }
 
+    /** Start of the group in a topic; null if none is stored. */
+    public GroupStart start(final int topicId)
+    {
+        return starts.get(topicId);
+    }
+
+    /** The starts in the order of their topics. */
+    public Collection<GroupStart> starts()
+    {
+        return starts.values();
+    }
+
+    /** Apply a committed record. It has no effect unless the stored start is the one that it replaces. */
+    public void replaceStart(final int replacedId, final GroupStart start)
+    {
+        final GroupStart stored = starts.get(start.topicId());
+        if (replacedId == (null == stored ? GroupStart.NONE : stored.id()))
+        {
+            starts.put(start.topicId(), start);
+        }
+    }
+
     /** Whether a committed record holds an offset in a topic. */
-    boolean hasCommittedIn(final int topicId)
+    public boolean hasCommittedIn(final int topicId)
     {
         return offsets.stream().anyMatch((offset) -> topicId == offset.topicId() && offset.isCommitted());
     }
 
     void removeOffsets(final int topicId)
     {
+        starts.remove(topicId);
         sharedOffsets.removeIf((offset) -> topicId == offset.topicId());
         offsets.removeIf((offset) ->
         {

@@ -59,6 +59,12 @@ public final class GroupTable
         return offsetCount.get();
     }
 
+    /** How many starts all groups have together. */
+    public int startCount()
+    {
+        return byName.values().stream().mapToInt((group) -> group.starts().size()).sum();
+    }
+
     /**
      * Add the group that a record describes.
      *

@@ -229,6 +229,10 @@ public final class Metadata
                     .apply(MetadataRecords.offsetsResetEpoch(buffer, row),
                         MetadataRecords.offsetsQueueOffset(buffer, row));
             }
+            else if (null != topics.byId(-topicId) && null != group)
+            {
+                group.replaceStart(MetadataRecords.replacedStartId(buffer, row), MetadataRecords.start(buffer, row));
+            }
         }
     }
 }

@@ -18,9 +18,11 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   GROUP          groupId i32, reserved i32, name UTF-8
  *   GROUP_DELETE   groupId i32
  *   OFFSETS        rows of: groupId i32, topicId i32, queueId i32, resetEpoch i32, queueOffset i64
+ *                  or, for a start: groupId i32, -topicId i32, replaced id i32, id i32, time i64
  *   LEASES         rows of: groupId i32, topicId i32, queueId i32, timeoutMs i32, generation i64, memberId i64
  *   TERM           incarnation of the broker i64, name of the broker UTF-8
  * </pre>
+ * A version that has no starts ignores their rows, as it does those of a deleted topic.
  */
 public final class MetadataRecords
 {
@@ -143,6 +145,27 @@ public final class MetadataRecords
         buffer.putInt(offset + 8, queueId, LITTLE_ENDIAN);
         buffer.putInt(offset + 12, resetEpoch, LITTLE_ENDIAN);
         buffer.putLong(offset + 16, queueOffset, LITTLE_ENDIAN);
+    }
+
+    public static void putStartRow(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final int groupId,
+        final int replacedId,
+        final GroupStart start)
+    {
+        putOffsetsRow(buffer, offset, groupId, -start.topicId(), replacedId, start.id(), start.timeMs());
+    }
+
+    static GroupStart start(final DirectBuffer buffer, final int row)
+    {
+        return new GroupStart(
+            -offsetsTopicId(buffer, row), offsetsResetEpoch(buffer, row), offsetsQueueOffset(buffer, row));
+    }
+
+    static int replacedStartId(final DirectBuffer buffer, final int row)
+    {
+        return offsetsQueueId(buffer, row);
     }
 
     public static void putLeasesRow(

@@ -44,6 +44,10 @@ public final class BrokerEvent
     /** Of a member that joins; the id is 0 for an only one. */
     long memberId;
     long subscriptionHash;
+    /** Of the names of its tags; 0 if the client does not say. */
+    long tagsHash;
+    /** Of a request about the start of a group, else null. */
+    GroupStartRequest groupStart;
     /** Whether a member releases a queue. */
     boolean isRelease;
     /** Whether it only asks if another member waits for the queue. */
@@ -124,6 +128,7 @@ public final class BrokerEvent
         groupId = 0;
         generation = 0;
         memberId = 0;
+        groupStart = null;
         isRelease = false;
         isOffer = false;
         wasTaken = false;

@@ -33,6 +33,8 @@ enum EventKind
     GROUP_QUERY,
     /** Renew the leases of a member. */
     GROUP_POLL,
+    /** Read or store the time from which a group consumes a topic. */
+    GROUP_START,
     /** Give a queue to a member, or take it back. */
     LEASE,
     /** Move a group's offset. */

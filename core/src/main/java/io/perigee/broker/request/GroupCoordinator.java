@@ -113,7 +113,7 @@ final class GroupCoordinator
         }
         final int countBefore = members.of(event.groupId).length;
         event.generation =
-            members.join(event.session, event.groupId, event.memberId, event.subscriptionHash);
+            members.join(event.session, event.groupId, event.memberId, event.subscriptionHash, event.tagsHash);
         event.members = members.of(event.groupId);
         final long leaseStartMs =
             writer.storeTimestampMs() - TimeUnit.NANOSECONDS.toMillis(event.session.timeoutNs());
@@ -160,7 +160,7 @@ final class GroupCoordinator
             {
                 return ErrorCode.GROUP_TAKEN;
             }
-            if (isOther && event.subscriptionHash != member.subscriptionHash())
+            if (isOther && !member.subscribesAs(event.subscriptionHash, event.tagsHash))
             {
                 return ErrorCode.SUBSCRIPTION_DIFFERS;
             }

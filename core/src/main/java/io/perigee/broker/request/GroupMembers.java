@@ -74,9 +74,15 @@ final class GroupMembers
      *
      * @param memberId         of the member; 0 for an only one.
      * @param subscriptionHash that all members share.
+     * @param tagsHash         that all members share; 0 if the client does not say.
      * @return generation of the membership, higher than any before.
      */
-    long join(final ClientSession session, final int groupId, final long memberId, final long subscriptionHash)
+    long join(
+        final ClientSession session,
+        final int groupId,
+        final long memberId,
+        final long subscriptionHash,
+        final long tagsHash)
     {
         final Member[] before = of(groupId);
         int index = 0;
@@ -85,7 +91,7 @@ final class GroupMembers
             index++;
         }
         final Member[] after = Arrays.copyOf(before, Math.max(before.length, index + 1));
-        after[index] = new Member(session, memberId, subscriptionHash, nextGeneration());
+        after[index] = new Member(session, memberId, subscriptionHash, tagsHash, nextGeneration());
         members.put(groupId, after);
         session.groupIds.add(groupId);
 
@@ -175,10 +181,17 @@ final class GroupMembers
      * @param session          of the member.
      * @param memberId         that the client has chosen; 0 for an only member, which owns all queues.
      * @param subscriptionHash that all members share.
+     * @param tagsHash         of the names of the tags; 0 if the client does not say.
      * @param generation       of the membership.
      */
-    record Member(ClientSession session, long memberId, long subscriptionHash, long generation)
+    record Member(ClientSession session, long memberId, long subscriptionHash, long tagsHash, long generation)
     {
+        boolean subscribesAs(final long otherSubscriptionHash, final long otherTagsHash)
+        {
+            return subscriptionHash == otherSubscriptionHash &&
+                (tagsHash == otherTagsHash || 0 == tagsHash || 0 == otherTagsHash);
+        }
+
         private boolean isReplacedBy(final ClientSession newSession, final long newMemberId)
         {
             return session == newSession || 0 != memberId && memberId == newMemberId;

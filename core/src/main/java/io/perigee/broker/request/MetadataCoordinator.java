@@ -31,6 +31,7 @@ public final class MetadataCoordinator
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
     private final OffsetCoordinator offsets;
     private final GroupCoordinator groups;
+    private final GroupStartCoordinator starts;
     private final GroupReporter reporter;
     private final TopicCoordinator topics;
     private final RetryCoordinator retries;
@@ -52,6 +53,7 @@ public final class MetadataCoordinator
         final GroupMembers members = new GroupMembers();
         this.offsets = new OffsetCoordinator(ctx, writer, metadata, members, commitLog.logId());
         this.groups = new GroupCoordinator(ctx, writer, metadata, uncommitted, members, offsets);
+        this.starts = new GroupStartCoordinator(ctx, writer, metadata, members, offsets);
         this.reporter = new GroupReporter(metadata, members, writer);
         this.topics = new TopicCoordinator(ctx, writer, metadata, uncommitted);
         this.retries =
@@ -88,6 +90,7 @@ public final class MetadataCoordinator
         {
             case TOPIC_DESCRIBE, GROUP_DESCRIBE, OFFSET_QUERY, MESSAGE_QUERY, LATENCY_QUERY -> true;
             case REPLICA, MEMBER -> ReplicaAction.QUERY == event.action;
+            case GROUP_START -> !event.isDurable;
             case BROKER_ALTER -> event.permission < 0;
             default -> false;
         };
@@ -122,6 +125,7 @@ public final class MetadataCoordinator
             case GROUP_DESCRIBE -> groups.describe(event);
             case GROUP_QUERY -> reporter.query(event);
             case GROUP_POLL -> groups.poll(event);
+            case GROUP_START -> starts.answer(event);
             case LEASE -> groups.lease(event);
             case REPLICA -> changeReplica(event);
             case MEMBER -> answerAboutMembers(event);

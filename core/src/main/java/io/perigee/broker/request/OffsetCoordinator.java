@@ -212,14 +212,19 @@ final class OffsetCoordinator
             offset.moveTo(event.resetEpoch, event.queueOffset);
             if (event.isLastReset)
             {
-                event.resetMembers = members.of(event.groupId);
-                members.leaveAll(event.groupId);
-                members.onRebalance(event.groupId, writer.storeTimestampMs(), "the offsets of topic " +
-                    topics.byId(event.topicId).name() + " were reset", GroupMembers.ALL_MEMBERS);
+                restartMembers(event, "the offsets of topic " + topics.byId(event.topicId).name() + " were reset");
             }
         }
 
         return true;
+    }
+
+    /** End the sessions of a group's members after the answer, so that they start again at the committed offsets. */
+    void restartMembers(final BrokerEvent event, final String reason)
+    {
+        event.resetMembers = members.of(event.groupId);
+        members.leaveAll(event.groupId);
+        members.onRebalance(event.groupId, writer.storeTimestampMs(), reason, GroupMembers.ALL_MEMBERS);
     }
 
     /** Whether the group has an offset in the queue already, or may get one; enters the reason if not. */

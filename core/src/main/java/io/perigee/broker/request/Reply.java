@@ -22,6 +22,7 @@ final class Reply
     int resetEpoch;
     int retryMs;
     GroupDescription description;
+    GroupStartRequest groupStart;
     MemberState member;
     String explanation;
     boolean wasTaken;
@@ -44,6 +45,7 @@ final class Reply
         resetEpoch = event.resetEpoch;
         retryMs = event.retryMs;
         description = event.description;
+        groupStart = event.groupStart;
         member = event.member;
         explanation = event.explanation;
         wasTaken = event.wasTaken;

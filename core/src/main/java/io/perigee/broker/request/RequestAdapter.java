@@ -11,6 +11,8 @@ import io.perigee.protocol.GroupDescribeDecoder;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.GroupPollDecoder;
 import io.perigee.protocol.GroupQueryDecoder;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartDecoder;
 import io.perigee.protocol.LatencyQueryDecoder;
 import io.perigee.protocol.LeaseRequestDecoder;
 import io.perigee.protocol.MemberRequestDecoder;
@@ -48,6 +50,7 @@ public final class RequestAdapter
     private final GroupDescribeDecoder describeGroup = new GroupDescribeDecoder();
     private final GroupPollDecoder pollGroup = new GroupPollDecoder();
     private final GroupQueryDecoder queryGroup = new GroupQueryDecoder();
+    private final GroupStartDecoder groupStart = new GroupStartDecoder();
     private final LeaseRequestDecoder lease = new LeaseRequestDecoder();
     private final OffsetCommitDecoder commit = new OffsetCommitDecoder();
     private final OffsetQueryDecoder query = new OffsetQueryDecoder();
@@ -99,6 +102,7 @@ public final class RequestAdapter
                 read(event, describeGroup.wrapAndApplyHeader(buffer, offset, header));
             case GroupPollDecoder.TEMPLATE_ID -> read(event, pollGroup.wrapAndApplyHeader(buffer, offset, header));
             case GroupQueryDecoder.TEMPLATE_ID -> read(event, queryGroup.wrapAndApplyHeader(buffer, offset, header));
+            case GroupStartDecoder.TEMPLATE_ID -> read(event, groupStart.wrapAndApplyHeader(buffer, offset, header));
             case LeaseRequestDecoder.TEMPLATE_ID -> read(event, lease.wrapAndApplyHeader(buffer, offset, header));
             case MessageQueryDecoder.TEMPLATE_ID ->
                 read(event, messageQuery.wrapAndApplyHeader(buffer, offset, header));
@@ -241,7 +245,19 @@ public final class RequestAdapter
         // An older client does not send them: it is the only member.
         event.memberId = Math.max(0, join.memberId());
         event.subscriptionHash = join.subscriptionHash();
+        event.tagsHash = Math.max(0, join.tagsHash());
         event.name = join.groupName();
+    }
+
+    private static void read(final BrokerEvent event, final GroupStartDecoder start)
+    {
+        event.kind = EventKind.GROUP_START;
+        event.groupId = start.groupId();
+        event.topicId = start.topicId();
+        event.queueId = start.queueId();
+        event.argument = start.argument();
+        event.isDurable = GroupStartAction.READ != start.action();
+        event.groupStart = new GroupStartRequest(start.action(), start.startId(), start.replacedId());
     }
 
     private static void read(final BrokerEvent event, final GroupPollDecoder poll)

@@ -161,6 +161,7 @@ public final class SlaveSequencer implements Duty
                 LATENCY_QUERY -> true;
             case GROUP_JOIN, GROUP_POLL, LEASE, OFFSET_COMMIT ->
                 isMasterLost && term == event.session.term && !event.isDurable;
+            case GROUP_START -> !event.isDurable;
             case BROKER_ALTER -> event.permission < 0;
             default -> false;
         };

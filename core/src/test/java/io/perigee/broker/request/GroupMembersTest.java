@@ -20,8 +20,8 @@ class GroupMembersTest
     @Test
     void shouldKeepMembersInTheOrderOfJoining()
     {
-        members.join(session, GROUP, 7, 0);
-        members.join(other, GROUP, 8, 0);
+        members.join(session, GROUP, 7, 0, 0);
+        members.join(other, GROUP, 8, 0, 0);
         assertEquals(List.of(session, other), sessions());
 
         members.leave(session, GROUP);
@@ -31,8 +31,8 @@ class GroupMembersTest
     @Test
     void shouldReplaceTheLastSessionOfAMember()
     {
-        members.join(session, GROUP, 7, 0);
-        members.join(other, GROUP, 7, 0);
+        members.join(session, GROUP, 7, 0, 0);
+        members.join(other, GROUP, 7, 0, 0);
         members.leave(session, GROUP);
 
         assertEquals(List.of(other), sessions());
@@ -41,8 +41,8 @@ class GroupMembersTest
     @Test
     void shouldAcceptOnlyTheLastGeneration()
     {
-        final long first = members.join(session, GROUP, 0, 0);
-        final long second = members.join(session, GROUP, 0, 0);
+        final long first = members.join(session, GROUP, 0, 0, 0);
+        final long second = members.join(session, GROUP, 0, 0, 0);
 
         assertFalse(members.isMember(session, GROUP, first));
         assertTrue(members.isMember(session, GROUP, second));
@@ -53,11 +53,11 @@ class GroupMembersTest
     void shouldBeginEachTermWithoutMembersAndWithHigherGenerations()
     {
         members.begin(7);
-        final long old = members.join(session, GROUP, 0, 0);
+        final long old = members.join(session, GROUP, 0, 0, 0);
         members.begin(8);
 
         assertEquals(List.of(), sessions());
-        assertTrue(members.join(session, GROUP, 0, 0) > old);
+        assertTrue(members.join(session, GROUP, 0, 0, 0) > old);
     }
 
     private List<ClientSession> sessions()
