@@ -2,6 +2,8 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.config.Term;
 import io.perigee.broker.search.SearchRequest;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MemberState;
 
 /**
@@ -95,6 +97,8 @@ public final class BrokerEvent
     long queueOffset;
     int recordLength;
     int status;
+    /** The {@link Limit} that has caused the status, as in a reply. */
+    long limit;
     /** Members of a group that must start again because its offsets were reset, else null. */
     GroupMembers.Member[] resetMembers;
     /** Members of a group that has changed, to be sent to all of them; else null. */
@@ -145,11 +149,19 @@ public final class BrokerEvent
         queueOffset = 0;
         recordLength = 0;
         status = 0;
+        limit = Limit.NONE;
         resetMembers = null;
         members = null;
         description = null;
         waiting = null;
         round = 0;
+    }
+
+    /** Refuse the request, because it would exceed a limit of this value. */
+    void refuse(final Limit reached, final int value)
+    {
+        status = (Limit.QUEUES_PER_TOPIC == reached ? ErrorCode.QUEUE_COUNT_INVALID : ErrorCode.LIMIT_REACHED).status();
+        limit = reached.field(value);
     }
 
     boolean isSend()

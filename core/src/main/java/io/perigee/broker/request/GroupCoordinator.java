@@ -15,6 +15,7 @@ import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -88,9 +89,14 @@ final class GroupCoordinator
 
         if (!find(event))
         {
-            if (ctx.replica().isSlave() || uncommitted.groupCount() >= ctx.get(MAX_GROUPS))
+            if (ctx.replica().isSlave())
             {
-                event.status = (ctx.replica().isSlave() ? ErrorCode.NOT_MASTER : ErrorCode.LIMIT_REACHED).status();
+                event.status = ErrorCode.NOT_MASTER.status();
+                return true;
+            }
+            if (uncommitted.groupCount() >= ctx.get(MAX_GROUPS))
+            {
+                event.refuse(Limit.GROUPS, ctx.get(MAX_GROUPS));
                 return true;
             }
             final byte[] name = event.name.getBytes(StandardCharsets.UTF_8);

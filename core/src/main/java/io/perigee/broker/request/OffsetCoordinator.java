@@ -13,6 +13,7 @@ import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
@@ -234,7 +235,7 @@ final class OffsetCoordinator
             null != group.offset(event.topicId, event.queueId) || groups.offsetCount() < ctx.get(MAX_OFFSETS);
         if (!hasRoom)
         {
-            event.status = ErrorCode.LIMIT_REACHED.status();
+            event.refuse(Limit.OFFSETS, ctx.get(MAX_OFFSETS));
         }
 
         return hasRoom;

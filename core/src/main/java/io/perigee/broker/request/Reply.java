@@ -28,6 +28,7 @@ final class Reply
     boolean wasTaken;
     boolean hasLeases;
     int status;
+    long limit;
     /** How many requests it answers. */
     int runLength;
 
@@ -51,6 +52,7 @@ final class Reply
         wasTaken = event.wasTaken;
         hasLeases = 0 != event.memberId;
         status = event.status;
+        limit = event.limit;
         runLength = 1;
     }
 
