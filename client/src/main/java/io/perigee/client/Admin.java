@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaRole;
 
@@ -23,6 +24,10 @@ public interface Admin extends AutoCloseable
     int UNCHANGED = -1;
     /** Largest number of messages that a search finds. */
     int MAX_FOUND = 64;
+    /** Start of the name of the topic with the dead letters of a group; the name of the group follows. */
+    String DEAD_LETTER_TOPIC_PREFIX = "%DLQ%";
+    /** Stands for a count that the version of the broker does not report. */
+    long UNKNOWN = -1;
     /** Stands for the first offset of each queue. */
     long EARLIEST = TopicFilter.EARLIEST;
     /** Stands for the end of each queue. */
@@ -38,6 +43,8 @@ public interface Admin extends AutoCloseable
      * @param lastStoreTimestampMs of the last record of a slave.
      * @param requiredSlaves       that a master waits for.
      * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
+     * @param storage              of its log; null if its version does not report that.
+     * @param obstacles            for which it refuses sends.
      */
     record Replica(
         ReplicaRole role,
@@ -46,20 +53,66 @@ public interface Admin extends AutoCloseable
         long dispatchPosition,
         long lastStoreTimestampMs,
         int requiredSlaves,
-        int peerCount)
+        int peerCount,
+        Storage storage,
+        List<Obstacle> obstacles)
+    {
+        /** A replica that reports neither storage nor obstacles. */
+        public Replica(
+            final ReplicaRole role,
+            final long appendPosition,
+            final long durablePosition,
+            final long dispatchPosition,
+            final long lastStoreTimestampMs,
+            final int requiredSlaves,
+            final int peerCount)
+        {
+            this(role, appendPosition, durablePosition, dispatchPosition, lastStoreTimestampMs, requiredSlaves,
+                peerCount, null, List.of());
+        }
+    }
+
+    /**
+     * The log of a replica, and its file system as of the last check of the retention.
+     *
+     * @param logLengthBytes       from the start of the log to its end.
+     * @param diskUsedBytes        by all files of the file system.
+     * @param diskFreeBytes        that the broker can still use.
+     * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
+     * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
+     */
+    record Storage(
+        long logLengthBytes, long diskUsedBytes, long diskFreeBytes, long retentionTimeMs, long retentionLengthBytes)
     {
     }
 
     /**
      * A consumer group at one broker.
      *
-     * @param name       of the group.
-     * @param members    ids of their clients, in the order in which they have joined.
-     * @param queues     that the group has consumed.
-     * @param rebalances last ones since the broker was started, the newest last.
+     * @param name           of the group.
+     * @param members        ids of their clients, in the order in which they have joined.
+     * @param queues         that the group has consumed.
+     * @param rebalances     last ones since the broker was started, the newest last.
+     * @param waitingRetries messages that the group has failed on and will get again; or {@link #UNKNOWN}.
+     * @param deadLetters    messages of {@code %DLQ%GROUP} from the group's offset there on; or {@link #UNKNOWN}.
      */
-    record Group(String name, List<String> members, List<GroupQueue> queues, List<Rebalance> rebalances)
+    record Group(
+        String name,
+        List<String> members,
+        List<GroupQueue> queues,
+        List<Rebalance> rebalances,
+        long waitingRetries,
+        long deadLetters)
     {
+        /** A group at a broker that does not report failed messages. */
+        public Group(
+            final String name,
+            final List<String> members,
+            final List<GroupQueue> queues,
+            final List<Rebalance> rebalances)
+        {
+            this(name, members, queues, rebalances, UNKNOWN, UNKNOWN);
+        }
     }
 
     /**
@@ -198,7 +251,8 @@ public interface Admin extends AutoCloseable
 
     /**
      * Move a group in all queues of a topic, also backwards. Its member, if it has one, goes on there at once; its
-     * earlier commits do not count any more. After an error some queues may be reset.
+     * earlier commits do not count any more. After an error some queues may be reset. A move in the group's own
+     * dead-letter topic does not disturb members that do not read that topic.
      *
      * @param queueOffset of the next message for the group, or {@link #EARLIEST} or {@link #LATEST}. In a queue that
      *                    has no such offset it is the nearest one.

@@ -439,7 +439,8 @@ public final class Broker implements AutoCloseable
             ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(
-            ctx, stages[1], ring, new ResponsePublisher(ctx, topics), new SessionPublisher(ctx, logId()), slowClients);
+            ctx, stages[1], ring, new ResponsePublisher(ctx, topics, commitLog), new SessionPublisher(ctx, logId()),
+            slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);

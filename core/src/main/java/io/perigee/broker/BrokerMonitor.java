@@ -5,6 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.broker.metadata.CommittedOffset;
+import io.perigee.broker.metadata.FailedMessages;
 import io.perigee.broker.metadata.Group;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Topic;
@@ -15,7 +16,11 @@ import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -130,6 +135,37 @@ public final class BrokerMonitor
         firstToRead = remainingNs > 0 ? 0 : firstToRead;
     }
 
+    /** For each group the messages that wait for a retry. */
+    public void waitingRetries(final ObjLongConsumer<String> rows)
+    {
+        addGroups(rows, FailedMessages.RETRY_TOPIC_PREFIX,
+            (group, topic) -> FailedMessages.waitingRetries(metadata, group, topic));
+    }
+
+    /** For each group the dead letters that were not resent. */
+    public void deadLetters(final ObjLongConsumer<String> rows)
+    {
+        addGroups(rows, FailedMessages.DEAD_LETTER_TOPIC_PREFIX, FailedMessages::deadLetters);
+    }
+
+    /** The value is of a group and its topic with a prefix, or null. Only the sequencer can find topics by name. */
+    private void addGroups(
+        final ObjLongConsumer<String> rows, final String prefix, final ToLongBiFunction<Group, Topic> value)
+    {
+        final Map<String, Topic> byGroup = new HashMap<>();
+        for (final Topic topic : metadata.topics().all())
+        {
+            if (!topic.isDeleted() && topic.name().startsWith(prefix))
+            {
+                byGroup.put(topic.name().substring(prefix.length()), topic);
+            }
+        }
+        for (final Group group : metadata.groups().shared())
+        {
+            rows.accept(group.name(), value.applyAsLong(group, byGroup.get(group.name())));
+        }
+    }
+
     private void addTopics(final Rows rows, final ToLongFunction<TopicQueue> value)
     {
         for (final Topic topic : metadata.topics().all())
@@ -154,7 +190,8 @@ public final class BrokerMonitor
             {
                 final Topic topic = metadata.topics().byId(offset.topicId());
                 final TopicQueue queue = null == topic ? null : topic.queue(offset.queueId());
-                final long value = null == queue || Group.NO_OFFSET == offset.currentOffset() ?
+                final long value = null == queue || Group.NO_OFFSET == offset.currentOffset() ||
+                    FailedMessages.isResendMark(group, topic, offset) ?
                     UNKNOWN : function.of(offset, queue.consumeQueue());
                 if (UNKNOWN != value)
                 {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import static io.perigee.client.Admin.DEAD_LETTER_TOPIC_PREFIX;
 import static io.perigee.client.admin.PendingRequest.check;
 
 /**
@@ -69,12 +70,15 @@ final class GroupRequests
         {
             throw new PerigeeException(ErrorCode.GROUP_NOT_FOUND, group);
         }
+        // The members rejoin after the last queue, and repeat what they have not committed.
+        final boolean concernsMembers = !topic.name().equals(DEAD_LETTER_TOPIC_PREFIX + group) || describe(group)
+            .queues().stream().anyMatch((queue) -> topic.topicId() == queue.topicId() && !queue.owner().isEmpty());
         for (int i = 0; i < queueOffsets.length; i++)
         {
             final int queueId = i;
             check(
                 sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets[queueId],
-                    queueId == queueOffsets.length - 1)), topic.name() + "/" + queueId);
+                    concernsMembers && queueId == queueOffsets.length - 1)), topic.name() + "/" + queueId);
         }
     }
 
@@ -92,7 +96,9 @@ final class GroupRequests
             rows.stream().filter((row) -> 0 == row.topicId()).map(GroupQueue::owner).toList(),
             rows.stream().filter((row) -> row.topicId() > 0).toList(),
             rows.stream().filter((row) -> row.topicId() < 0)
-                .map((row) -> new Rebalance(row.committedOffset(), row.owner())).toList());
+                .map((row) -> new Rebalance(row.committedOffset(), row.owner())).toList(),
+            first.waitingRetries(),
+            first.deadLetters());
     }
 
     private PendingRequest send(final String group, final int groupId, final int firstRow)

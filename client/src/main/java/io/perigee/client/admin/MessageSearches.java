@@ -12,6 +12,7 @@ import io.perigee.client.session.Deadline;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -118,7 +119,7 @@ final class MessageSearches
         if (!isOfThisBroker)
         {
             throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND,
-                detail + ", and this one is at " + known.host() + ":" + known.requestPort());
+                detail + ", and this one is at " + HostPort.text(known.host(), known.requestPort()));
         }
 
         return fetch(found, detail);

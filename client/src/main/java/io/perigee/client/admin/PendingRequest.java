@@ -7,10 +7,14 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
+import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.LatencyReplyDecoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageQueryReplyDecoder;
+import io.perigee.protocol.Obstacle;
+import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.TopicReplyDecoder;
@@ -33,6 +37,7 @@ final class PendingRequest implements AdminRequest
     private boolean isDone;
     private ErrorCode status = ErrorCode.OK;
     private String explanation = "";
+    private long reachedLimit = Limit.NONE;
     private TopicInfo topic;
     private int topicCount;
     private int brokerPermission;
@@ -41,6 +46,8 @@ final class PendingRequest implements AdminRequest
     private int groupCount;
     private int rowCount;
     private String groupName = "";
+    private long waitingRetries;
+    private long deadLetters;
     private boolean isCut;
     private Admin.Backlog backlog;
     private Admin.Replica replica;
@@ -60,8 +67,10 @@ final class PendingRequest implements AdminRequest
     {
         if (ErrorCode.OK != request.status())
         {
+            final String subject = request.explanation().isEmpty() ? detail : request.explanation();
+            final String limit = Limit.describe(request.reachedLimit);
             throw new PerigeeException(
-                request.status(), request.explanation().isEmpty() ? detail : request.explanation());
+                request.status(), limit + (limit.isEmpty() || subject.isEmpty() ? "" : ": ") + subject);
         }
 
         return request;
@@ -159,6 +168,16 @@ final class PendingRequest implements AdminRequest
         return groupName;
     }
 
+    long waitingRetries()
+    {
+        return waitingRetries;
+    }
+
+    long deadLetters()
+    {
+        return deadLetters;
+    }
+
     /** How many members and queues the group has. */
     int rowCount()
     {
@@ -216,13 +235,15 @@ final class PendingRequest implements AdminRequest
             new TopicInfo(name, topicId, readQueueCount, writeQueueCount, permission);
         brokerPermission = reply.brokerPermission();
         topicCount = reply.topicCount();
+        reachedLimit = reply.reachedLimit();
         onDone(ErrorCode.of(reply.status()), "");
     }
 
-    void onGroup(final int id, final ErrorCode code)
+    void onGroup(final GroupReplyDecoder reply)
     {
-        groupId = id;
-        onDone(code, "");
+        groupId = reply.groupId();
+        reachedLimit = reply.reachedLimit();
+        onDone(ErrorCode.of(reply.status()), "");
     }
 
     void onGroupInfo(final GroupInfoDecoder reply)
@@ -230,6 +251,8 @@ final class PendingRequest implements AdminRequest
         groupId = reply.groupId();
         groupCount = reply.groupCount();
         rowCount = reply.rowCount();
+        waitingRetries = Math.max(Admin.UNKNOWN, reply.waitingRetries());
+        deadLetters = Math.max(Admin.UNKNOWN, reply.deadLetters());
         ErrorCode code = ErrorCode.of(reply.status());
         for (final GroupInfoDecoder.RowsDecoder row : reply.rows())
         {
@@ -267,17 +290,20 @@ final class PendingRequest implements AdminRequest
     void onReplica(final ReplicaReplyDecoder reply)
     {
         final ReplicaRole[] roles = ReplicaRole.values();
+        final Admin.Storage storage = reply.logLengthBytes() < 0 ? null : new Admin.Storage(reply.logLengthBytes(),
+            reply.diskUsedBytes(), reply.diskFreeBytes(), reply.retentionTimeMs(), reply.retentionLengthBytes());
         replica = new Admin.Replica(
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),
-            reply.requiredSlaves(), reply.peerCount());
+            reply.requiredSlaves(), reply.peerCount(), storage, Obstacle.of(reply.obstacles()));
         onDone(ErrorCode.of(reply.status()), "");
     }
 
-    void onOffset(final long offset, final ErrorCode code)
+    void onOffset(final OffsetReplyDecoder reply)
     {
-        queueOffset = offset;
-        onDone(code, "");
+        queueOffset = reply.queueOffset();
+        reachedLimit = reply.reachedLimit();
+        onDone(ErrorCode.of(reply.status()), "");
     }
 
     /** The answer to a search may come in parts. */

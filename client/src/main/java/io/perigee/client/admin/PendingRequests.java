@@ -91,8 +91,7 @@ final class PendingRequests
             case GroupReplyDecoder.TEMPLATE_ID ->
             {
                 groupReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                find(groupReplyDecoder.requestSequence())
-                    .onGroup(groupReplyDecoder.groupId(), ErrorCode.of(groupReplyDecoder.status()));
+                find(groupReplyDecoder.requestSequence()).onGroup(groupReplyDecoder);
             }
             case GroupInfoDecoder.TEMPLATE_ID ->
             {
@@ -102,8 +101,7 @@ final class PendingRequests
             case OffsetReplyDecoder.TEMPLATE_ID ->
             {
                 offsetReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                find(offsetReplyDecoder.requestSequence())
-                    .onOffset(offsetReplyDecoder.queueOffset(), ErrorCode.of(offsetReplyDecoder.status()));
+                find(offsetReplyDecoder.requestSequence()).onOffset(offsetReplyDecoder);
             }
             case MessageQueryReplyDecoder.TEMPLATE_ID ->
             {

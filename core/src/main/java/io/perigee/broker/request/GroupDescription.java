@@ -9,12 +9,15 @@ import java.util.List;
 /**
  * Some members, queues and rebalances of a group, to be sent to an administrator. It never changes.
  *
- * @param name       of the group; empty if there is no such group.
- * @param groupCount highest id of a group.
- * @param rowCount   of members, queues and rebalances together.
- * @param rows       from the first that was requested on.
+ * @param name           of the group; empty if there is no such group.
+ * @param groupCount     highest id of a group.
+ * @param rowCount       of members, queues and rebalances together.
+ * @param rows           from the first that was requested on.
+ * @param waitingRetries of the group.
+ * @param deadLetters    of the group that were not resent.
  */
-record GroupDescription(String name, int groupCount, int rowCount, List<Row> rows)
+record GroupDescription(
+    String name, int groupCount, int rowCount, List<Row> rows, long waitingRetries, long deadLetters)
 {
     private static final int MEMBER = 0;
     private static final int REBALANCE = -1;
@@ -39,6 +42,11 @@ record GroupDescription(String name, int groupCount, int rowCount, List<Row> row
             final long nextOffset = Math.max(queue.minOffset(), offset.currentOffset());
             return new Row(offset.topicId(), offset.queueId(), offset.currentOffset(), maxOffset,
                 Math.max(0, maxOffset - nextOffset), perSecond, owner);
+        }
+
+        Row withoutLag()
+        {
+            return new Row(topicId, queueId, queueOffset, maxOffset, 0, perSecond, text);
         }
 
         static Row ofMember(final String name)

@@ -2,14 +2,19 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.metadata.CommittedOffset;
+import io.perigee.broker.metadata.FailedMessages;
 import io.perigee.broker.metadata.Group;
 import io.perigee.broker.metadata.GroupTable;
 import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.List;
+
+import static io.perigee.broker.metadata.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.broker.metadata.FailedMessages.RETRY_TOPIC_PREFIX;
 
 /**
  * Reports members, queues and rebalances of groups to administrators. Part of the sequencer.
@@ -19,6 +24,7 @@ final class GroupReporter
     /** More never fit a frame. */
     private static final int MAX_ROWS = 64;
 
+    private final Metadata metadata;
     private final TopicTable topics;
     private final GroupTable groups;
     private final GroupMembers members;
@@ -26,6 +32,7 @@ final class GroupReporter
 
     GroupReporter(final Metadata metadata, final GroupMembers members, final RecordWriter writer)
     {
+        this.metadata = metadata;
         this.topics = metadata.topics();
         this.groups = metadata.groups();
         this.members = members;
@@ -39,7 +46,7 @@ final class GroupReporter
         if (null == group)
         {
             event.status = ErrorCode.GROUP_NOT_FOUND.status();
-            event.description = new GroupDescription("", groups.lastId(), 0, List.of());
+            event.description = new GroupDescription("", groups.lastId(), 0, List.of(), 0, 0);
             return true;
         }
 
@@ -51,7 +58,9 @@ final class GroupReporter
         {
             rows.add(row(group, i));
         }
-        event.description = new GroupDescription(group.name(), groups.lastId(), rowCount, rows);
+        event.description = new GroupDescription(group.name(), groups.lastId(), rowCount, rows,
+            FailedMessages.waitingRetries(metadata, group, topics.byName(RETRY_TOPIC_PREFIX + group.name())),
+            FailedMessages.deadLetters(group, topics.byName(DEAD_LETTER_TOPIC_PREFIX + group.name())));
 
         return true;
     }
@@ -66,18 +75,21 @@ final class GroupReporter
             return GroupDescription.Row.ofMember(members.name(group.id(), ofGroup[index].session()));
         }
 
-        return rebalanceIndex < 0 ? row(group.offsets().get(queueIndex)) :
+        return rebalanceIndex < 0 ? row(group, group.offsets().get(queueIndex)) :
             GroupDescription.Row.ofRebalance(members.rebalances(group.id()).get(rebalanceIndex));
     }
 
-    private GroupDescription.Row row(final CommittedOffset offset)
+    private GroupDescription.Row row(final Group group, final CommittedOffset offset)
     {
         final QueueOwner owner = (QueueOwner)offset.owner;
         final boolean isOwned = null != owner && null != owner.session();
-        return GroupDescription.Row.ofQueue(
+        final Topic topic = topics.byId(offset.topicId());
+        final GroupDescription.Row row = GroupDescription.Row.ofQueue(
             offset,
-            topics.byId(offset.topicId()).queue(offset.queueId()).consumeQueue(),
+            topic.queue(offset.queueId()).consumeQueue(),
             isOwned ? owner.rate().perSecond(writer.storeTimestampMs()) : 0,
             isOwned ? members.name(offset.groupId(), owner.session()) : "");
+
+        return FailedMessages.isResendMark(group, topic, offset) ? row.withoutLag() : row;
     }
 }

@@ -6,12 +6,15 @@ import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicTable;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.GroupInfoEncoder;
 import io.perigee.protocol.GroupMembersEncoder;
 import io.perigee.protocol.GroupReplyEncoder;
 import io.perigee.protocol.LatencyReplyEncoder;
 import io.perigee.protocol.LeaseReplyEncoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MemberReplyEncoder;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -23,6 +26,8 @@ import io.perigee.protocol.SendAckEncoder;
 import io.perigee.protocol.TopicReplyEncoder;
 import io.perigee.transport.Link;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * Encodes answers of the request lane into the transport's buffer. Part of the ack stage.
@@ -63,13 +68,15 @@ public final class ResponsePublisher
     private final LatencyReplyEncoder latencyReplyEncoder = new LatencyReplyEncoder();
     private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[TEXT_FRAME_LENGTH]);
     private final TopicTable topics;
+    private final CommitLog log;
     private final AckLevel level;
     private final BrokerContext ctx;
 
-    public ResponsePublisher(final BrokerContext ctx, final TopicTable topics)
+    public ResponsePublisher(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
     {
         this.ctx = ctx;
         this.topics = topics;
+        this.log = log;
         this.level = ctx.replica().isMember() ? ctx.get(BrokerContext.LEVEL) :
             FlushMode.SYNC == ctx.get(BrokerContext.FLUSH_MODE) ? AckLevel.DURABLE : AckLevel.LEADER;
     }
@@ -230,6 +237,7 @@ public final class ResponsePublisher
             .writeQueueCount(null == topic ? 0 : topic.writeQueueCount())
             .permission(null == topic ? Permission.NONE : topic.permission())
             .brokerPermission(topics.permission())
+            .reachedLimit(Limit.NONE)
             .topicName(null == topic ? "" : topic.name());
 
         return offerScratch(session, topicReplyEncoder.encodedLength());
@@ -249,7 +257,8 @@ public final class ResponsePublisher
                 .generation(row.generation)
                 .groupId(row.groupId)
                 .status(row.status)
-                .hasLeases(row.hasLeases ? 1 : 0);
+                .hasLeases(row.hasLeases ? 1 : 0)
+                .reachedLimit(Limit.NONE);
             link.commit();
         }
 
@@ -274,6 +283,8 @@ public final class ResponsePublisher
             .groupId(row.groupId)
             .groupCount(group.groupCount())
             .rowCount(group.rowCount())
+            .waitingRetries(group.waitingRetries())
+            .deadLetters(group.deadLetters())
             .rowsCount(count);
         for (final GroupDescription.Row sent : group.rows().subList(0, count))
         {
@@ -313,7 +324,8 @@ public final class ResponsePublisher
                 .resetEpoch(row.resetEpoch)
                 .status(row.status)
                 .wasTaken(row.wasTaken ? 1 : 0)
-                .retryMs(row.retryMs);
+                .retryMs(row.retryMs)
+                .reachedLimit(Limit.NONE);
             link.commit();
         }
 
@@ -333,7 +345,8 @@ public final class ResponsePublisher
                 .requestSequence(row.requestSequence)
                 .queueOffset(row.queueOffset)
                 .status(row.status)
-                .resetEpoch(row.resetEpoch);
+                .resetEpoch(row.resetEpoch)
+                .reachedLimit(Limit.NONE);
             link.commit();
         }
 
@@ -370,7 +383,13 @@ public final class ResponsePublisher
             .status(row.status)
             .role(ctx.replica().role().ordinal())
             .requiredSlaves(ctx.replica().requiredSlaves)
-            .peerCount(ctx.replica().peerCount);
+            .peerCount(ctx.replica().peerCount)
+            .logLengthBytes(ctx.positions().append().get() - log.minPosition())
+            .diskUsedBytes(log.retention().diskUsedBytes())
+            .diskFreeBytes(log.retention().diskFreeBytes())
+            .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
+            .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
+            .obstacles(ctx.replica().obstacles);
         return offerScratch(session, replicaReplyEncoder.encodedLength());
     }
 

@@ -52,8 +52,12 @@ final class GroupsCommand implements Callable<Integer>
             final Map<String, GroupSum> sums = new TreeMap<>();
             brokers.request(Admin::listGroups).values().forEach((groups) ->
                 groups.forEach((group) -> sums.merge(group.name(), GroupSum.of(group), GroupSum::add)));
-            final Table table = new Table("GROUP", "MEMBERS", "QUEUES", "LAG");
-            sums.forEach((name, group) -> table.row(name, group.members().size(), group.queues(), group.lag()));
+            final boolean hasFailed = sums.values().stream().anyMatch(GroupSum::hasFailedMessages);
+            final Table table = new Table("GROUP", "MEMBERS", "QUEUES", "LAG",
+                (hasFailed ? "WAITING RETRIES" : "") + "=waitingRetries",
+                (hasFailed ? "DEAD LETTERS" : "") + "=deadLetters");
+            sums.forEach((name, group) -> table.row(name, group.members().size(), group.queues(), group.lag(),
+                group.waitingRetries(), group.deadLetters()));
             return table.text(options.isJson());
         });
     }

@@ -16,6 +16,7 @@ import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.transport.CounterFactory;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.AeronCounters;
 import picocli.CommandLine.Command;
@@ -149,9 +150,8 @@ final class StatCommand implements Callable<Integer>
     private void print(final BrokerInfo broker, final CounterSample before, final CounterSample now)
     {
         terminal.out().println("broker " + broker.name() + (broker.isMaster() ? "" : " slave " + broker.brokerId()) +
-            "  " + broker.address().host() + ":" +
-            broker.address().requestPort() + "  term " + broker.term() + "  driver " +
-            broker.address().driverDirectory());
+            "  " + HostPort.text(broker.address().host(), broker.address().requestPort()) +
+            "  term " + broker.term() + "  driver " + broker.address().driverDirectory());
         terminal.out().println("clients of this user reach it through " + NetworkChecks.wayTo(broker));
         final Table positions = new Table("POSITION", "BYTES", "RATE");
         final Table pipeline = new Table("PIPELINE", "VALUE", "PER SECOND");

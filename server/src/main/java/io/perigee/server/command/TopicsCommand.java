@@ -23,6 +23,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
+import static io.perigee.protocol.Limit.QUEUES_PER_TOPIC;
+
 /**
  * {@code perigee topics}: lists topics; its verbs create, alter, delete and describe one.
  */
@@ -180,8 +182,9 @@ final class TopicsCommand implements Callable<Integer>
         }
         catch (final PerigeeException ex)
         {
+            final String limit = ex.getMessage().contains(QUEUES_PER_TOPIC.setting()) ? "; " + ex.getMessage() : "";
             throw ErrorCode.QUEUE_COUNT_INVALID != ex.code() ? ex :
-                new CommandException(ex.code(), "topic '" + name + "' cannot have " + queues + " queues");
+                new CommandException(ex.code(), "topic '" + name + "' cannot have " + queues + " queues" + limit);
         }
     }
 

@@ -110,5 +110,9 @@ public record BrokerMetrics(
         out.metric("perigee_group_lag_seconds", "Age of the oldest such message; 0 without one.");
         monitor.lagMs((group, topic, queueId, ageMs) ->
             rows.add(group, topic, queueId, TimeUnit.MILLISECONDS.toNanos(ageMs)));
+        out.metric("perigee_group_waiting_retries", "Messages that a group has failed on and will get again.");
+        monitor.waitingRetries((group, count) -> out.series().label("group", group).value(count));
+        out.metric("perigee_group_dead_letters", "Dead letters of a group that were not resent.");
+        monitor.deadLetters((group, count) -> out.series().label("group", group).value(count));
     }
 }

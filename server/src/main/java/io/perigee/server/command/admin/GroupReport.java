@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Prints a consumer group: its members, its queues at all brokers, and its last rebalances.
+ * Prints a consumer group: its members, its queues at all brokers, its last rebalances, and its failed messages.
  */
 public final class GroupReport
 {
@@ -28,6 +28,7 @@ public final class GroupReport
     private final Map<String, OfBroker> brokers;
     private final String brokerColumn;
     private final List<Queue> queues;
+    private final GroupSum sum;
     private final Set<String> members = new TreeSet<>();
 
     private GroupReport(final Map<String, OfBroker> brokers, final String brokerColumn)
@@ -35,6 +36,8 @@ public final class GroupReport
         this.brokers = brokers;
         this.brokerColumn = brokerColumn;
         this.queues = brokers.values().stream().flatMap((broker) -> broker.queues.stream()).toList();
+        this.sum = brokers.values().stream().map((broker) -> GroupSum.of(broker.group)).reduce(GroupSum::add)
+            .orElseThrow();
         brokers.values().forEach((broker) -> members.addAll(broker.group.members()));
     }
 
@@ -58,6 +61,10 @@ public final class GroupReport
         {
             tables.add(rebalanceTable());
         }
+        if (sum.hasFailedMessages())
+        {
+            tables.add(new Table("WAITING RETRIES", "DEAD LETTERS").row(sum.waitingRetries(), sum.deadLetters()));
+        }
 
         return tables.stream().map((table) -> table.text(false))
             .collect(Collectors.joining(System.lineSeparator().repeat(2)));
@@ -68,7 +75,8 @@ public final class GroupReport
         final Lag lag = Lag.of(queues);
         final JsonText json = new JsonText().beginObject().field("group", group)
             .field("lag", lag.messages).field("lagBytes", lag.bytes).field("ageMs", lag.ageMs)
-            .field("perSecond", lag.perSecond);
+            .field("perSecond", lag.perSecond)
+            .field("waitingRetries", sum.waitingRetries()).field("deadLetters", sum.deadLetters());
         memberTable().addTo(json.name("members"));
         queueTable().addTo(json.name("queues"));
         return rebalanceTable().addTo(json.name("rebalances")).endObject().toString();
