@@ -15,11 +15,18 @@ import java.util.Map;
  *
  * @param name     of the broker.
  * @param replicas as {@code perigee cluster} lists them.
+ * @param storage  of each replica that has reported it, by its id.
  * @param faults   one line for each replica that is silent or not in sync.
  * @param content  as of the last answer.
  * @param isStale  whether the last request for the content has failed.
  */
-record BrokerSample(String name, ClusterTable replicas, List<String> faults, Content content, boolean isStale)
+record BrokerSample(
+    String name,
+    ClusterTable replicas,
+    Map<Integer, Admin.Storage> storage,
+    List<String> faults,
+    Content content,
+    boolean isStale)
 {
     /**
      * A topic at this broker.

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -50,7 +51,8 @@ final class BrokerSampler implements Agent
         this.name = replicas.get(0).name();
         this.latency = new LatencyHistory(name);
         this.registered = replicas;
-        this.sample = new BrokerSample(name, new ClusterTable(), List.of(name + ": connecting"), content, true);
+        this.sample =
+            new BrokerSample(name, new ClusterTable(), Map.of(), List.of(name + ": connecting"), content, true);
     }
 
     /** Set the replicas that the NameServers list, the master first. Any thread. */
@@ -86,8 +88,8 @@ final class BrokerSampler implements Agent
     /** An error that is not the silence of a replica. Called by the thread of this sampler. */
     void onError(final Throwable error)
     {
-        sample = new BrokerSample(
-            name, sample.replicas(), List.of(name + ": " + Failures.translate(error).getMessage()), content, true);
+        sample = new BrokerSample(name, sample.replicas(), sample.storage(),
+            List.of(name + ": " + Failures.translate(error).getMessage()), content, true);
         onClose();
     }
 
@@ -123,7 +125,7 @@ final class BrokerSampler implements Agent
         final ClusterTable table = new ClusterTable();
         table.add(states, null == source ? replicas.get(0) : source, isCurrent ? content.totals() : null);
 
-        return sample(table, ClusterTable.faults(states), isCurrent);
+        return sample(table, states, ClusterTable.faults(states), isCurrent);
     }
 
     private BrokerSample readRaftGroup(final List<BrokerInfo> members)
@@ -135,14 +137,30 @@ final class BrokerSampler implements Agent
             .findFirst().orElse(null));
         final ClusterTable table = new ClusterTable();
         table.add(group, members.get(0).cluster(), isCurrent ? content.totals() : null);
+        final Map<BrokerInfo, Admin.Replica> states = new HashMap<>();
+        members.stream().filter((member) -> null != group.state(member.memberId()))
+            .forEach((member) -> states.put(member, request(member, Admin::describeReplica)));
 
-        return sample(table, group.faults(), isCurrent);
+        return sample(table, states, group.faults(), isCurrent);
     }
 
-    private BrokerSample sample(final ClusterTable table, final List<String> faults, final boolean isCurrent)
+    private BrokerSample sample(
+        final ClusterTable table,
+        final Map<BrokerInfo, Admin.Replica> states,
+        final List<String> faults,
+        final boolean isCurrent)
     {
-        return new BrokerSample(
-            name, table, isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"), content, !isCurrent);
+        final Map<Integer, Admin.Storage> storage = new TreeMap<>();
+        states.forEach((replica, state) ->
+        {
+            if (null != state && null != state.storage())
+            {
+                storage.put(replica.replicaId(), state.storage());
+            }
+        });
+
+        return new BrokerSample(name, table, storage,
+            isCurrent || !faults.isEmpty() ? faults : List.of(name + ": silent"), content, !isCurrent);
     }
 
     /** Returns whether the replica has answered; it is null if none can. */

@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.StartPoint;
@@ -12,6 +13,7 @@ import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.concurrent.BackoffIdleStrategy;
 
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -21,6 +23,9 @@ import java.util.function.Function;
  */
 final class ConsoleApi implements AutoCloseable
 {
+    /** Resources that a POST changes. */
+    static final List<String> CHANGES = List.of("reset", "resend");
+
     private static final long MIN_PARK_NS = 200_000;
     private static final long MAX_PARK_NS = 1_000_000;
     private static final int MAX_REQUESTS = 4;
@@ -77,8 +82,15 @@ final class ConsoleApi implements AutoCloseable
         };
     }
 
-    String reset(final Query query)
+    /** Make one of the {@link #CHANGES}. */
+    String post(final String resource, final Query query)
     {
+        if ("resend".equals(resource))
+        {
+            // One at a time: two would both copy the same dead letters.
+            return request(MAX_REQUESTS - 1, "",
+                (brokers) -> new DeadLetterResend(client, query.text("group")).apply(brokers));
+        }
         final OffsetReset reset = offsetReset(query);
 
         return request(1, query.text("topic"), (brokers) -> reset.apply(brokers, true));
@@ -89,8 +101,14 @@ final class ConsoleApi implements AutoCloseable
     {
         // The memory of the client must not be released while a request reads it.
         requests.acquireUninterruptibly(MAX_REQUESTS);
+        // Runners do not wait for their threads if this one is interrupted.
+        final boolean isInterrupted = Thread.interrupted();
         sampler.close();
         client.close();
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static int rangeS(final Query query)
@@ -104,7 +122,7 @@ final class ConsoleApi implements AutoCloseable
             query.text("group"), query.text("topic"), query.parse("to", new StartPoint.Converter()::convert));
     }
 
-    /** Send requests to the brokers of a topic. The result names the brokers that did not answer. */
+    /** Send requests to the brokers of a topic. The result names the brokers that failed or did not answer. */
     private String request(final int permits, final String topic, final Function<BrokerAdmins, String> json)
     {
         acquire(permits);
@@ -113,7 +131,7 @@ final class ConsoleApi implements AutoCloseable
             final String result = json.apply(brokers);
 
             return new JsonText().beginObject().name("result").raw(result).field("silent", brokers.silent())
-                .field("asOfMs", System.currentTimeMillis()).endObject().toString();
+                .field("errors", brokers.errors()).field("asOfMs", System.currentTimeMillis()).endObject().toString();
         }
         finally
         {

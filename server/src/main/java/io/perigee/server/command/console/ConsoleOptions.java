@@ -20,7 +20,8 @@ public final class ConsoleOptions
 
     @Option(
         names = "--allow-writes",
-        description = "Let the console reset consumer groups, for users who have the link that it prints.")
+        description = "Let the console reset consumer groups and resend dead letters, for users who have the link " +
+            "that it prints.")
     private boolean areWritesAllowed;
 
     public boolean areGiven()

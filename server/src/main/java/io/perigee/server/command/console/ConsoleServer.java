@@ -150,7 +150,8 @@ public final class ConsoleServer implements AutoCloseable
         try
         {
             access.checkHost(exchange.getRequestHeaders());
-            final boolean isChange = "POST".equals(method) && (API + "reset").equals(path);
+            final boolean isChange =
+                "POST".equals(method) && ConsoleApi.CHANGES.stream().anyMatch((name) -> path.equals(API + name));
             if (!isChange && !"GET".equals(method) && !"HEAD".equals(method))
             {
                 return Response.invalid(HTTP_BAD_METHOD, method + " is not allowed for " + path);
@@ -184,7 +185,8 @@ public final class ConsoleServer implements AutoCloseable
             throw new CommandException(ErrorCode.NO_BROKER, "the console has no broker yet", "Wait for its start.");
         }
         final Query query = new Query(exchange.getRequestURI().getRawQuery());
-        final String json = isChange ? current.reset(query) : current.get(resource, query, access.mayWrite(headers));
+        final String json =
+            isChange ? current.post(resource, query) : current.get(resource, query, access.mayWrite(headers));
 
         return null == json ? null : Response.json(HTTP_OK, json);
     }

@@ -31,15 +31,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One request for messages of a topic: the newest, those from an offset or a time on, or those with a key or an id.
- * It reads without a group, so no offset, lag or rate of a group changes. A result that a bound has cut says so.
+ * One request for messages of a topic: the newest, those from an offset or a time on, or those with a key or an id;
+ * all of them, or those with a tag. It reads without a group, so no offset, lag or rate of a group changes. A result
+ * that a bound has cut says so.
  */
 final class MessagePage
 {
     static final int MAX_QUEUES = 64;
+    /** Messages of a queue that are searched for a tag. */
+    static final int MAX_SCANNED = 100_000;
 
     private static final int COUNT_DEFAULT = 25;
     private static final int MAX_COUNT = 200;
+    /** Each step of a search for the newest messages with a tag goes so many times as far back. */
+    private static final int SCAN_FACTOR = 8;
     /** For the bodies of all messages of a page together, and again for their keys and properties. */
     private static final int BODY_BYTES = 256 * 1024;
     /** The console may share its heap with a broker. */
@@ -57,7 +62,10 @@ final class MessagePage
     private final int count;
     private final long queueId;
     private final long offset;
+    private final long endOffset;
     private final long timeMs;
+    /** Null for all messages. */
+    private final String tag;
     private final TreeSet<Entry> entries;
     private final Set<String> bounds = new LinkedHashSet<>();
     /** In the queues that were read. */
@@ -72,25 +80,27 @@ final class MessagePage
         count = (int)query.number("count", COUNT_DEFAULT, 1, MAX_COUNT);
         queueId = query.number("queue", -1, 0, Integer.MAX_VALUE);
         offset = query.number("offset", -1, 0, Long.MAX_VALUE);
+        endOffset = query.number("before", Long.MAX_VALUE, 0, Long.MAX_VALUE);
+        tag = query.text("tag", null);
         timeMs = query.has("time") ? query.parse("time", new TimeConverter()::convert).toEpochMilli() : Long.MAX_VALUE;
-        entries = new TreeSet<>(isSearch() || offset < 0 && !query.has("time") ?
-            OLDEST_FIRST.reversed() : OLDEST_FIRST);
+        entries = new TreeSet<>(isSearch() || !hasStart() ? OLDEST_FIRST.reversed() : OLDEST_FIRST);
     }
 
     String json(final BrokerAdmins brokers)
     {
         if (query.has("id"))
         {
-            MessageSearch.byId(brokers, topic, query.text("id")).forEach(this::add);
+            MessageSearch.byId(brokers, topic, query.text("id")).stream().filter(this::hasTag).forEach(this::add);
         }
         else if (query.has("key"))
         {
             // One more than the page shows, to detect that it is cut.
-            final int limit = Math.min(count + 1, Admin.MAX_FOUND);
+            final int limit = null == tag ? Math.min(count + 1, Admin.MAX_FOUND) : Admin.MAX_FOUND;
             final FoundMessages found =
                 MessageSearch.byKey(brokers, topic, query.text("key"), limit, Long.MIN_VALUE, timeMs);
-            found.messages().forEach(this::add);
-            if (found.isCut() || limit == found.messages().size())
+            final List<StoredMessage> tagged = found.messages().stream().filter(this::hasTag).toList();
+            tagged.forEach(this::add);
+            if (found.isCut() || limit == found.messages().size() || tagged.size() > count)
             {
                 bounds.add("There may be older messages with this key: search up to an earlier time.");
             }
@@ -112,6 +122,17 @@ final class MessagePage
         return query.has("id") || query.has("key");
     }
 
+    private boolean hasStart()
+    {
+        return offset >= 0 || query.has("time");
+    }
+
+    /** Brokers compare only the hashes of tags. */
+    private boolean hasTag(final StoredMessage message)
+    {
+        return null == tag || tag.equals(message.record().property(MessageText.TAGS_PROPERTY));
+    }
+
     private void browse(final BrokerAdmins brokers)
     {
         if (query.has("broker"))
@@ -123,8 +144,8 @@ final class MessagePage
         {
             throw new CommandException(ErrorCode.QUEUE_NOT_FOUND, "topic '" + topic + "' has no queue " + queueId, "");
         }
-        ranges.forEach((broker, ofBroker) ->
-            read(broker, ofBroker.stream().filter((range) -> range.start < range.end).toList()));
+        brokers.requestNamed((broker, admin) -> read(broker,
+            ranges.getOrDefault(broker, List.of()).stream().filter((range) -> range.start < range.end).toList()));
     }
 
     private List<Range> ranges(final Admin admin)
@@ -141,10 +162,7 @@ final class MessagePage
             if (queueId < 0 ? id < MAX_QUEUES : id == queueId)
             {
                 final QueueOffsets queue = admin.queueOffsets(topic, id);
-                final long start = queue.nearest(offset >= 0 ? offset :
-                    query.has("time") ? admin.searchOffset(topic, id, timeMs).queueOffset() :
-                    queue.maxOffset() - count);
-                ranges.add(new Range(id, start, queue.nearest(start + count)));
+                ranges.add(range(admin, queue));
                 storedCount += queue.maxOffset() - queue.minOffset();
             }
         }
@@ -152,37 +170,55 @@ final class MessagePage
         return ranges;
     }
 
-    private void read(final String broker, final List<Range> ranges)
+    private Range range(final Admin admin, final QueueOffsets queue)
+    {
+        final int length = null == tag ? count : MAX_SCANNED;
+        final long last = queue.nearest(endOffset);
+        if (!hasStart())
+        {
+            final long start = queue.nearest(last - length);
+            return new Range(queue.queueId(), start, last, start > queue.minOffset());
+        }
+
+        final long start =
+            queue.nearest(offset >= 0 ? offset : admin.searchOffset(topic, queue.queueId(), timeMs).queueOffset());
+        return new Range(queue.queueId(), start, Math.min(last, start + length), start + length < last);
+    }
+
+    /** Returns whether there was anything to read. */
+    private boolean read(final String broker, final List<Range> ranges)
     {
         if (ranges.isEmpty())
         {
-            return;
+            return false;
         }
 
         // Credit is returned for wanted messages only, so the broker stops soon after the end of a range.
         final Subscription subscription = new Subscription().broker(broker).topic(topic).fromLatest()
             .creditBytes(CREDIT_BYTES).returnsCredit(true);
+        if (null != tag)
+        {
+            subscription.tags(tag);
+        }
         ranges.forEach((range) -> subscription.queue(range.queueId));
         try (Subscriber subscriber = client.addSubscriber(subscription))
         {
             subscriber.awaitConnected(Admin.TIMEOUT_DEFAULT);
             read(subscriber, ranges);
         }
+
+        return true;
     }
 
     private void read(final Subscriber subscriber, final List<Range> ranges)
     {
         final int topicId = subscriber.topicId(topic);
-        final Map<Integer, Long> ends = new HashMap<>();
-        for (final Range range : ranges)
-        {
-            ends.put(range.queueId, range.end);
-            subscriber.seek(topicId, range.queueId, range.start);
-        }
+        final Map<Integer, QueueScan> scans = new HashMap<>();
+        ranges.forEach((range) -> scans.put(range.queueId, new QueueScan(subscriber, topicId, range)));
 
         final IdleStrategy idleStrategy = client.context().idleStrategy().get();
         final long startNs = System.nanoTime();
-        while (ranges.stream().anyMatch((range) -> subscriber.nextOffset(topicId, range.queueId) < range.end))
+        while (!scans.isEmpty())
         {
             if (System.nanoTime() - startNs > READ_TIMEOUT.toNanos())
             {
@@ -192,12 +228,12 @@ final class MessagePage
             }
             idleStrategy.idle(subscriber.poll((message) ->
             {
-                if (message.queueOffset() < ends.get(message.queueId()))
+                if (scans.containsKey(message.queueId()))
                 {
-                    subscriber.returnCredit(topicId, message.queueId(), message.length());
-                    add(new StoredMessage(topic, subscriber.broker(), message));
+                    scans.get(message.queueId()).onMessage(message);
                 }
             }, count));
+            scans.values().removeIf(QueueScan::isDone);
         }
 
         final long missed = ranges.stream().mapToLong((range) -> subscriber.missedMessages(topicId, range.queueId))
@@ -249,7 +285,69 @@ final class MessagePage
             .endObject().toString();
     }
 
-    private record Range(int queueId, long start, long end)
+    /** Reads a range until it has enough messages: from its start, or in growing parts from its end. */
+    private final class QueueScan
+    {
+        private final Subscriber subscriber;
+        private final int topicId;
+        private final Range range;
+        private long partStart;
+        private long partEnd;
+        private int found;
+
+        private QueueScan(final Subscriber subscriber, final int topicId, final Range range)
+        {
+            this.subscriber = subscriber;
+            this.topicId = topicId;
+            this.range = range;
+            beginPart(hasStart() ? range.start : range.end - count, range.end);
+        }
+
+        private void onMessage(final RecordView record)
+        {
+            if (record.queueOffset() < partEnd && !(hasStart() && found >= count))
+            {
+                subscriber.returnCredit(topicId, range.queueId, record.length());
+                final StoredMessage message = new StoredMessage(topic, subscriber.broker(), record);
+                if (hasTag(message))
+                {
+                    found++;
+                    add(message);
+                }
+            }
+        }
+
+        /** Starts the next part if one is needed. */
+        private boolean isDone()
+        {
+            final boolean isPartRead = subscriber.nextOffset(topicId, range.queueId) >= partEnd;
+            if (found >= count || !isPartRead)
+            {
+                return isPartRead || hasStart() && found >= count;
+            }
+            if (partStart > range.start)
+            {
+                beginPart(range.end - SCAN_FACTOR * (range.end - partStart), partStart);
+                return false;
+            }
+            if (null != tag && range.isCut)
+            {
+                bounds.add("Only " + MAX_SCANNED + " messages of each queue were searched for the tag: " +
+                    "choose another time or offset.");
+            }
+            return true;
+        }
+
+        private void beginPart(final long start, final long end)
+        {
+            partStart = Math.max(range.start, start);
+            partEnd = end;
+            subscriber.seek(topicId, range.queueId, partStart);
+        }
+    }
+
+    // It is cut if the queue has further messages in the direction of the page.
+    private record Range(int queueId, long start, long end, boolean isCut)
     {
     }
 

@@ -5,6 +5,7 @@ import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.PermissionText;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.Table;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,8 +107,15 @@ final class Snapshot
     String brokers()
     {
         final JsonText json = new JsonText().beginArray();
-        brokers.forEach((broker) -> broker.replicas().addTo(
-            json.beginObject().field("name", broker.name()).field("faults", broker.faults())).endObject());
+        for (final BrokerSample broker : brokers)
+        {
+            broker.replicas().addTo(json.beginObject().field("name", broker.name()).field("faults", broker.faults()));
+            final Table storage = new Table("=id", "=logLengthBytes", "=diskUsedBytes", "=diskFreeBytes",
+                "=retentionTimeMs", "=retentionLengthBytes");
+            broker.storage().forEach((id, own) -> storage.row(id, own.logLengthBytes(), own.diskUsedBytes(),
+                own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes()));
+            storage.addTo(json.name("storage")).endObject();
+        }
 
         return json.endArray().toString();
     }
@@ -143,7 +151,8 @@ final class Snapshot
                 .anyMatch((queue) -> topic.equals(broker.content().topicNames().get(queue.topicId()))))
             .forEach((group) -> names.add(group.name())));
 
-        return new Listing(List.of("name", "members", "queues", "lag", "perSecond", "state", "catchUpMs", "stale"),
+        return new Listing(List.of("name", "members", "queues", "lag", "perSecond", "state", "catchUpMs", "stale",
+            "waitingRetries", "deadLetters"),
             names.stream().map((name) -> groupCells(name, groups.get(name))).toList());
     }
 
@@ -156,7 +165,7 @@ final class Snapshot
         final Long catchUpMs = "catching up".equals(state) ? Math.round(group.lag() * MS_PER_S / drainedPerS) : null;
 
         return new Object[]{name, group.members().size(), group.queues(), group.lag(), group.perSecond(), state,
-            catchUpMs, staleGroups.contains(name)};
+            catchUpMs, staleGroups.contains(name), group.waitingRetries(), group.deadLetters()};
     }
 
     private static String state(final GroupSum group, final double drainedPerS)

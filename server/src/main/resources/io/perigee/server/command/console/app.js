@@ -6,6 +6,7 @@ import {badge, failure, h, patch} from './dom.js';
 import * as format from './format.js';
 import {latency} from './latency.js';
 import {messages} from './messages.js';
+import {resend} from './retries.js';
 
 const TICK_MS = 1000;
 const MAX_FAULTS = 5;
@@ -16,6 +17,7 @@ const VIEWS = new Map([
   ['', [overview, '', 1]], ['latency', [latency, 'latency', 1]], ['brokers', [brokers, 'brokers', 1]],
   ['topics', [topics, 'topics', 1]], ['topic', [topic, 'topics', 3]], ['messages', [messages, 'topics', Infinity]],
   ['groups', [groups, 'groups', 1]], ['group', [group, 'groups', 3]], ['reset', [reset, 'groups', Infinity]],
+  ['resend', [resend, 'groups', Infinity]],
 ]);
 
 const main = document.querySelector('main');
@@ -26,7 +28,7 @@ function showStatus(status, errors) {
   const state = !status?.current ? badge('bad', 'no data') :
     status.faults.length > 0 ? badge('warn', format.plural(status.faults.length, 'fault')) : badge('good', 'healthy');
   patch(document.getElementById('status'), h('div',
-    h('span.wide', status?.mayWrite ? 'may reset groups' : 'read-only'),
+    h('span.wide', status?.mayWrite ? 'may reset groups and resend' : 'read-only'),
     status?.asOfMs && h('span', `as of ${format.clock(status.asOfMs)} UTC`), state));
   const faults = status?.faults ?? [];
   patch(document.getElementById('faults'), h('div', errors.map(failure), faults.length > 0 && h('p.alert.mild',

@@ -8,6 +8,8 @@ import {
 import * as format from './format.js';
 import {medianBar} from './latency.js';
 import {historyPlot} from './plot.js';
+import {FAILED_COLUMNS, failedFigures} from './retries.js';
+import {storageTable} from './storage.js';
 
 const GROUP_STATES = {'current': 'good', 'catching up': 'info', 'behind': 'warn', 'stalled': 'bad'};
 const REPLICA_STATES = {active: 'good', following: 'good', drained: 'warn', behind: 'warn', recovering: 'warn'};
@@ -27,13 +29,15 @@ const TOPIC_COLUMNS = [
 const GROUP_COLUMNS = [
   column('Group', 'name', groupLink), column('State', 'state', groupState), wide(numbers('Members', 'members')),
   wide(numbers('Queues', 'queues')), wide(numbers('Consumed/s', 'perSecond')), numbers('Lag', 'lag'),
+  ...FAILED_COLUMNS,
 ];
 const only = (columns, ...keys) => columns.filter(({key}) => keys.includes(key));
 const firstOf = (view, {rows, total}) => link(href(view), `${rows.length} of ${format.count(total)}`);
 
 export async function overview({seconds = 300}, status) {
-  const [history, busiest, latest, latency] = await Promise.all([
+  const [history, busiest, latest, failing, latency] = await Promise.all([
     api('history', {seconds}), api('topics', {sort: '-perSecond', limit: 5}), api('groups', {sort: '-lag', limit: 5}),
+    api('groups', {sort: '-deadLetters', limit: 5}),
     status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
   ]);
   const total = (label, value, index, colour) =>
@@ -52,6 +56,8 @@ export async function overview({seconds = 300}, status) {
         table(only(TOPIC_COLUMNS, 'name', 'messages', 'perSecond'), busiest.rows, 'There is no topic.')),
       card('Largest lag', firstOf('groups', latest),
         table(only(GROUP_COLUMNS, 'name', 'state', 'lag'), latest.rows, 'There is no consumer group.'))),
+    failing.rows[0]?.deadLetters > 0 && card('Most dead letters', null, table(
+      only(GROUP_COLUMNS, 'name', 'waitingRetries', 'deadLetters'), failing.rows.filter((row) => row.deadLetters > 0))),
   ];
 }
 
@@ -110,7 +116,7 @@ export async function group({name, seconds = 300}) {
     silence(answer),
     h('div.grid.figures', figure('Lag', format.count(lag)), figure('Lag in bytes', format.bytes(lagBytes)),
       figure('Age of the lag', age(ageMs, answer.result)),
-      figure('Consumed per second', format.count(perSecond))),
+      figure('Consumed per second', format.count(perSecond)), failedFigures(answer.result)),
     card('Lag', rangeChoice(seconds), historyPlot('Lag', history, 0, 'c2')),
     card('Queues', asOf(answer), pagedTable([
       brokerColumn(queues), column('Topic', 'topic', topicLink), numbers('Queue', 'queue'),
@@ -150,7 +156,8 @@ function resetPreview(answer, parameters, status) {
   const sum = (sign) => queues.reduce((total, {change}) => total + (Math.max(0, sign * change) || 0), 0);
   const effect = (change) => Number.isNaN(change) ? 'sets the first offset' : change === 0 ? 'none' :
     badge(change > 0 ? 'bad' : 'info', `${change > 0 ? 'skips' : 'rereads'} ${format.count(Math.abs(change))}`);
-  const apply = h('button.danger', {disabled: !status.mayWrite || answer.silent.length > 0}, 'Reset now');
+  const isPartial = answer.silent.length + answer.errors.length > 0;
+  const apply = h('button.danger', {disabled: !status.mayWrite || isPartial}, 'Reset now');
   const outcome = h('div.bar.pager', note(status.mayWrite ?
     `Moves ${parameters.group} to ${parameters.to} in ${parameters.topic}. Running members continue there at once.` :
     'Read-only. To reset, start the console with --allow-writes, and open the link that it prints.'), apply);
@@ -170,7 +177,7 @@ export async function brokers(_, status) {
   const all = await api('brokers');
   return [
     heading(['Brokers', h('small', 'NameServer ' + status.nameServers)]),
-    all.map(({name, replicas, elections}) => {
+    all.map(({name, replicas, storage, elections}) => {
       const source = replicas.find((replica) => replica.messages !== undefined);
       const isRaft = replicas.some((replica) => replica.level);
       return card([name, h('small', replicas[0]?.cluster)], source && note([format.plural(source.topics, 'topic'),
@@ -186,6 +193,7 @@ export async function brokers(_, status) {
         numbers('Behind', 'behindBytes', (behind, {behindMs}) =>
           format.bytes(behind) + (behindMs ? ', ' + format.millis(behindMs) : '')),
       ], replicas, 'Connecting.'),
+      storageTable(storage, replicas),
       elections.length > 0 && [h('h3', 'Last elections'), table([column('Time', 'elected', format.instant),
         numbers('Term', 'term'), numbers('Leader', 'leader')], elections.toReversed())]);
     }),

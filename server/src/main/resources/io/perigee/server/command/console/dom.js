@@ -66,8 +66,8 @@ export function failure({code, message, hint}) {
 }
 
 /** Warns that the result of a request to the brokers lacks some of them. */
-export const silence = ({silent}) =>
-  h('div', silent.length > 0 && failure({message: `this view lacks ${silent.join(', ')}, which did not answer`}));
+export const silence = ({silent, errors}) => h('div.alerts', errors.map((message) => failure({message})),
+  silent.length > 0 && failure({message: `this view lacks ${silent.join(', ')}, which did not answer`}));
 
 /** Links that set a parameter of the view; options are pairs of value and label. */
 export function choice(name, current, options) {

@@ -15,7 +15,7 @@ export const text = orNone(String);
 export const count = orNone((value) => Math.round(value).toLocaleString('en-US'));
 export const rate = orNone((value) => value < 10 ? String(Number(value.toFixed(1))) : count(value));
 export const short = scaled([[1, ''], [1e3, 'k'], [1e6, 'M'], [1e9, 'G']]);
-export const bytes = scaled([[1, ' B'], [2 ** 10, ' KiB'], [2 ** 20, ' MiB'], [2 ** 30, ' GiB']]);
+export const bytes = scaled([[1, ' B'], [2 ** 10, ' KiB'], [2 ** 20, ' MiB'], [2 ** 30, ' GiB'], [2 ** 40, ' TiB']]);
 export const nanos = scaled([[1, ' ns'], [1e3, ' µs'], [1e6, ' ms'], [1e9, ' s']]);
 export const millis = scaled([[1, ' ms'], [1e3, ' s'], [60e3, ' min'], [3600e3, ' h'], [86400e3, ' d']]);
 export const instant = orNone((ms) => new Date(ms).toISOString());

@@ -3,23 +3,29 @@
 import {api, href} from './api.js';
 import {badge, failure, field, h, heading, link, note, silence} from './dom.js';
 import * as format from './format.js';
+import {follow} from './tail.js';
 
 const PREVIEW_LENGTH = 200;
 
 export async function messages(parameters, status) {
-  const {topic, key, id, time, queue, offset, broker, count = 25} = parameters;
+  const {topic, key, id, tag, time, queue, offset, before, broker, count = 25} = parameters;
+  const isLive = Boolean(parameters.live) && !(key || id || time || offset || before);
+  const load = () => api('messages', parameters);
+  const render = (answer) => list(answer, {...parameters, count, isLive}, status);
   const input = (name, value, attributes) => h('input', {name, value, ...attributes});
   const number = (name, value, placeholder) => input(name, value, {type: 'number', min: 0, placeholder});
   return [
-    heading([link(href('topics'), 'Topics'), ' / ', link(href('topic', {name: topic}), topic), ' / Messages']),
-    h('form.card', input('topic', topic, {type: 'hidden'}),
-      field('Key', input('key', key)), field('Id', input('id', id)),
+    heading([link(href('topics'), 'Topics'), ' / ', link(href('topic', {name: topic}), topic), ' / Messages'],
+      h('a.button', {href: href('messages', {topic, broker, queue, tag, count, live: isLive ? '' : 1})},
+        isLive ? 'Stop live tail' : 'Live tail')),
+    h('form.card', input('topic', topic, {type: 'hidden'}), isLive && input('live', 1, {type: 'hidden'}),
+      field('Key', input('key', key)), field('Tag', input('tag', tag)), field('Id', input('id', id)),
       field('From time; with a key, up to', input('time', time, {placeholder: format.instant(Date.now())})),
       status.brokers.length > 1 && field('Broker', h('select', {name: 'broker'}, ['', ...status.brokers].map((name) =>
         h('option', {value: name, selected: name === broker}, name || 'all')))),
       field('Queue', number('queue', queue, 'all')), field('From offset', number('offset', offset, 'newest')),
       field('Count', number('count', count)), h('button', 'Show')),
-    await api('messages', parameters).then((answer) => list(answer, {...parameters, count}, status), failure),
+    isLive ? await follow(load, render) : await load().then(render, failure),
   ];
 }
 
@@ -30,21 +36,25 @@ function list(answer, parameters, status) {
     h('div.bar', h('h2', stored === null ? `${format.plural(found.length, 'message')} found` :
       `${format.count(found.length)} of ${format.plural(stored, 'message')}`,
     h('small', `${isFromStart ? 'oldest' : 'newest'} first, as of ${format.clock(answer.asOfMs)} UTC`)),
-    stored !== null && steps(found, parameters)),
-    found.length === 0 ? h('p.empty', 'No message matches.') :
-      found.map((message) => entry(message, found.length === 1, status.brokers.length > 1)))];
+    stored !== null && !parameters.isLive && steps(found, parameters)),
+    found.length === 0 ? h('p.empty', 'No message matches.') : [
+      h('div.titles', h('span', 'Stored (UTC)'), h('span', 'Queue and offset'), h('span.key', 'Key'),
+        h('span.tag', 'Tag'), h('span.body', 'Body')),
+      found.map((message) => entry(message, found.length === 1 && !parameters.isLive, status.brokers.length > 1)),
+    ])];
 }
 
 /** Offsets count in one queue only, so only a page of one queue has neighbours. */
-function steps(found, {topic, queue, count}) {
+function steps(found, {topic, queue, tag, count}) {
   if (!queue || found.length === 0 || found.some(({broker}) => broker !== found[0].broker)) {
     return found.length > 0 && note('Choose a queue to page through it.');
   }
   const offsets = found.map(({offset}) => offset);
-  const step = (label, offset, isPossible) => h('a.button',
-    {href: isPossible && href('messages', {topic, broker: found[0].broker, queue, offset, count})}, label);
-  return h('div.tools', step('Older', Math.max(0, Math.min(...offsets) - count), Math.min(...offsets) > 0),
-    step('Newer', Math.max(...offsets) + 1, true));
+  const step = (label, place, isPossible) => h('a.button',
+    {href: isPossible && href('messages', {topic, broker: found[0].broker, queue, tag, ...place, count})}, label);
+  const first = Math.min(...offsets);
+  return h('div.tools', step('Older', tag ? {before: first} : {offset: Math.max(0, first - count)}, first > 0),
+    step('Newer', {offset: Math.max(...offsets) + 1}, true));
 }
 
 function entry(message, isOpen, hasBroker) {
@@ -55,7 +65,7 @@ function entry(message, isOpen, hasBroker) {
   const details = h('details.message', {open: isOpen}, h('summary',
     h('time', format.instant(message.storeTimestampMs)),
     h('span.place', `${hasBroker ? message.broker + ' ' : ''}queue ${message.queue} #${message.offset}`),
-    h('span.key', format.printable(message.key)),
+    h('span.key', format.printable(message.key)), h('span.tag', format.printable(message.tag)),
     h('code', message.sbe && badge('info', message.sbe.template),
       format.printable(preview.slice(0, PREVIEW_LENGTH)))));
   details.addEventListener('toggle', () => details.append(content(message, body, text, isText)), {once: true});

@@ -65,6 +65,8 @@ class ConsoleBrowserSystemTest
         shouldDecodeBodies();
         shouldShowMarkupAsText();
         shouldResetOnlyWithTheToken();
+        shouldFollowATag();
+        shouldResendDeadLetters();
         shouldDrawLatencies();
         shouldFitNarrowScreens();
         assertEquals(List.of(), browser.errors());
@@ -132,6 +134,30 @@ class ConsoleBrowserSystemTest
         assertEquals(3, committedOffset());
     }
 
+    private void shouldFollowATag() throws Exception
+    {
+        browser.show("messages?topic=quotes", "Stored (UTC)", "Queue and offset", "Body");
+        browser.type("tag", "bid\n");
+        browser.awaitText("main", "No message matches");
+        browser.click("Live tail");
+        browser.awaitText("main", "Stop live tail");
+        fixture.send(0, new Message("quotes", "ask", "unwanted".getBytes(UTF_8)));
+        fixture.send(1, new Message("quotes", "bid", MARKUP.getBytes(UTF_8)));
+
+        assertFalse(browser.awaitText("main", MARKUP).contains("unwanted"));
+    }
+
+    private void shouldResendDeadLetters() throws Exception
+    {
+        fixture.createDeadLetter("risk", new Message("orders", new byte[1]));
+        browser.show("group?name=risk", "Waiting retries\n0", "Dead letters\n1");
+        browser.click("Show or resend");
+        browser.awaitText("main", "1 dead letter");
+        browser.click("Resend now");
+        browser.awaitText("main", "Resent 1 dead letter");
+        browser.show("group?name=risk", "Waiting retries\n1", "Dead letters\n0");
+    }
+
     private void shouldDrawLatencies() throws Exception
     {
         final String samples = "return +document.querySelector('tbody tr:nth-child(2) .wide').innerText";
@@ -152,13 +178,15 @@ class ConsoleBrowserSystemTest
     {
         browser.emulate(390, 800, "dark");
         for (final String view : List.of("", "latency", "topics", "topic?name=orders", "messages?topic=orders&count=1",
-            "groups", "group?name=risk", "reset?group=risk&topic=orders&to=0", "brokers"))
+            "groups", "group?name=risk", "reset?group=risk&topic=orders&to=0", "resend?group=risk",
+            "messages?topic=orders&live=1", "brokers"))
         {
             browser.show(view);
             browser.awaitText("h1");
             assertEquals(390, browser.run("return document.documentElement.scrollWidth").asInt(), view);
         }
         browser.awaitText("tbody", "master", "127.0.0.1:" + fixture.server.address().requestPort(), "active");
+        browser.awaitText("main", "Free space", "Log size", "3 d");
     }
 
     private void shouldRejectOtherHostNames()

@@ -1,5 +1,6 @@
 package io.perigee.server.command.console;
 
+import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
@@ -7,6 +8,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.PerigeeServer;
@@ -98,6 +100,23 @@ final class ConsoleFixture implements AutoCloseable
                 assertTrue(member.commit(queueId, offset));
             }
             assertTrue(member.awaitCommits(TIMEOUT));
+        }
+    }
+
+    /** Send a message to queue 0, and let a group fail on it for good. */
+    void createDeadLetter(final String group, final Message message) throws Exception
+    {
+        final SendResult sent = send(0, message);
+        final long position = MessageDecoder.decodeMessageId(sent.getOffsetMsgId()).getOffset();
+        try (Admin admin = client.admin();
+            Subscriber member = client.addSubscriber(new Subscription().topic(message.getTopic()).group(group)))
+        {
+            member.awaitConnected(TIMEOUT);
+            final long before = admin.describeGroup(group).deadLetters();
+            assertTrue(member.sendBack(member.topicId(message.getTopic()), 0, position, -1, 0));
+            assertTrue(member.commit(0, sent.getQueueOffset() + 1));
+            assertTrue(member.awaitCommits(TIMEOUT));
+            await(() -> admin.describeGroup(group).deadLetters(), (count) -> count > before);
         }
     }
 

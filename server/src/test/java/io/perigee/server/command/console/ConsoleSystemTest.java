@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -41,7 +42,7 @@ class ConsoleSystemTest
     static void launch(@TempDir final Path directory) throws Exception
     {
         fixture = new ConsoleFixture(directory, new PerigeeServerContext()
-            .topic("orders", 2).topic("large", 1).topic("headers", 1)
+            .topic("orders", 2).topic("large", 1).topic("headers", 1).topic("tagged", 2)
             .topic("wide", MessagePage.MAX_QUEUES + 1));
         for (int i = 0; i < 10; i++)
         {
@@ -74,6 +75,36 @@ class ConsoleSystemTest
         assertEquals(8, fixture.get("group?name=audit").at("/result/lag").asInt());
         await(() -> fixture.get("history?group=audit").at("/series/0/points").toString(),
             (points) -> points.endsWith(",8]]"));
+    }
+
+    @Test
+    void shouldFilterByTheExactTag() throws Exception
+    {
+        assertEquals("Aa".hashCode(), "BB".hashCode());
+        for (int i = 0; i < 60; i++)
+        {
+            final String tag = i < 3 || 30 == i ? "Aa" : i % 5 < 2 ? "BB" : "other";
+            fixture.send(i % 2, new Message("tagged", tag, "k", ("t" + i).getBytes(UTF_8)));
+        }
+
+        assertEquals("t30 t2 t1 t0", tagged("tag=Aa"));
+        assertEquals("t30 t2", tagged("tag=Aa&count=2"));
+        assertEquals("t0 t1", tagged("tag=Aa&count=2&offset=0"));
+        assertEquals("t2 t30", tagged("tag=Aa&queue=0&offset=1"));
+        assertEquals("t2", tagged("tag=Aa&queue=0&before=15&count=1"));
+        assertEquals("t30 t2 t1 t0", tagged("tag=Aa&key=k"));
+        assertEquals("", tagged("tag=aa"));
+    }
+
+    @Test
+    void shouldShowTheStorageOfEachReplica()
+    {
+        final JsonNode storage =
+            await(() -> fixture.get("brokers").at("/0/storage/0"), (own) -> own.path("diskFreeBytes").asLong(0) > 0);
+
+        assertTrue(storage.get("logLengthBytes").asLong() > 0 && storage.get("diskUsedBytes").asLong() > 0);
+        assertEquals(Duration.ofHours(72).toMillis(), storage.get("retentionTimeMs").asLong());
+        assertEquals(0, storage.get("retentionLengthBytes").asLong());
     }
 
     @Test
@@ -206,7 +237,18 @@ class ConsoleSystemTest
 
     private static String bodies(final String query)
     {
-        return String.join(" ", fixture.get("messages?topic=orders&" + query).at("/result/messages").valueStream()
+        return bodies("orders", query);
+    }
+
+    private static String tagged(final String query)
+    {
+        return bodies("tagged", query);
+    }
+
+    private static String bodies(final String topic, final String query)
+    {
+        final JsonNode messages = fixture.get("messages?topic=" + topic + "&" + query).at("/result/messages");
+        return String.join(" ", messages.valueStream()
             .map((message) -> new String(Base64.getDecoder().decode(message.get("bodyBase64").asString()), UTF_8))
             .toList());
     }

@@ -117,7 +117,7 @@ class SnapshotTest
             names.put(id, "t" + id);
         }
 
-        return new BrokerSample(name, new ClusterTable(), List.of(),
+        return new BrokerSample(name, new ClusterTable(), Map.of(), List.of(),
             new BrokerSample.Content(NOW_MS, topics, names, groups, null), isStale);
     }
 }

@@ -1,0 +1,161 @@
+package io.perigee.server.command.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
+import io.perigee.client.QueueOffsets;
+import io.perigee.client.StoredMessage;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.session.Deadline;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.JsonText;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Gives a group its dead letters again, the oldest first. They go to its retry topic, so no other group gets them
+ * twice, and their retries are counted from 0. The group's offset in the dead-letter topic is moved after the copies
+ * are stored: a failure in between repeats messages, and loses none. Used once.
+ */
+public final class DeadLetterResend
+{
+    /** For all brokers together; the next resend continues. */
+    private static final Duration DURATION = Duration.ofSeconds(10);
+
+    private final PerigeeClient client;
+    private final String group;
+    private final String deadLetterTopic;
+    private final String retryTopic;
+    private final Deadline end;
+    private long resent;
+    private long tooLarge;
+    private long remaining;
+    /** At the current broker: offset of the first dead letter that is not done. */
+    private long nextOffset;
+    /** Of the last copy; null while it has no answer. */
+    private ErrorCode status;
+
+    public DeadLetterResend(final PerigeeClient client, final String group)
+    {
+        this.client = client;
+        this.group = group;
+        this.deadLetterTopic = Admin.DEAD_LETTER_TOPIC_PREFIX + group;
+        this.retryTopic = Subscription.RETRY_TOPIC_PREFIX + group;
+        this.end = new Deadline(client.context(), DURATION);
+    }
+
+    /** Resend at each broker, and return the counts as JSON. */
+    public String apply(final BrokerAdmins brokers)
+    {
+        brokers.requestNamed(this::resend);
+
+        return new JsonText().beginObject().field("resent", resent).field("tooLarge", tooLarge)
+            .field("remaining", remaining).endObject().toString();
+    }
+
+    private boolean resend(final String broker, final Admin admin)
+    {
+        // Fails for an unknown group.
+        admin.describeGroup(group);
+        if (admin.listTopics().stream().noneMatch((topic) -> deadLetterTopic.equals(topic.name())))
+        {
+            return false;
+        }
+        final QueueOffsets queue = admin.queueOffsets(deadLetterTopic, 0);
+        nextOffset = queue.nearest(admin.committedOffset(group, deadLetterTopic, 0));
+        if (nextOffset == queue.maxOffset())
+        {
+            return false;
+        }
+
+        // A broker that would refuse to move the offset does so before any copy is sent.
+        admin.resetOffsets(group, deadLetterTopic, nextOffset);
+        try
+        {
+            createRetryTopic(admin);
+            copy(broker, queue.maxOffset());
+        }
+        finally
+        {
+            remaining += Math.max(0, queue.maxOffset() - nextOffset);
+            admin.resetOffsets(group, deadLetterTopic, nextOffset);
+        }
+        return true;
+    }
+
+    private void createRetryTopic(final Admin admin)
+    {
+        try
+        {
+            admin.createTopic(retryTopic, 1);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.TOPIC_EXISTS != ex.code())
+            {
+                throw ex;
+            }
+        }
+    }
+
+    private void copy(final String broker, final long endOffset)
+    {
+        try (Publisher publisher = client.addIdempotentPublisher(retryTopic, broker, 0);
+            Subscriber subscriber = client.addSubscriber(
+                new Subscription().broker(broker).topic(deadLetterTopic).queue(0).fromOffset(nextOffset)))
+        {
+            publisher.ackHandler((sequence, count, code, queueId, queueOffset, position, lengthBytes) ->
+                status = ErrorCode.of(code));
+            publisher.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            subscriber.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            final int topicId = subscriber.topicId(deadLetterTopic);
+            final Queue<StoredMessage> read = new ArrayDeque<>();
+            while (nextOffset < endOffset && !end.isOver())
+            {
+                end.idle(publisher.poll() + subscriber.poll(
+                    (message) -> read.add(new StoredMessage(deadLetterTopic, subscriber.broker(), message)), 1));
+                while (!read.isEmpty())
+                {
+                    send(publisher, read.remove().record());
+                }
+                // Also past messages that retention has removed.
+                nextOffset = Math.max(nextOffset, subscriber.nextOffset(topicId, 0));
+            }
+        }
+    }
+
+    /** One at a time, so that no copy is stored after one that was refused. */
+    private void send(final Publisher publisher, final RecordView letter)
+    {
+        final OutgoingMessage copy = new OutgoingMessage().tagHash(letter.tagHash()).userFlag(letter.userFlag())
+            .keys(letter.buffer(), letter.keysOffset(), letter.keysLength())
+            .properties(letter.buffer(), letter.propertiesOffset(), letter.propertiesLength())
+            .body(letter.buffer(), letter.bodyOffset(), letter.bodyLength());
+        final String detail = "the copy of offset " + letter.queueOffset() + " of " + deadLetterTopic;
+        final Deadline deadline = new Deadline(client.context(), Admin.TIMEOUT_DEFAULT);
+        long result = Publisher.BACK_PRESSURED;
+        status = null;
+        while (null == status)
+        {
+            result = result > 0 ? result : publisher.offer(copy);
+            if (Publisher.MESSAGE_TOO_LARGE == result)
+            {
+                tooLarge++;
+                return;
+            }
+            deadline.check(publisher.fault(), detail);
+            deadline.idle(publisher.poll());
+        }
+        if (ErrorCode.OK != status)
+        {
+            throw new PerigeeException(status, detail);
+        }
+        resent++;
+    }
+}
