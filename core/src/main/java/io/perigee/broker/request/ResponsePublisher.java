@@ -14,7 +14,6 @@ import io.perigee.protocol.GroupMembersEncoder;
 import io.perigee.protocol.GroupReplyEncoder;
 import io.perigee.protocol.LatencyReplyEncoder;
 import io.perigee.protocol.LeaseReplyEncoder;
-import io.perigee.protocol.Limit;
 import io.perigee.protocol.MemberReplyEncoder;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -214,6 +213,7 @@ public final class ResponsePublisher
             case MEMBER -> memberReply(session, row);
             case LATENCY_QUERY -> latencyReply(session, row);
             case LEASE -> leaseReply(session, row);
+            case GROUP_START -> row.groupStart.reply(session, row);
             case GROUP_QUERY -> groupInfo(session, row);
             case GROUP_JOIN, GROUP_DELETE, GROUP_DESCRIBE, GROUP_POLL -> groupReply(session, row);
             case OFFSET_COMMIT, OFFSET_RESET, OFFSET_QUERY, SEND_BACK -> offsetReply(session, row);
@@ -237,7 +237,7 @@ public final class ResponsePublisher
             .writeQueueCount(null == topic ? 0 : topic.writeQueueCount())
             .permission(null == topic ? Permission.NONE : topic.permission())
             .brokerPermission(topics.permission())
-            .reachedLimit(Limit.NONE)
+            .reachedLimit(row.limit)
             .topicName(null == topic ? "" : topic.name());
 
         return offerScratch(session, topicReplyEncoder.encodedLength());
@@ -258,7 +258,7 @@ public final class ResponsePublisher
                 .groupId(row.groupId)
                 .status(row.status)
                 .hasLeases(row.hasLeases ? 1 : 0)
-                .reachedLimit(Limit.NONE);
+                .reachedLimit(row.limit);
             link.commit();
         }
 
@@ -325,7 +325,7 @@ public final class ResponsePublisher
                 .status(row.status)
                 .wasTaken(row.wasTaken ? 1 : 0)
                 .retryMs(row.retryMs)
-                .reachedLimit(Limit.NONE);
+                .reachedLimit(row.limit);
             link.commit();
         }
 
@@ -346,7 +346,7 @@ public final class ResponsePublisher
                 .queueOffset(row.queueOffset)
                 .status(row.status)
                 .resetEpoch(row.resetEpoch)
-                .reachedLimit(Limit.NONE);
+                .reachedLimit(row.limit);
             link.commit();
         }
 
