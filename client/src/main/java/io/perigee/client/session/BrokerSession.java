@@ -233,6 +233,12 @@ public final class BrokerSession
         return State.OPEN == state && null == endCode;
     }
 
+    /** Whether the session is open, and the last poll with a frame of the broker is less than this time ago. */
+    public boolean hasHeardWithin(final long intervalNs)
+    {
+        return isOpen() && context.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
+    }
+
     /** Whether there is no session and none is being opened. */
     public boolean isIdle()
     {

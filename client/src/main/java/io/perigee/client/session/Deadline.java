@@ -47,13 +47,19 @@ public final class Deadline
      */
     public void check(final ErrorCode code, final String explanation)
     {
-        if (PerigeeException.isFinal(code))
-        {
-            throw new PerigeeException(code, explanation);
-        }
-        if (isOver() || Thread.currentThread().isInterrupted())
+        checkInterrupt();
+        if (PerigeeException.isFinal(code) || isOver())
         {
             throw new PerigeeException(ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, explanation);
+        }
+    }
+
+    /** Throw if the thread is interrupted. Its flag stays set. */
+    public void checkInterrupt()
+    {
+        if (Thread.currentThread().isInterrupted())
+        {
+            throw new PerigeeException(ErrorCode.INTERRUPTED, "", new InterruptedException());
         }
     }
 
