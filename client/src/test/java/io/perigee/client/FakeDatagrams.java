@@ -26,7 +26,7 @@ public final class FakeDatagrams implements DatagramTransport
 {
     public enum Mode
     {
-        ANSWERS, KNOWS_ONE_BROKER, KNOWS_NO_BROKER, SILENT, REFUSES, BABBLES
+        ANSWERS, KNOWS_ONE_BROKER, KNOWS_NO_BROKER, HAS_JUST_STARTED, SILENT, REFUSES, BABBLES
     }
 
     private final Map<Integer, Mode> modes = new HashMap<>();
@@ -41,6 +41,7 @@ public final class FakeDatagrams implements DatagramTransport
     private int pagesPerVersion = Integer.MAX_VALUE;
     private int pagesUntilSilence = Integer.MAX_VALUE;
     private int pages;
+    private boolean isReversed;
 
     public FakeDatagrams server(final int port, final Mode mode)
     {
@@ -56,6 +57,12 @@ public final class FakeDatagrams implements DatagramTransport
     public void brokerCount(final int count)
     {
         brokerCount = count;
+    }
+
+    /** List the brokers in the descending order of their names. */
+    public void reverse()
+    {
+        isReversed = true;
     }
 
     /** Only the first brokers have topics. */
@@ -169,7 +176,7 @@ public final class FakeDatagrams implements DatagramTransport
             topicsAsked.add(lastTopic);
             switch (modes.getOrDefault(remote.getPort(), Mode.REFUSES))
             {
-                case ANSWERS, KNOWS_ONE_BROKER, KNOWS_NO_BROKER ->
+                case ANSWERS, KNOWS_ONE_BROKER, KNOWS_NO_BROKER, HAS_JUST_STARTED ->
                 {
                     if (pagesUntilSilence-- == 0)
                     {
@@ -215,9 +222,10 @@ public final class FakeDatagrams implements DatagramTransport
             final RouteReplyEncoder reply = new RouteReplyEncoder();
             final ErrorCode status = Mode.KNOWS_NO_BROKER == modes.get(remote.getPort()) ? ErrorCode.NO_BROKER :
                 lastTopic.isEmpty() ? ErrorCode.OK : topicStatus;
+            final boolean isPartial = Mode.HAS_JUST_STARTED == modes.get(remote.getPort());
             final int first = lastFirstBroker;
             final int all = ErrorCode.OK != status ? 0 :
-                Mode.KNOWS_ONE_BROKER == modes.get(remote.getPort()) ? 1 :
+                isPartial || Mode.KNOWS_ONE_BROKER == modes.get(remote.getPort()) ? 1 :
                 lastTopic.isEmpty() ? brokerCount : Math.min(brokerCount, topicBrokerCount);
             final int count = Math.min(pageLength, all - first);
             final RouteReplyEncoder.BrokersEncoder brokers = reply
@@ -227,6 +235,7 @@ public final class FakeDatagrams implements DatagramTransport
                 .firstBroker(first)
                 .tableVersion(pages++ < pagesPerVersion ? 1 : 2)
                 .brokerCount(all)
+                .partial(isPartial ? 1 : 0)
                 .brokersCount(count);
             for (int i = first; i < first + count; i++)
             {
@@ -241,7 +250,7 @@ public final class FakeDatagrams implements DatagramTransport
                     .requestPort(remote.getPort() + 1)
                     .controlPort(remote.getPort() + 2)
                     .cluster(0 == i ? "" : "trading")
-                    .brokerName("b" + i)
+                    .brokerName("b" + (isReversed ? all - 1 - i : i))
                     .host("localhost")
                     .driverDirectory("/dev/shm/none");
             }

@@ -26,6 +26,9 @@ final class BrokerEntry
     private long leaderTerm = -1;
     private boolean hasAnswered;
     private boolean isChanged;
+    private boolean isLoaded;
+    private int beatIntervalMs;
+    private long firstBeatNs;
     private long lastBeatNs;
     private long topicsVersion;
 
@@ -114,6 +117,39 @@ final class BrokerEntry
         return topics.size();
     }
 
+    /** Whether the registered process has sent all the topics that it had at its first beat. */
+    boolean isLoaded()
+    {
+        return isLoaded;
+    }
+
+    /** A page of topics was stored, and the broker has so many in all. */
+    void onPage(final int brokerTopicCount)
+    {
+        isLoaded |= topics.size() >= brokerTopicCount;
+    }
+
+    long firstBeatNs()
+    {
+        return firstBeatNs;
+    }
+
+    int beatIntervalMs()
+    {
+        return beatIntervalMs;
+    }
+
+    void beatIntervalMs(final int intervalMs)
+    {
+        beatIntervalMs = intervalMs;
+    }
+
+    /** Whether a registration is the first one of its process. */
+    boolean isFirstBeat(final long otherIncarnation)
+    {
+        return null == address || otherIncarnation != incarnation;
+    }
+
     boolean isSilent(final long nowNs, final long timeoutNs)
     {
         return nowNs - lastBeatNs > timeoutNs;
@@ -142,8 +178,10 @@ final class BrokerEntry
     {
         isChanged |= newIncarnation != incarnation || newTerm != term || !newCluster.equals(cluster) ||
             !newAddress.equals(address);
-        if (newIncarnation != incarnation)
+        if (isFirstBeat(newIncarnation))
         {
+            isLoaded = false;
+            firstBeatNs = nowNs;
             topics.clear();
             topicsVersion = 0;
             leaderTerm = -1;

@@ -1,6 +1,7 @@
 package io.perigee.nameserver;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -60,6 +61,11 @@ final class BrokerTable
     int topicCount()
     {
         return topicCount;
+    }
+
+    Collection<BrokerEntry> entries()
+    {
+        return brokers.values();
     }
 
     /** Brokers that have answered a query come first, because any host can register a broker that does not exist. */

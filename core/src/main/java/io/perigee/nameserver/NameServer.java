@@ -8,6 +8,7 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.IdentityReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.RouteQueryDecoder;
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
@@ -29,7 +30,8 @@ import static io.perigee.nameserver.NameServerContext.SCAN_INTERVAL;
 
 /**
  * Stores the routes of all topics and answers queries for them. Brokers register, send heartbeats and unregister;
- * silent ones are removed. Nothing is on disk: after a restart the heartbeats of the brokers restore the routes.
+ * silent ones are removed. Nothing is on disk: after a restart the heartbeats of the brokers restore the routes,
+ * which are marked as partial until then.
  * <p>
  * Single-threaded. Invalid datagrams are counted, and answered with an error if they are requests of this protocol; no
  * datagram ends the agent.
@@ -41,6 +43,8 @@ public final class NameServer implements Agent
     private static final long MAX_CYCLE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Of each kind of warning, because any host can cause them. */
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    /** The default of the brokers whose frames, before version 12, do not contain their interval. */
+    private static final int OLD_BEAT_INTERVAL_MS = 30_000;
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final RouteQueryDecoder routeQuery = new RouteQueryDecoder();
@@ -50,6 +54,7 @@ public final class NameServer implements Agent
     private final DatagramHandler datagramHandler = this::onDatagram;
     private final ReplyEncoder reply = new ReplyEncoder();
     private final BrokerTable table;
+    private final Completeness completeness;
     private final DatagramPort port;
     private final NanoClock nanoClock;
     private final NameServerCounters counters;
@@ -83,6 +88,7 @@ public final class NameServer implements Agent
         scanIntervalNs = context.get(SCAN_INTERVAL);
         final long startNs = nanoClock.nanoTime();
         table = new BrokerTable(context.get(MAX_BROKERS), context.get(MAX_TOPICS), startNs);
+        completeness = new Completeness(table, startNs, brokerTimeoutNs);
         lastCycleNs = startNs;
         nowNs = startNs;
         nextScanNs = startNs + scanIntervalNs;
@@ -152,7 +158,9 @@ public final class NameServer implements Agent
         final int firstBroker = Math.max(0, routeQuery.firstBroker());
         final String topicName = routeQuery.topicName();
         counters.onQuery();
-        send(sender, reply.route(correlationId, topicName, routeQuery.scope(), firstBroker, table));
+        final int scope = routeQuery.scope();
+        final boolean isPartial = completeness.isPartial(RouteScope.NAMED_MASTER == scope ? "" : topicName, nowNs);
+        send(sender, reply.route(correlationId, topicName, scope, firstBroker, table, isPartial));
     }
 
     private void onRegister(final InetSocketAddress sender, final DirectBuffer buffer, final int offset)
@@ -175,13 +183,13 @@ public final class NameServer implements Agent
             !ClusterName.isValid(cluster()))
         {
             counters.onInvalidDatagram();
-            send(sender, reply.registered(correlationId, ErrorCode.REQUEST_INVALID, 0));
+            send(sender, reply.unregistered(correlationId, ErrorCode.REQUEST_INVALID));
             return;
         }
 
         if (0 == brokerRegister.brokerId() && table.isReplaced(brokerName, lineage()))
         {
-            send(sender, reply.registered(correlationId, ErrorCode.MASTER_REPLACED, 0));
+            send(sender, reply.unregistered(correlationId, ErrorCode.MASTER_REPLACED));
             return;
         }
 
@@ -193,7 +201,7 @@ public final class NameServer implements Agent
         final BrokerEntry entry = table.findOrAdd(brokerName, brokerRegister.brokerId());
         if (null == entry)
         {
-            send(sender, reply.registered(correlationId, ErrorCode.LIMIT_REACHED, 0));
+            send(sender, reply.unregistered(correlationId, ErrorCode.LIMIT_REACHED));
             return;
         }
 
@@ -206,7 +214,8 @@ public final class NameServer implements Agent
         topics = brokerRegister.topics();
         final ErrorCode status = register(entry, sender, address, topics);
         counters.onTableChanged(table.brokerCount(), table.topicCount());
-        send(sender, reply.registered(correlationId, status, entry.topicCount()));
+        send(sender, reply.registered(correlationId, status, entry.topicCount(),
+            completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs)));
         if (!entry.hasAnswered())
         {
             checkIdentity(entry);
@@ -240,7 +249,7 @@ public final class NameServer implements Agent
         }
         if (IdentityCheck.Verdict.REFUSE == verdict)
         {
-            send(rival, reply.registered(correlationId, ErrorCode.BROKER_NAME_TAKEN, 0));
+            send(rival, reply.unregistered(correlationId, ErrorCode.BROKER_NAME_TAKEN));
             if (nowNs - nextRefusalWarningNs >= 0)
             {
                 nextRefusalWarningNs = nowNs + WARNING_INTERVAL_NS;
@@ -298,8 +307,15 @@ public final class NameServer implements Agent
 
         counters.onRegistration();
         final int topicCountBefore = entry.topicCount();
+        if (entry.isFirstBeat(incarnation))
+        {
+            completeness.onBroker(
+                brokerRegister.topicCount(), brokerRegister.lastBrokerCount(), brokerRegister.lastBeatIntervalMs());
+        }
         entry.onBeat(sender, incarnation, logId(), term, cluster(), address, nowNs);
 
+        entry.beatIntervalMs(
+            brokerRegister.beatIntervalMs() < 0 ? OLD_BEAT_INTERVAL_MS : brokerRegister.beatIntervalMs());
         entry.lineage(lineage());
         entry.onLeaderTerm(brokerRegister.leaderTerm());
         ErrorCode status = ErrorCode.OK;
@@ -322,9 +338,14 @@ public final class NameServer implements Agent
                 }
                 else
                 {
+                    if (entry.isLoaded() && !route.isDeleted() && null == entry.topic(topicName))
+                    {
+                        completeness.onTopicCreated(topicName, nowNs);
+                    }
                     entry.topic(topicName, route);
                 }
             }
+            entry.onPage(brokerRegister.topicCount());
         }
         table.onChanged(topicCountBefore, entry);
 
@@ -356,7 +377,7 @@ public final class NameServer implements Agent
         final long correlationId = brokerUnregister.correlationId();
         table.remove(brokerUnregister.brokerName(), brokerUnregister.brokerId(), brokerUnregister.incarnation());
         counters.onTableChanged(table.brokerCount(), table.topicCount());
-        send(sender, reply.registered(correlationId, ErrorCode.OK, 0));
+        send(sender, reply.unregistered(correlationId, ErrorCode.OK));
     }
 
     private void onInvalid(

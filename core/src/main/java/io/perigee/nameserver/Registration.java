@@ -12,6 +12,7 @@ import io.perigee.protocol.RegisterReplyDecoder;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,6 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import static io.perigee.nameserver.RegistrationContext.BEAT_INTERVAL;
 import static io.perigee.nameserver.RegistrationContext.CLUSTER;
@@ -37,6 +39,8 @@ final class Registration implements AutoCloseable
     private static final int UNREGISTER_COUNT = 3;
     /** Unanswered datagrams after which a NameServer is reported as silent. */
     private static final int SILENT_COUNT = 15;
+    /** A refusal rarely ends soon, and each attempt sends all topics or challenges the owner of the name. */
+    private static final long REFUSED_PAUSE_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final UnsafeBuffer buffer =
         new UnsafeBuffer(ByteBuffer.allocateDirect(DatagramPort.MAX_DATAGRAM_LENGTH));
@@ -74,6 +78,9 @@ final class Registration implements AutoCloseable
     private boolean isQueried;
     private boolean isAwaitingReply;
     private boolean isRegistered;
+    /** The NameServer's table as of its last reply, for its {@link Completeness} after a restart. */
+    private int lastBrokerCount;
+    private int lastBeatIntervalMs;
     private ErrorCode lastRefusal = ErrorCode.OK;
 
     Registration(final RegistrationContext context, final InetSocketAddress nameServer, final DatagramPort port)
@@ -130,6 +137,17 @@ final class Registration implements AutoCloseable
         }
 
         return workCount;
+    }
+
+    /**
+     * Continue a registration with a NameServer that has moved to another address.
+     *
+     * @param delayNs by which other brokers may notice the move later.
+     */
+    void continueFrom(final Registration former, final long delayNs)
+    {
+        lastBrokerCount = former.lastBrokerCount;
+        lastBeatIntervalMs = former.lastBeatIntervalMs + (int)TimeUnit.NANOSECONDS.toMillis(delayNs);
     }
 
     boolean isRegistered()
@@ -207,6 +225,9 @@ final class Registration implements AutoCloseable
             .lineage(context.lineage().id())
             .epoch(context.lineage().epoch())
             .leaderTerm(roundLeaderTerm)
+            .beatIntervalMs((int)TimeUnit.NANOSECONDS.toMillis(context.get(BEAT_INTERVAL)))
+            .lastBrokerCount(lastBrokerCount)
+            .lastBeatIntervalMs(lastBeatIntervalMs)
             .cluster(context.get(CLUSTER));
         encodeTopics();
         register
@@ -248,6 +269,11 @@ final class Registration implements AutoCloseable
             if (isAwaitingReply && correlationId == reply.correlationId())
             {
                 isAwaitingReply = false;
+                if (reply.brokerCount() > 0)
+                {
+                    lastBrokerCount = reply.brokerCount();
+                    lastBeatIntervalMs = reply.beatIntervalMs();
+                }
                 onReply(ErrorCode.of(reply.status()), reply.topicsHeld());
             }
         }
@@ -270,7 +296,7 @@ final class Registration implements AutoCloseable
         if (ErrorCode.OK != status)
         {
             sendAllAgain();
-            sendAtNs = sentAtNs + context.get(BEAT_INTERVAL);
+            sendAtNs = sentAtNs + refusedPauseNs();
             reportRefusal(status);
             return;
         }
@@ -292,6 +318,13 @@ final class Registration implements AutoCloseable
             // Not at once, so that a persistent difference does not flood the network.
             sendAllAgain();
         }
+    }
+
+    /** An interval that the operator has chosen applies to refusals, too. */
+    private long refusedPauseNs()
+    {
+        final long intervalNs = context.get(BEAT_INTERVAL);
+        return intervalNs == BEAT_INTERVAL.parse(BEAT_INTERVAL.defaultText()) ? REFUSED_PAUSE_NS : intervalNs;
     }
 
     private void sendAllAgain()
@@ -318,7 +351,7 @@ final class Registration implements AutoCloseable
 
     private String sentence(final ErrorCode code, final String predicate)
     {
-        return code.label() + ": NameServer " + nameServer.getHostString() + ':' + nameServer.getPort() + ' ' +
+        return code.label() + ": NameServer " + HostPort.text(nameServer.getHostString(), nameServer.getPort()) + ' ' +
             predicate + ". " + code.hint();
     }
 }

@@ -113,9 +113,14 @@ public final class RegistrationAgent implements Agent
         if (null != address && !address.equals(addresses[index]))
         {
             final DatagramPort port = context.transport().connect(address);
-            CloseHelper.close(registrations[index]);
+            final Registration former = registrations[index];
+            CloseHelper.close(former);
             addresses[index] = address;
             registrations[index] = new Registration(context, address, port);
+            if (null != former)
+            {
+                registrations[index].continueFrom(former, RESOLVE_INTERVAL_NS);
+            }
         }
     }
 }

@@ -29,7 +29,7 @@ public final class RegistrationContext extends Settings<RegistrationContext>
         "perigee.broker.cluster", ClusterName.DEFAULT, ClusterName::isValid, "1 to 32 letters, digits, '-' and '_'",
         "Cluster of the broker. Brokers of several clusters can register with the same NameServers.");
     public static final Setting<Long> BEAT_INTERVAL = duration(
-        "perigee.registration.beat.interval", "30s", "10ms", "24h",
+        "perigee.registration.beat.interval", "500ms", "10ms", "24h",
         "Time between two heartbeats of a broker to its NameServers.");
 
     /** Time that the broker waits for a reply before it repeats a registration. */

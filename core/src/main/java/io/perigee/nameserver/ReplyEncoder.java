@@ -65,7 +65,12 @@ final class ReplyEncoder
     }
 
     int route(
-        final long correlationId, final String name, final int scope, final int firstBroker, final BrokerTable table)
+        final long correlationId,
+        final String name,
+        final int scope,
+        final int firstBroker,
+        final BrokerTable table,
+        final boolean isPartial)
     {
         final String topicName = RouteScope.NAMED_MASTER == scope ? "" : name;
         final Map<String, BrokerEntry> masters = table.masters();
@@ -78,7 +83,8 @@ final class ReplyEncoder
             .status(status.status())
             .firstBroker(firstBroker)
             .tableVersion(table.version())
-            .brokerCount(brokerCount);
+            .brokerCount(brokerCount)
+            .partial(isPartial ? 1 : 0);
 
         final RouteReplyEncoder.BrokersEncoder brokers = routeReply.brokersCount(named.size());
         for (int i = 0; i < named.size(); i++)
@@ -107,12 +113,25 @@ final class ReplyEncoder
         return MessageHeaderEncoder.ENCODED_LENGTH + routeReply.encodedLength();
     }
 
-    int registered(final long correlationId, final ErrorCode status, final int topicsHeld)
+    /** The reply to a broker that is not in the table. */
+    int unregistered(final long correlationId, final ErrorCode status)
+    {
+        return registered(correlationId, status, 0, 0, 0);
+    }
+
+    int registered(
+        final long correlationId,
+        final ErrorCode status,
+        final int topicsHeld,
+        final int tableSize,
+        final int beatIntervalMs)
     {
         registerReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .status(status.status())
-            .topicsHeld(topicsHeld);
+            .topicsHeld(topicsHeld)
+            .brokerCount(tableSize)
+            .beatIntervalMs(beatIntervalMs);
 
         return MessageHeaderEncoder.ENCODED_LENGTH + registerReply.encodedLength();
     }

@@ -32,6 +32,7 @@ final class RouteAsker
     private String topicName = "";
     private ErrorCode status;
     private long tableVersion;
+    private boolean isPartial;
     private int templateId;
     private int pageCount;
     private int permission;
@@ -87,6 +88,11 @@ final class RouteAsker
         return status;
     }
 
+    boolean isPartial()
+    {
+        return isPartial;
+    }
+
     long tableVersion()
     {
         return tableVersion;
@@ -129,6 +135,7 @@ final class RouteAsker
             {
                 final ErrorCode answer = ErrorCode.of(decoder.status());
                 tableVersion = decoder.tableVersion();
+                isPartial = 1 == decoder.partial();
                 pageCount++;
                 for (final RouteReplyDecoder.BrokersDecoder broker : decoder.brokers())
                 {

@@ -9,6 +9,7 @@ import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.udp.UdpDatagramTransport;
@@ -37,7 +38,8 @@ public final class NameServerProcess implements AutoCloseable
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    private static final int IDLES = 500;
+    /** Few enough that the thread rests between two beats of a broker. */
+    private static final int IDLES = 50;
 
     private final String address;
     private final AutoCloseable agents;
@@ -84,7 +86,7 @@ public final class NameServerProcess implements AutoCloseable
             http.serve(() -> null, (out) -> ProcessMetrics.write(out, counters));
         }
 
-        return new NameServerProcess(context.get(BIND_HOST) + ":" + context.get(PORT), agents, openLog, http);
+        return new NameServerProcess(HostPort.text(context.get(BIND_HOST), context.get(PORT)), agents, openLog, http);
     }
 
     /** Returns null without an endpoint. A default port that another program uses must not prevent the start. */
@@ -119,8 +121,8 @@ public final class NameServerProcess implements AutoCloseable
                 String.valueOf(ex.getCause().getMessage()).contains("in use");
             throw new TransportException(
                 isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
-                "the NameServer cannot listen on UDP " + context.get(BIND_HOST) + ":" + context.get(PORT) + ": " +
-                ex.getCause().getMessage(), ex);
+                "the NameServer cannot listen on UDP " + HostPort.text(context.get(BIND_HOST), context.get(PORT)) +
+                ": " + ex.getCause().getMessage(), ex);
         }
     }
 

@@ -10,10 +10,13 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -21,12 +24,14 @@ import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
 
 /**
  * Follows routes, and creates topics that do not exist, at all brokers, if their setting for automatic creation allows
- * it. The listener hears of a missing topic when no broker has created it.
+ * it. The listener hears of a missing topic when no broker has created it. A route is partial until it
+ * contains all brokers that have created the topic.
  */
 public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
 {
-    /** How long to wait for the answers of the brokers, and then for the route. */
+    /** How long to wait for the other brokers when one has answered, and then for the route. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_ROUND_TOPICS = 64;
 
     private final ClientContext context;
     private final Listener listener;
@@ -34,6 +39,9 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     private final NanoClock clock;
     private final TopicRoutes routes;
     private final Map<String, Creation> creations = new HashMap<>();
+    private final ArrayDeque<Creation> waiting = new ArrayDeque<>();
+    /** Null while no topic is created. */
+    private Round round;
 
     /**
      * @param admins opens an admin for the broker of a name.
@@ -55,18 +63,33 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     }
 
     @Override
+    public void remove(final String topic)
+    {
+        routes.remove(topic);
+        creations.remove(topic);
+    }
+
+    @Override
+    public void refresh(final String topic)
+    {
+        routes.refresh(topic);
+    }
+
+    @Override
+    public void forget(final String topic, final String brokerName)
+    {
+        routes.forget(topic, brokerName);
+    }
+
+    @Override
     public int poll()
     {
-        int workCount = routes.poll();
-        if (!creations.isEmpty())
+        final int workCount = routes.poll();
+        if (null == round && !waiting.isEmpty())
         {
-            final long nowNs = clock.nanoTime();
-            for (final Creation creation : creations.values())
-            {
-                workCount += creation.poll(nowNs);
-            }
+            round = new Round(clock.nanoTime());
         }
-        return workCount;
+        return null == round ? workCount : workCount + round.poll(clock.nanoTime());
     }
 
     @Override
@@ -79,108 +102,152 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     public void close()
     {
         routes.close();
-        creations.values().forEach(Creation::close);
+        if (null != round)
+        {
+            round.close();
+        }
+        waiting.clear();
         creations.clear();
     }
 
     @Override
     public void onRoute(final String topic, final List<BrokerInfo> brokers, final ErrorCode code)
     {
-        if (ErrorCode.TOPIC_NOT_FOUND != code)
-        {
-            final Creation creation = creations.remove(topic);
-            if (null != creation)
-            {
-                creation.close();
-            }
-            listener.onRoute(topic, brokers, code);
-            return;
-        }
-
         final long nowNs = clock.nanoTime();
-        final Creation creation = creations.computeIfAbsent(topic, (name) -> new Creation(name, nowNs));
-        if (creation.isOver(nowNs))
+        final Creation creation = creations.get(topic);
+        if (null == creation && ErrorCode.TOPIC_NOT_FOUND == code)
+        {
+            creations.put(topic, new Creation(topic));
+            waiting.add(creations.get(topic));
+        }
+        else if (null == creation || ErrorCode.OK != code && ErrorCode.TOPIC_NOT_FOUND != code)
         {
             listener.onRoute(topic, brokers, code);
-            if (creation.isDue(nowNs))
+        }
+        else if (creation.isOver(brokers, nowNs))
+        {
+            if (ErrorCode.OK == code || nowNs - creation.answeredNs >= context.get(ROUTE_INTERVAL))
             {
                 creations.remove(topic);
+            }
+            listener.onRoute(topic, brokers, code);
+        }
+        else
+        {
+            if (creation.isAnswered)
+            {
+                routes.refresh(topic);
+            }
+            if (ErrorCode.OK == code)
+            {
+                listener.onPartialRoute(topic, brokers);
             }
         }
     }
 
-    /** An attempt to create a topic. It stays as long as there is no route, so that the next attempt comes late. */
-    private final class Creation implements Listener
+    @Override
+    public void onPartialRoute(final String topic, final List<BrokerInfo> brokers)
     {
-        private final String topic;
-        private final TopicRoutes allBrokers = new RouteQueries(context, this);
-        private final List<Admin> open = new ArrayList<>();
-        private final List<AdminRequest> requests = new ArrayList<>();
-        private final long startNs;
-        private boolean isAnswered;
-        private boolean isCreated;
+        listener.onPartialRoute(topic, brokers);
+    }
 
-        private Creation(final String topic, final long nowNs)
+    /** An attempt to create a topic. It stays as long as there is no route, so that the next attempt comes late. */
+    private static final class Creation
+    {
+        /** Names of the brokers that have created the topic. */
+        private final Set<String> creators = new HashSet<>();
+        private final String topic;
+        private boolean isAnswered;
+        private long answeredNs;
+
+        private Creation(final String topic)
         {
             this.topic = topic;
-            this.startNs = nowNs;
+        }
+
+        /** Whether a route shows the result of the attempt, or no such route will come. */
+        private boolean isOver(final List<BrokerInfo> route, final long nowNs)
+        {
+            return isAnswered && (nowNs - answeredNs >= TIMEOUT_NS ||
+                route.stream().map(BrokerInfo::name).toList().containsAll(creators));
+        }
+    }
+
+    private record Request(Creation creation, String brokerName, AdminRequest result)
+    {
+    }
+
+    /** Creates the topics that were waiting at its start, with one admin for each broker. */
+    private final class Round implements Listener
+    {
+        private final List<Creation> topics = new ArrayList<>();
+        private final TopicRoutes allBrokers = new RouteQueries(context, this);
+        private final List<Admin> open = new ArrayList<>();
+        private final List<Request> requests = new ArrayList<>();
+        private long deadlineNs;
+        private long doneCount;
+
+        private Round(final long nowNs)
+        {
+            // The first answer takes longer, because it needs a connection.
+            deadlineNs = nowNs + 2 * TIMEOUT_NS;
+            while (!waiting.isEmpty() && topics.size() < MAX_ROUND_TOPICS)
+            {
+                topics.add(waiting.remove());
+            }
             allBrokers.add("");
         }
 
         @Override
         public void onRoute(final String all, final List<BrokerInfo> brokers, final ErrorCode code)
         {
-            brokers.stream().map(BrokerInfo::name).distinct().forEach((name) ->
+            for (final BrokerInfo broker : brokers)
             {
-                final Admin admin = admins.apply(name);
+                final Admin admin = admins.apply(broker.name());
                 open.add(admin);
-                requests.add(admin.requestCreateTopic(topic, 0));
-            });
-            allBrokers.close();
+                topics.forEach((creation) ->
+                    requests.add(new Request(creation, broker.name(), admin.requestCreateTopic(creation.topic, 0))));
+            }
         }
 
         private int poll(final long nowNs)
         {
-            if (isAnswered)
-            {
-                return 0;
-            }
-            int workCount = 0;
-            if (requests.isEmpty())
-            {
-                workCount += allBrokers.poll();
-            }
+            int workCount = requests.isEmpty() ? allBrokers.poll() : 0;
             for (final Admin admin : open)
             {
                 workCount += admin.poll();
             }
-            final boolean areAllDone = !requests.isEmpty() && requests.stream().allMatch(AdminRequest::isDone);
-            if (areAllDone || nowNs - startNs >= TIMEOUT_NS)
+            final long count = requests.stream().filter((request) -> request.result.isDone()).count();
+            if (count > doneCount)
             {
-                isAnswered = true;
-                isCreated = requests.stream()
-                    .anyMatch((request) -> request.isDone() && ErrorCode.OK == request.status());
-                close();
+                doneCount = count;
+                deadlineNs = clock.nanoTime() + TIMEOUT_NS;
+            }
+            if (count > 0 && count == requests.size() || nowNs - deadlineNs >= 0)
+            {
+                finish(nowNs);
             }
             return workCount;
         }
 
-        /** Whether the topic counts as missing: no broker has created it, or the route does not come. */
-        private boolean isOver(final long nowNs)
+        private void finish(final long nowNs)
         {
-            return isAnswered && !isCreated || nowNs - startNs >= 2 * TIMEOUT_NS;
-        }
-
-        private boolean isDue(final long nowNs)
-        {
-            return nowNs - startNs >= context.get(ROUTE_INTERVAL);
+            requests.stream().filter((request) -> request.result.isDone() && ErrorCode.OK == request.result.status())
+                .forEach((request) -> request.creation.creators.add(request.brokerName));
+            for (final Creation creation : topics)
+            {
+                creation.isAnswered = true;
+                creation.answeredNs = nowNs;
+                routes.refresh(creation.topic);
+            }
+            close();
         }
 
         private void close()
         {
+            round = null;
             allBrokers.close();
             CloseHelper.closeAll(open);
-            open.clear();
         }
     }
 }

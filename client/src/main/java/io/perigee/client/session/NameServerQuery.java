@@ -13,6 +13,7 @@ import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,7 +29,8 @@ import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
 /**
  * Queries the NameServers for a route, one after the other, until one of them has it: the next one after a short
  * silence, or at once when nothing listens at the last one's port or it has no route; late answers still count. All
- * pages of a route come from one NameServer and one version of its table. One query at a time; stepped by its owner.
+ * pages of a route come from one NameServer and one version of its table. A partial route counts only if no
+ * NameServer has a complete one. One query at a time; stepped by its owner.
  */
 public final class NameServerQuery
 {
@@ -43,6 +45,8 @@ public final class NameServerQuery
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RouteReplyDecoder replyDecoder = new RouteReplyDecoder();
     private final List<BrokerInfo> brokers = new ArrayList<>();
+    /** The longest partial route so far. */
+    private List<BrokerInfo> partialRoute = List.of();
     private String topicName = "";
     private int scope = RouteScope.MASTERS;
     private int next;
@@ -57,6 +61,7 @@ public final class NameServerQuery
     private long nextSendNs;
     private long pollTimeNs;
     private boolean isPending;
+    private boolean isPartial;
     /** Why a NameServer has no route, while others are queried; OK if none has answered that. */
     private ErrorCode denial = ErrorCode.OK;
     private ErrorCode result = ErrorCode.OK;
@@ -99,6 +104,8 @@ public final class NameServerQuery
         deadlineNs = nowNs + context.get(NAMESERVER_TIMEOUT);
         nextSendNs = nowNs;
         isPending = true;
+        isPartial = false;
+        partialRoute = List.of();
         denial = ErrorCode.OK;
         result = ErrorCode.OK;
     }
@@ -114,7 +121,7 @@ public final class NameServerQuery
         final int workCount = pollServers(nowNs);
         if (isPending && nowNs - deadlineNs >= 0)
         {
-            finish(ErrorCode.OK == denial ? ErrorCode.NAMESERVER_UNREACHABLE : denial);
+            giveUp();
         }
         else if (isPending && isPageDue)
         {
@@ -146,6 +153,12 @@ public final class NameServerQuery
     ErrorCode result()
     {
         return result;
+    }
+
+    /** Whether the result is OK, but brokers may be missing. */
+    boolean isPartial()
+    {
+        return isPartial;
     }
 
     List<BrokerInfo> brokers()
@@ -201,7 +214,7 @@ public final class NameServerQuery
 
         if (ErrorCode.OK != denial)
         {
-            finish(denial);
+            giveUp();
         }
         else if (servers.stream().allMatch((server) -> server.isRefused))
         {
@@ -225,9 +238,10 @@ public final class NameServerQuery
     private void onReply()
     {
         final ErrorCode status = ErrorCode.of(replyDecoder.status());
+        final boolean isPartialReply = replyDecoder.partial() > 0;
         if (ErrorCode.OK != status)
         {
-            onDenial(status);
+            onDenial(isPartialReply ? ErrorCode.ROUTE_INCOMPLETE : status);
         }
         else if (isExpectedPage())
         {
@@ -238,7 +252,12 @@ public final class NameServerQuery
             {
                 brokers.add(decode(broker));
             }
-            if (brokers.size() >= brokerCount)
+            if (brokers.size() >= brokerCount && isPartialReply)
+            {
+                partialRoute = brokers.size() > partialRoute.size() ? List.copyOf(brokers) : partialRoute;
+                onDenial(ErrorCode.ROUTE_INCOMPLETE);
+            }
+            else if (brokers.size() >= brokerCount)
             {
                 finish(brokers.isEmpty() ? ErrorCode.NO_BROKER : ErrorCode.OK);
             }
@@ -249,13 +268,15 @@ public final class NameServerQuery
     /** A NameServer that was just started does not have all brokers yet, so the others are queried, too. */
     private void onDenial(final ErrorCode status)
     {
-        polled.reason = "it has no route";
+        polled.reason = ErrorCode.ROUTE_INCOMPLETE == status ? "its route is incomplete" : "it has no route";
         if (null == source || polled == source)
         {
             source = null;
             brokers.clear();
             isPageDue = false;
-            denial = ErrorCode.TOPIC_NOT_FOUND == denial ? denial : status;
+            final boolean isWeaker = ErrorCode.TOPIC_NOT_FOUND == denial ||
+                ErrorCode.ROUTE_INCOMPLETE == denial && ErrorCode.TOPIC_NOT_FOUND != status;
+            denial = isWeaker ? denial : status;
             nextSendNs = polled == current ? pollTimeNs : nextSendNs;
         }
     }
@@ -305,6 +326,15 @@ public final class NameServerQuery
 
         return new BrokerInfo(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address,
             Math.max(0, broker.memberId()));
+    }
+
+    /** No NameServer has a complete route. */
+    private void giveUp()
+    {
+        isPartial = !partialRoute.isEmpty();
+        brokers.clear();
+        brokers.addAll(partialRoute);
+        finish(isPartial ? ErrorCode.OK : ErrorCode.OK == denial ? ErrorCode.NAMESERVER_UNREACHABLE : denial);
     }
 
     private void finish(final ErrorCode code)
@@ -390,7 +420,7 @@ public final class NameServerQuery
         @Override
         public String toString()
         {
-            return unresolvedAddress.getHostString() + ":" + unresolvedAddress.getPort() + " (" + reason + ")";
+            return HostPort.text(unresolvedAddress.getHostString(), unresolvedAddress.getPort()) + " (" + reason + ")";
         }
     }
 }

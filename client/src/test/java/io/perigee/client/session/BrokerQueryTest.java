@@ -47,6 +47,20 @@ class BrokerQueryTest
         assertEquals(ErrorCode.NAMESERVER_UNREACHABLE, assertThrows(PerigeeException.class, this::query).code());
     }
 
+    @Test
+    void shouldWaitBrieflyForACompleteRouteAndThenReportThatItIsNot()
+    {
+        servers.server(9876, FakeDatagrams.Mode.HAS_JUST_STARTED).brokerCount(2);
+        final long startNs = fixture.clock.nanoTime();
+        assertEquals(ErrorCode.ROUTE_INCOMPLETE,
+            assertThrows(PerigeeException.class, () -> names("localhost:1;localhost:9876")).code());
+        assertEquals(2500, (fixture.clock.nanoTime() - startNs) / 1_000_000, 100);
+
+        servers.server(1, FakeDatagrams.Mode.ANSWERS);
+        assertEquals(List.of("b0", "b1"), query());
+        assertEquals(0, servers.openPorts());
+    }
+
     private List<String> names(final String nameServers)
     {
         fixture.context.nameServers(nameServers).conclude();
