@@ -35,4 +35,12 @@ public interface PublishedTopic
      * @return {@link ErrorCode#OK} while no error is known.
      */
     ErrorCode fault();
+
+    /**
+     * Look the topic up again, because it has changed. Until the answer, offers to further queues are
+     * {@link Publisher#NOT_CONNECTED}.
+     */
+    default void refresh()
+    {
+    }
 }

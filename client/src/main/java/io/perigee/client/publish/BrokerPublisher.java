@@ -78,8 +78,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         this.context = context;
         this.connection = new Connection(context, topicName, brokerName, Connection.MASTER, this);
         this.session = connection.session();
-        this.topics = new TopicLookups(
-            session, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
+        this.topics = new TopicLookups(session, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
         this.copies = isIdempotent ? new SendCopies() : null;
         this.maxWindow = isIdempotent ?
             Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_UNANSWERED) : context.get(MAX_IN_FLIGHT);
@@ -196,6 +195,12 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
             isClaimed = false;
             session.abort();
         }
+    }
+
+    @Override
+    public long lastBornTimestampMs()
+    {
+        return sends.lastBornTimestampMs();
     }
 
     @Override
@@ -348,8 +353,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     public void onSessionOpen()
     {
         window = Math.min(maxWindow, session.handshake().maxInFlight());
-        maxMessageLengthBytes =
-            Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes());
+        maxMessageLengthBytes = Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes());
         if (null != copies)
         {
             maxMessageLengthBytes = Math.min(maxMessageLengthBytes, SendCopies.MAX_PAYLOAD_LENGTH);
@@ -447,8 +451,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         return (TopicLookup)target;
     }
 
-    private long check(
-        final TopicLookup target, final int toQueueId, final int length, final long attributesLength)
+    private long check(final TopicLookup target, final int toQueueId, final int length, final long attributesLength)
     {
         if (isClosed)
         {
@@ -464,7 +467,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         }
         if (toQueueId < 0 || toQueueId >= target.queueCount())
         {
-            return QUEUE_NOT_FOUND;
+            return target.unknownQueue(toQueueId);
         }
         if (attributesLength > maxAttributesLengthBytes())
         {

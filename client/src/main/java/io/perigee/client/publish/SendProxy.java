@@ -317,6 +317,12 @@ final class SendProxy
         }
     }
 
+    /** Of the last message that was written. */
+    long lastBornTimestampMs()
+    {
+        return bornTimestampMs;
+    }
+
     /** One reading of the clock is enough for messages that follow each other without a poll. */
     private long bornTimestampMs()
     {

@@ -1,27 +1,26 @@
 package io.perigee.client.publish;
 
 import io.perigee.client.PublishedTopic;
+import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
-
-import java.util.concurrent.TimeUnit;
 
 /**
  * A topic whose id and queues are looked up in each session, and again from time to time.
  */
 final class TopicLookup implements PublishedTopic
 {
-    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
-
     private final String name;
     private final TopicLookups owner;
     private int topicId;
     private int queueCount;
     private boolean isWritable = true;
-    private boolean isStale;
+    /** Whether it is known to have changed since the last answer. */
+    private boolean isOutdated;
+    private boolean isQueued;
     private long requestSequence;
-    private long nextRequestNs;
+    private long requestedNs;
     private ErrorCode fault = ErrorCode.OK;
 
     TopicLookup(final String name, final TopicLookups owner)
@@ -60,6 +59,20 @@ final class TopicLookup implements PublishedTopic
         return fault;
     }
 
+    @Override
+    public void refresh()
+    {
+        isOutdated = true;
+        clearFault();
+        owner.restart(this);
+    }
+
+    /** The result of an offer to a queue that is not one of the topic's. */
+    long unknownQueue(final int queueId)
+    {
+        return isOutdated && queueId >= 0 ? Publisher.NOT_CONNECTED : Publisher.QUEUE_NOT_FOUND;
+    }
+
     boolean isOf(final TopicLookups lookups)
     {
         return owner == lookups;
@@ -82,33 +95,32 @@ final class TopicLookup implements PublishedTopic
         fault = ErrorCode.OK;
     }
 
-    boolean isRequestDue(final long nowNs)
+    /** Whether it waits for its turn to be requested. */
+    boolean isQueued()
     {
-        return (isStale || 0 == topicId) && 0 == requestSequence &&
-            (ErrorCode.OK == fault || nowNs - nextRequestNs >= 0);
+        return isQueued;
     }
 
-    /** What is known may have changed. */
-    void onStale()
+    void isQueued(final boolean isWaiting)
     {
-        isStale = true;
+        isQueued = isWaiting;
     }
 
-    /** Whether there is nothing to look up now. */
-    boolean isCurrent()
+    /** Of the request that is not answered yet; 0 for none. */
+    long requestSequence()
     {
-        return !isStale && isResolved();
+        return requestSequence;
+    }
+
+    long requestedNs()
+    {
+        return requestedNs;
     }
 
     void onRequested(final long sequence, final long nowNs)
     {
         requestSequence = sequence;
-        nextRequestNs = nowNs + RETRY_NS;
-    }
-
-    boolean isAnsweredBy(final long sequence)
-    {
-        return 0 != requestSequence && requestSequence == sequence;
+        requestedNs = nowNs;
     }
 
     void onReply(final TopicReplyDecoder reply)
@@ -117,7 +129,7 @@ final class TopicLookup implements PublishedTopic
         if (ErrorCode.OK == status && reply.topicId() > 0 && reply.queueCount() > 0)
         {
             requestSequence = 0;
-            isStale = false;
+            isOutdated = false;
             topicId = reply.topicId();
             // Fields that an older broker does not send are negative.
             final boolean isOlder = reply.writeQueueCount() < 0;
