@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 
 /**
  * A message to be sent: a topic, a body, and properties, with tag and keys among them.
@@ -137,6 +136,14 @@ public class Message implements Serializable
     }
 
     /**
+     * Whether the message has a property, of the application or of the system.
+     */
+    public boolean hasProperty(final String name)
+    {
+        return properties.containsKey(name);
+    }
+
+    /**
      * All properties, those of the system among them.
      *
      * @return the live map, never null.
@@ -243,28 +250,6 @@ public class Message implements Serializable
     public void setBody(final byte[] body)
     {
         this.body = body;
-    }
-
-    @Override
-    public boolean equals(final Object obj)
-    {
-        if (this == obj)
-        {
-            return true;
-        }
-        if (!(obj instanceof Message))
-        {
-            return false;
-        }
-        final Message other = (Message)obj;
-        return flag == other.flag && Objects.equals(topic, other.topic) &&
-            properties.equals(other.properties) && Arrays.equals(body, other.body);
-    }
-
-    @Override
-    public int hashCode()
-    {
-        return 31 * Objects.hash(topic, flag, properties) + Arrays.hashCode(body);
     }
 
     @Override

@@ -71,16 +71,4 @@ public final class MessageBatch extends Message implements Iterable<Message>
     {
         return messages.iterator();
     }
-
-    @Override
-    public boolean equals(final Object obj)
-    {
-        return super.equals(obj) && obj instanceof MessageBatch && messages.equals(((MessageBatch)obj).messages);
-    }
-
-    @Override
-    public int hashCode()
-    {
-        return 31 * super.hashCode() + messages.hashCode();
-    }
 }

@@ -1,22 +1,17 @@
 package io.perigee.common.message;
 
-import java.net.Inet4Address;
-import java.net.InetAddress;
-import java.net.InterfaceAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Unique message ids, in RocketMQ's form: 32 hexadecimal digits for 4 bytes IP address, 2 process id, 4 hash of the
- * class loader, 4 milliseconds since the start of the month, 2 counter.
+ * Unique message ids, in RocketMQ's form: 32 hexadecimal digits for 4 bytes IP address, 2 process id, 4 random for each
+ * process, 4 milliseconds since the start of the month, 2 counter.
  */
 public final class MessageClientIDSetter
 {
@@ -106,25 +101,7 @@ public final class MessageClientIDSetter
      */
     public static byte[] localAddress()
     {
-        try
-        {
-            for (final NetworkInterface network : Collections.list(NetworkInterface.getNetworkInterfaces()))
-            {
-                for (final InterfaceAddress address : network.getInterfaceAddresses())
-                {
-                    final InetAddress candidate = address.getAddress();
-                    if (candidate instanceof Inet4Address && !candidate.isLoopbackAddress() && network.isUp())
-                    {
-                        return candidate.getAddress();
-                    }
-                }
-            }
-        }
-        catch (final SocketException ex)
-        {
-            return new byte[] {127, 0, 0, 1}; // such a host still needs ids
-        }
-        return new byte[] {127, 0, 0, 1};
+        return HostAddress.ipv4();
     }
 
     private static String prefix()
@@ -132,7 +109,8 @@ public final class MessageClientIDSetter
         final ByteBuffer buffer = ByteBuffer.allocate(PREFIX_LENGTH);
         buffer.put(localAddress(), 0, ADDRESS_LENGTH);
         buffer.putShort((short)ProcessHandle.current().pid());
-        buffer.putInt(System.identityHashCode(MessageClientIDSetter.class.getClassLoader()));
+        // Containers can have equal addresses and process ids.
+        buffer.putInt(new SecureRandom().nextInt());
         return HEX.formatHex(buffer.array());
     }
 

@@ -10,7 +10,7 @@ import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,14 +53,17 @@ class MessageTest
     }
 
     @Test
-    void shouldBeEqualByContent()
+    void shouldKeepItsIdentityWhenItIsSent()
     {
         final Message message = new Message("TopicTest", "TagA", BODY);
 
-        assertEquals(message, new Message("TopicTest", "TagA", BODY.clone()));
-        assertEquals(message.hashCode(), new Message("TopicTest", "TagA", BODY.clone()).hashCode());
-        assertNotEquals(message, new Message("TopicTest", "TagB", BODY));
-        assertEquals(new Message(), new Message());
+        final Set<Message> pending = new HashSet<>(List.of(message, new Message("TopicTest", "TagA", BODY)));
+        MessageClientIDSetter.setUniqID(message);
+
+        assertEquals(2, pending.size());
+        assertTrue(pending.contains(message));
+        assertTrue(message.hasProperty("UNIQ_KEY"));
+        assertFalse(message.hasProperty("colour"));
     }
 
     @Test
