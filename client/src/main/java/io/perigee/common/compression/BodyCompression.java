@@ -87,6 +87,34 @@ public final class BodyCompression
         }
     }
 
+    /** Why a body with a mark could not be restored, and the fix if there is one. Safe for arbitrary input. */
+    public static String explainFailure(final String mark)
+    {
+        for (final CompressionType type : CompressionType.values())
+        {
+            try
+            {
+                if (mark.startsWith(type.name() + SEPARATOR))
+                {
+                    compress(new byte[1], type, 1);
+                }
+            }
+            catch (final LinkageError ex)
+            {
+                return libraryHint(type);
+            }
+        }
+        return "The body is too long, or does not match its compression mark.";
+    }
+
+    /** What to do when the library of an algorithm cannot be loaded. */
+    public static String libraryHint(final CompressionType type)
+    {
+        return "The library for " + type + " cannot be loaded: add " +
+            (CompressionType.LZ4 == type ? "at.yawk.lz4:lz4-java" : "com.github.luben:zstd-jni for this platform") +
+            " to the class path.";
+    }
+
     /** Returns as many bytes as the body has if they do not become fewer. */
     private static byte[] deflate(final byte[] body, final int level)
     {

@@ -1,5 +1,7 @@
 package io.perigee.common.compression;
 
+import java.util.Locale;
+
 /**
  * Algorithms that a producer can compress bodies with.
  */
@@ -10,5 +12,22 @@ public enum CompressionType
     /** As fast as ZLIB or faster, with shorter bodies. It needs a native library, which it loads itself. */
     ZSTD,
     /** The slowest. It needs nothing but the JDK. */
-    ZLIB
+    ZLIB;
+
+    /**
+     * The algorithm of a name, in any letter case.
+     *
+     * @throws IllegalArgumentException if there is none.
+     */
+    public static CompressionType of(final String name)
+    {
+        try
+        {
+            return valueOf(name.trim().toUpperCase(Locale.ROOT));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalArgumentException("the compression type is '" + name + "', but must be LZ4, ZSTD or ZLIB");
+        }
+    }
 }
