@@ -1,9 +1,9 @@
 package io.perigee.client;
 
-import io.perigee.common.message.MessageClientIDSetter;
+import io.perigee.common.message.HostAddress;
+import io.perigee.settings.Setting;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Settings that producers and consumers share. Changes after the start have no effect.
@@ -20,12 +20,23 @@ public class ClientConfig
     public static final String DEFAULT_INSTANCE_NAME = "DEFAULT";
 
     private String namesrvAddr = System.getProperty(NAMESRV_ADDR_PROPERTY, System.getenv(NAMESRV_ADDR_ENV));
-    private String clientIP = localAddress();
+    private String clientIP = HostAddress.text();
     private String instanceName = System.getProperty(INSTANCE_NAME_PROPERTY, DEFAULT_INSTANCE_NAME);
     private String unitName;
     private int clientCallbackExecutorThreads = Runtime.getRuntime().availableProcessors();
     private int persistConsumerOffsetInterval = 5_000;
     private int mqClientApiTimeout = 3_000;
+    private boolean isVipChannelEnabled;
+    private int pollNameServerInterval = defaultPollIntervalMs();
+    private int heartbeatBrokerInterval = 30_000;
+    private long pullTimeDelayMillsWhenException = 1_000;
+    private boolean isUnitMode;
+    private boolean isDecodeReadBody = true;
+    private boolean isDecodeDecompressBody = true;
+    private boolean isSendLatencyEnable;
+    private boolean isStartDetectorEnable;
+    private boolean isUseHeartbeatV2;
+    private boolean isEnableStreamRequestType;
 
     /**
      * Settings with their defaults.
@@ -68,6 +79,17 @@ public class ClientConfig
         this.clientCallbackExecutorThreads = other.clientCallbackExecutorThreads;
         this.persistConsumerOffsetInterval = other.persistConsumerOffsetInterval;
         this.mqClientApiTimeout = other.mqClientApiTimeout;
+        this.isVipChannelEnabled = other.isVipChannelEnabled;
+        this.pollNameServerInterval = other.pollNameServerInterval;
+        this.heartbeatBrokerInterval = other.heartbeatBrokerInterval;
+        this.pullTimeDelayMillsWhenException = other.pullTimeDelayMillsWhenException;
+        this.isUnitMode = other.isUnitMode;
+        this.isDecodeReadBody = other.isDecodeReadBody;
+        this.isDecodeDecompressBody = other.isDecodeDecompressBody;
+        this.isSendLatencyEnable = other.isSendLatencyEnable;
+        this.isStartDetectorEnable = other.isStartDetectorEnable;
+        this.isUseHeartbeatV2 = other.isUseHeartbeatV2;
+        this.isEnableStreamRequestType = other.isEnableStreamRequestType;
     }
 
     /**
@@ -185,59 +207,131 @@ public class ClientConfig
         this.mqClientApiTimeout = mqClientApiTimeout;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setVipChannelEnabled(final boolean isEnabled)
+    public boolean isVipChannelEnabled()
     {
+        return isVipChannelEnabled;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
+    public void setVipChannelEnabled(final boolean isEnabled)
+    {
+        isVipChannelEnabled = isEnabled;
+    }
+
+    public int getPollNameServerInterval()
+    {
+        return pollNameServerInterval;
+    }
+
+    /**
+     * Set the time between two queries for the route of a topic.
+     *
+     * @param milliseconds 10 or more; by default that of the setting {@code perigee.client.route.interval}.
+     */
     public void setPollNameServerInterval(final int milliseconds)
     {
+        pollNameServerInterval = milliseconds;
+    }
+
+    public int getHeartbeatBrokerInterval()
+    {
+        return heartbeatBrokerInterval;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setHeartbeatBrokerInterval(final int milliseconds)
     {
+        heartbeatBrokerInterval = milliseconds;
+    }
+
+    public long getPullTimeDelayMillsWhenException()
+    {
+        return pullTimeDelayMillsWhenException;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setPullTimeDelayMillsWhenException(final long milliseconds)
     {
+        pullTimeDelayMillsWhenException = milliseconds;
+    }
+
+    public boolean isUnitMode()
+    {
+        return isUnitMode;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setUnitMode(final boolean isUnitMode)
     {
+        this.isUnitMode = isUnitMode;
+    }
+
+    public boolean isDecodeReadBody()
+    {
+        return isDecodeReadBody;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setDecodeReadBody(final boolean isDecoded)
     {
+        warnIfIgnored("setDecodeReadBody", !isDecoded);
+        isDecodeReadBody = isDecoded;
+    }
+
+    public boolean isDecodeDecompressBody()
+    {
+        return isDecodeDecompressBody;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setDecodeDecompressBody(final boolean isDecompressed)
     {
+        warnIfIgnored("setDecodeDecompressBody", !isDecompressed);
+        isDecodeDecompressBody = isDecompressed;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
+    public boolean isSendLatencyEnable()
+    {
+        return isSendLatencyEnable;
+    }
+
+    /** Set whether a producer avoids a broker for some time after it was slow, or its outcome unknown. */
     public void setSendLatencyEnable(final boolean isEnabled)
     {
+        isSendLatencyEnable = isEnabled;
+    }
+
+    public boolean isStartDetectorEnable()
+    {
+        return isStartDetectorEnable;
     }
 
     /** Has no effect, because brokers are always probed: by keep-alives, and by connects after those have ended. */
     public void setStartDetectorEnable(final boolean isEnabled)
     {
+        isStartDetectorEnable = isEnabled;
+    }
+
+    public boolean isUseHeartbeatV2()
+    {
+        return isUseHeartbeatV2;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setUseHeartbeatV2(final boolean isUsed)
     {
+        isUseHeartbeatV2 = isUsed;
+    }
+
+    public boolean isEnableStreamRequestType()
+    {
+        return isEnableStreamRequestType;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setEnableStreamRequestType(final boolean isEnabled)
     {
+        isEnableStreamRequestType = isEnabled;
     }
 
     @Override
@@ -249,15 +343,27 @@ public class ClientConfig
             ", mqClientApiTimeout=" + mqClientApiTimeout + "]";
     }
 
-    private static String localAddress()
+    /** Log that a setter has no effect, where the application may rely on one. */
+    protected static void warnIfIgnored(final String setter, final boolean isChanged)
     {
+        if (isChanged)
+        {
+            System.getLogger("io.perigee.client").log(System.Logger.Level.WARNING,
+                setter + " has no effect in Perigee; see docs/porting.md");
+        }
+    }
+
+    private static int defaultPollIntervalMs()
+    {
+        final Setting<Long> setting = ClientContext.ROUTE_INTERVAL;
         try
         {
-            return InetAddress.getByAddress(MessageClientIDSetter.localAddress()).getHostAddress();
+            return (int)TimeUnit.NANOSECONDS.toMillis(
+                setting.parse(System.getProperty(setting.name(), setting.defaultText())));
         }
-        catch (final UnknownHostException ex)
+        catch (final IllegalArgumentException ex)
         {
-            throw new IllegalStateException("four bytes are always an address", ex);
+            return 0; // the start reports the setting
         }
     }
 }

@@ -1,13 +1,10 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.AckHandler;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
-import io.perigee.client.common.MessageReader;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.Long2ObjectHashMap;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
@@ -29,8 +26,8 @@ final class BrokerSends implements AckHandler
     /** The lists with sends, the one whose turn is next first. */
     private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
     private final Long2ObjectHashMap<SendOperation> inFlight = new Long2ObjectHashMap<>();
-    private BrokerInfo broker;
-    private InetSocketAddress address;
+    /** Routes that contain the broker. */
+    private int topicCount;
     private long avoidedUntilNs;
     private boolean isAnswerDue;
     /** When the last answer came; the first send after it if none was due. */
@@ -67,8 +64,11 @@ final class BrokerSends implements AckHandler
             final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
             if (ErrorCode.OK.status() == status || lacksSlaves)
             {
-                send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
-                    name, address, queueId, queueOffset + i, position + (long)i * recordLengthBytes);
+                if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
+                    name, queueId, queueOffset + i, position + (long)i * recordLengthBytes, agent.nowNs()))
+                {
+                    agent.dispatch(send);
+                }
             }
             else
             {
@@ -119,9 +119,21 @@ final class BrokerSends implements AckHandler
         return !inFlight.isEmpty() || !waiting.isEmpty();
     }
 
-    BrokerTopic topic(final String topic)
+    BrokerTopic addTopic(final String topic)
     {
+        topicCount++;
         return new BrokerTopic(this, publisher.addTopic(topic));
+    }
+
+    void onTopicRemoved()
+    {
+        topicCount--;
+    }
+
+    /** Whether the broker is in no route any more, and its last send has ended. */
+    boolean isUnused()
+    {
+        return 0 == topicCount && !isExpecting();
     }
 
     /** Offer a send to the transport when its turn comes. */
@@ -138,13 +150,6 @@ final class BrokerSends implements AckHandler
 
     int poll()
     {
-        final BrokerInfo current = publisher.broker();
-        if (broker != current)
-        {
-            // The first answers of a broker need its address.
-            broker = current;
-            address = MessageReader.address(current);
-        }
         return publisher.poll() + offerWaiting();
     }
 
@@ -197,7 +202,7 @@ final class BrokerSends implements AckHandler
             lastAnswerNs = isAnswerDue ? lastAnswerNs : agent.nowNs();
             isAnswerDue = true;
             inFlight.put(result, send);
-            send.offeredNs(agent.nowNs());
+            send.onOffered(agent.nowNs(), publisher.lastBornTimestampMs());
         }
         else
         {
@@ -244,7 +249,7 @@ final class BrokerSends implements AckHandler
             }
             else if (send.moves(nowNs))
             {
-                agent.onSend(send);
+                agent.dispatch(send);
             }
             else
             {

@@ -13,7 +13,22 @@ import java.util.List;
 interface Destination
 {
     /** Any queue: the send chooses, and another one for each attempt. */
-    Destination ANY = (topic, queues) -> null;
+    Destination ANY = new Destination()
+    {
+        @Override
+        public MessageQueue queue(final String topic, final List<MessageQueue> queues)
+        {
+            return null;
+        }
+
+        @Override
+        public boolean isAmong(final List<MessageQueue> partial)
+        {
+            return true;
+        }
+    };
+    /** For callers that need the complete list, and send nothing. */
+    Destination ALL = (topic, queues) -> null;
 
     /**
      * @param queues of the topic.
@@ -21,9 +36,28 @@ interface Destination
      */
     MessageQueue queue(String topic, List<MessageQueue> queues) throws MQClientException;
 
+    /** Whether the queues of some brokers are enough, because those of the others could not change the choice. */
+    default boolean isAmong(final List<MessageQueue> partial)
+    {
+        return false;
+    }
+
     static Destination queue(final MessageQueue queue)
     {
-        return (topic, queues) -> check(queue, topic, queues);
+        return new Destination()
+        {
+            @Override
+            public MessageQueue queue(final String topic, final List<MessageQueue> queues) throws MQClientException
+            {
+                return check(queue, topic, queues);
+            }
+
+            @Override
+            public boolean isAmong(final List<MessageQueue> partial)
+            {
+                return null == queue || hasBrokerOf(queue, partial);
+            }
+        };
     }
 
     static Destination selected(final MessageQueueSelector selector, final Message message, final Object arg)
@@ -33,7 +67,7 @@ interface Destination
             final MessageQueue queue;
             try
             {
-                queue = selector.select(queues, message, arg);
+                queue = selector.select(KnownQueues.copy(queues), message, arg);
             }
             catch (final RuntimeException ex)
             {
@@ -54,7 +88,7 @@ interface Destination
         {
             throw new MQClientException("message's topic not equal mq's topic", null);
         }
-        if (queues.stream().noneMatch((known) -> known.getBrokerName().equals(queue.getBrokerName())))
+        if (!hasBrokerOf(queue, queues))
         {
             throw new MQClientException("The broker[" + queue.getBrokerName() + "] not exist", null);
         }
@@ -63,5 +97,17 @@ interface Destination
             throw new MQClientException(ResponseCode.INVALID_PARAMETER, "the queue id is " + queue.getQueueId());
         }
         return queue;
+    }
+
+    private static boolean hasBrokerOf(final MessageQueue queue, final List<MessageQueue> queues)
+    {
+        for (int i = 0; i < queues.size(); i++)
+        {
+            if (queues.get(i).getBrokerName().equals(queue.getBrokerName()))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -12,6 +12,7 @@ import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,9 +28,6 @@ import java.util.Map;
  */
 final class EncodedMessage
 {
-    private static final ThreadLocal<ExpandableArrayBuffer> SCRATCH =
-        ThreadLocal.withInitial(ExpandableArrayBuffer::new);
-
     private final String msgId;
     private final int lengthBytes;
     private final OutgoingMessage message;
@@ -111,12 +109,21 @@ final class EncodedMessage
     }
 
     /** Returns null if the body is sent as it is. A message that was consumed compressed is not compressed again. */
-    private static byte[] compress(final Message message, final ProducerSettings settings)
+    private static byte[] compress(final Message message, final ProducerSettings settings) throws MQClientException
     {
         final byte[] body = message.getBody();
-        return body.length < settings.getCompressMsgBodyOverHowmuch() ||
-            null != message.getProperty(MessageConst.PROPERTY_COMPRESSED) ? null :
-            BodyCompression.compress(body, settings.getCompressType(), settings.getCompressLevel());
+        try
+        {
+            return body.length < settings.getCompressMsgBodyOverHowmuch() ||
+                null != message.getProperty(MessageConst.PROPERTY_COMPRESSED) ? null :
+                BodyCompression.compress(body, settings.getCompressType(), settings.getCompressLevel());
+        }
+        catch (final LinkageError ex)
+        {
+            throw new MQClientException(BodyCompression.libraryHint(settings.getCompressType()) +
+                " Or choose CompressionType.ZLIB. (" + ErrorCode.LIBRARY_UNSUPPORTED.label() + ")", ex)
+                .setResponseCode(ResponseCode.INVALID_PARAMETER);
+        }
     }
 
     /**
@@ -129,8 +136,9 @@ final class EncodedMessage
         final String tag = message.getTags();
         final String keyText = message.getKeys();
         final byte[] keys = null == keyText ? new byte[0] : keyText.getBytes(StandardCharsets.UTF_8);
-        final byte[] properties = encodeProperties(message, compression);
-        if (keys.length + properties.length > PropertiesCodec.MAX_LENGTH)
+        final ExpandableArrayBuffer properties = new ExpandableArrayBuffer();
+        final int propertiesLength = encodeProperties(message, compression, properties);
+        if (keys.length + propertiesLength > PropertiesCodec.MAX_LENGTH)
         {
             throw tooLong();
         }
@@ -139,13 +147,14 @@ final class EncodedMessage
             .userFlag(message.getFlag())
             .tagHash(null == tag || tag.isEmpty() ? 0 : tag.hashCode())
             .keys(new UnsafeBuffer(keys), 0, keys.length)
-            .properties(new UnsafeBuffer(properties), 0, properties.length)
+            .properties(properties, 0, propertiesLength)
             .body(new UnsafeBuffer(body), 0, body.length);
     }
 
-    private static byte[] encodeProperties(final Message message, final String compression) throws MQClientException
+    /** Returns their length. */
+    private static int encodeProperties(
+        final Message message, final String compression, final ExpandableArrayBuffer buffer) throws MQClientException
     {
-        final ExpandableArrayBuffer scratch = SCRATCH.get();
         int length = 0;
         try
         {
@@ -153,21 +162,37 @@ final class EncodedMessage
             {
                 if (isStored(entry.getKey(), entry.getValue()))
                 {
-                    length = PropertiesCodec.append(scratch, 0, length, entry.getKey(), entry.getValue());
+                    checkSupported(entry.getKey(), entry.getValue());
+                    length = PropertiesCodec.append(buffer, 0, length, entry.getKey(), entry.getValue());
                 }
             }
             if (null != compression)
             {
-                length = PropertiesCodec.append(scratch, 0, length, MessageConst.PROPERTY_COMPRESSED, compression);
+                length = PropertiesCodec.append(buffer, 0, length, MessageConst.PROPERTY_COMPRESSED, compression);
             }
         }
         catch (final IllegalArgumentException ex)
         {
             throw tooLong();
         }
-        final byte[] properties = new byte[length];
-        scratch.getBytes(0, properties);
-        return properties;
+        return length;
+    }
+
+    /** A RocketMQ broker holds a message with one of these properties back; Perigee would deliver it at once. */
+    private static void checkSupported(final String name, final String value) throws MQClientException
+    {
+        final boolean isHeldBack = switch (name)
+        {
+            case MessageConst.PROPERTY_DELAY_TIME_LEVEL -> !"0".equals(value);
+            case MessageConst.PROPERTY_TRANSACTION_PREPARED -> !"false".equalsIgnoreCase(value);
+            default -> name.startsWith("TIMER_") && MessageConst.STRING_HASH_SET.contains(name);
+        };
+        if (isHeldBack)
+        {
+            throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " + name +
+                ", but delayed, timed and transactional messages are not supported. Remove it, and send the message " +
+                "when it is due. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+        }
     }
 
     /** Keys have a region of their own, and a default value is left out. */

@@ -65,20 +65,20 @@ final class InFlightLimit
     }
 
     /**
-     * Wait until no send is in flight.
+     * Wait until no send is in flight. An interrupt does not end the wait, and stays set.
      */
     boolean awaitEmpty(final long timeoutMs)
     {
         boolean isInterrupted = false;
-        long remainingNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         lock.lock();
         try
         {
-            while (sends > 0 && remainingNs > 0 && !isInterrupted)
+            while (sends > 0 && deadlineNs - System.nanoTime() > 0)
             {
                 try
                 {
-                    remainingNs = released.awaitNanos(remainingNs);
+                    released.awaitNanos(deadlineNs - System.nanoTime());
                 }
                 catch (final InterruptedException ex)
                 {

@@ -13,7 +13,7 @@ public interface MessageQueueSelector
     /**
      * Choose a queue.
      *
-     * @param mqs the queues of the topic, always in the same order.
+     * @param mqs all queues of the topic, sorted by broker name and queue id; a copy that may be changed.
      * @param msg that is sent.
      * @param arg what the caller of send gave.
      * @return one of the queues.

@@ -11,7 +11,6 @@ import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -52,8 +51,12 @@ final class MessageSender implements AutoCloseable
         this.clock = clock;
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
+        // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
+        final TaskThreads selectorThread = new TaskThreads(1, MessageSender::newCallbackThread, clock);
+        selectorThread.close(); // it is rarely needed, so it ends with its last task
         this.sends = new ProducerSends(
-            attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs));
+            attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
+            settings.getRetryResponseCodes(), selectorThread);
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
@@ -89,7 +92,13 @@ final class MessageSender implements AutoCloseable
     {
         try
         {
-            return new ArrayList<>(route(topic, TimeUnit.MILLISECONDS.toNanos(timeoutMs), endsWithFault).queues());
+            final TopicRoute route = instance.route(topic);
+            if (!endsWithFault)
+            {
+                instance.submit(route);
+            }
+            return KnownQueues.copy(
+                await(route, Destination.ALL, TimeUnit.MILLISECONDS.toNanos(timeoutMs), endsWithFault).list());
         }
         catch (final InterruptedException ex)
         {
@@ -101,7 +110,9 @@ final class MessageSender implements AutoCloseable
     SendResult send(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
-        final SendOperation send = prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed());
+        final SendOperation send =
+            prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
+        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
         start(send);
         instance.awaitSoon(send);
         try
@@ -110,7 +121,8 @@ final class MessageSender implements AutoCloseable
         }
         catch (final ExecutionException ex)
         {
-            throw rethrown(ex.getCause());
+            throw rethrown(send.isOutOfRetries() && ex.getCause() instanceof final MQBrokerException last ?
+                SendFailure.outOfRetries(send, last, clock.nanoTime()) : ex.getCause());
         }
         catch (final TimeoutException ex)
         {
@@ -121,7 +133,7 @@ final class MessageSender implements AutoCloseable
     void sendOneway(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, InterruptedException
     {
-        start(prepare(msg, destination, timeoutMs, 1));
+        start(prepare(msg, destination, timeoutMs, 1, true));
     }
 
     void sendAsync(
@@ -130,7 +142,7 @@ final class MessageSender implements AutoCloseable
         try
         {
             final SendOperation send =
-                prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendAsyncFailed());
+                prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendAsyncFailed(), false);
             send.whenComplete((result, failure) -> execute(() ->
             {
                 // Only now, so that callbacks that wait for a thread are bounded too.
@@ -150,14 +162,20 @@ final class MessageSender implements AutoCloseable
     }
 
     private SendOperation prepare(
-        final Message msg, final Destination destination, final long timeoutMs, final int maxAttempts)
+        final Message msg,
+        final Destination destination,
+        final long timeoutMs,
+        final int maxAttempts,
+        final boolean waitsForRoute)
         throws MQClientException, RemotingTooMuchRequestException, InterruptedException
     {
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         final EncodedMessage message = EncodedMessage.of(msg, settings);
-        final TopicRoute route = route(msg.getTopic(), deadlineNs - startNs, true);
-        final MessageQueue queue = destination.queue(route.topic(), route.queues());
+        final TopicRoute route = instance.route(msg.getTopic());
+        final KnownQueues known = waitsForRoute ? await(route, destination, deadlineNs - startNs, true) : route.known();
+        final boolean isDecided = known.sufficeFor(destination);
+        final MessageQueue queue = isDecided ? destination.queue(route.topic(), known.list()) : null;
         if (!limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime()))
         {
             throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
@@ -166,7 +184,9 @@ final class MessageSender implements AutoCloseable
         }
 
         final int number = null == queue ? NEXT_QUEUE.get().getAndIncrement() : 0;
-        return new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
+        final SendOperation send =
+            new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
+        return isDecided ? send : send.decideLater(destination);
     }
 
     private void start(final SendOperation send)
@@ -175,15 +195,16 @@ final class MessageSender implements AutoCloseable
         instance.submit(send);
     }
 
-    private TopicRoute route(final String topic, final long timeoutNs, final boolean endsWithFault)
+    private static KnownQueues await(
+        final TopicRoute route, final Destination destination, final long timeoutNs, final boolean endsWithFault)
         throws MQClientException, InterruptedException
     {
-        final TopicRoute route = instance.route(topic);
-        if (!route.awaitQueues(timeoutNs, endsWithFault))
+        final KnownQueues known = route.await(destination, timeoutNs, endsWithFault);
+        if (!known.sufficeFor(destination))
         {
-            throw SendFailure.noRoute(topic, route.fault());
+            throw SendFailure.noRoute(route.topic(), known.fault());
         }
-        return route;
+        return known;
     }
 
     private void execute(final Runnable callback)

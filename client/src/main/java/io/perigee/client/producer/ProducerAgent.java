@@ -9,8 +9,11 @@ import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +41,9 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private final Map<String, TopicRoute> routes = new HashMap<>();
     private final Map<String, BrokerSends> brokersByName = new HashMap<>();
     private final List<BrokerSends> brokers = new ArrayList<>();
+    private final Set<HeldSends> held = new LinkedHashSet<>();
+    /** Topics whose first query is not answered yet. */
+    private final Set<String> unanswered = new HashSet<>();
     private long nowNs;
     private long nextTickNs;
     private volatile boolean isExpecting;
@@ -116,7 +122,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private int pollBrokers(final boolean areConnectedOnly)
     {
         int workCount = 0;
-        boolean isAnyExpecting = false;
+        boolean isAnyExpecting = !held.isEmpty() || !unanswered.isEmpty();
         for (int i = 0; i < brokers.size(); i++)
         {
             final BrokerSends broker = brokers.get(i);
@@ -136,6 +142,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             Thread.onSpinWait();
         }
         executeCommands(Integer.MAX_VALUE);
+        held.forEach((sends) -> sends.close(nowNs));
+        routes.values().forEach((route) -> route.abandon(nowNs));
         brokers.forEach((broker) -> broker.close(nowNs));
         topicRoutes.close();
     }
@@ -150,14 +158,23 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     public void onRoute(final String topic, final List<BrokerInfo> found, final ErrorCode code)
     {
         final TopicRoute route = routes.get(topic);
-        for (final BrokerInfo info : found)
+        if (ErrorCode.OK == code)
         {
-            if (null == route.target(info.name()))
-            {
-                route.add(broker(info.name()).topic(topic));
-            }
+            route.onRoute(found, true, this::broker);
         }
-        route.obstacle(code);
+        else
+        {
+            route.onNoRoute(code);
+        }
+        onAnswered(route);
+    }
+
+    @Override
+    public void onPartialRoute(final String topic, final List<BrokerInfo> found)
+    {
+        final TopicRoute route = routes.get(topic);
+        route.onRoute(found, false, this::broker);
+        onAnswered(route);
     }
 
     /** Hand over a command. Called by any thread. */
@@ -193,13 +210,41 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         return isExpecting;
     }
 
+    /** Follow a route, or ask for it again. */
     void onRoute(final TopicRoute route)
     {
         routes.put(route.topic(), route);
+        unanswered.add(route.topic());
         topicRoutes.add(route.topic());
     }
 
+    /** A new send, which waits if its queue is not chosen yet, or that of an earlier send. */
     void onSend(final SendOperation send)
+    {
+        final Map<TopicRoute, HeldSends> heldByRoute = send.producer().held();
+        HeldSends sends = heldByRoute.isEmpty() ? null : heldByRoute.get(send.route());
+        if (null == sends && null == send.undecided())
+        {
+            dispatch(send);
+            return;
+        }
+        if (null == sends)
+        {
+            sends = new HeldSends(send.producer(), send.route());
+            heldByRoute.put(send.route(), sends);
+            send.route().held().add(sends);
+            held.add(sends);
+        }
+        sends.add(send, this);
+    }
+
+    void onReleased(final HeldSends sends)
+    {
+        held.remove(sends);
+    }
+
+    /** Give a send to a broker, for its first or a further attempt. */
+    void dispatch(final SendOperation send)
     {
         final BrokerTopic target = send.choose(nowNs);
         if (null == target)
@@ -217,15 +262,29 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /** The message is not stored, or that is not known. */
     void onRefused(final SendOperation send, final ErrorCode code)
     {
-        if (SendFailure.isRetryable(code) && send.retry(nowNs))
+        if (ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            onSend(send);
+            topicRoutes.forget(send.route().topic(), send.target().broker().name());
+        }
+        if (SendFailure.changesRoute(code))
+        {
+            topicRoutes.refresh(send.route().topic());
+        }
+        if (send.onRefused(code, nowNs))
+        {
+            dispatch(send);
         }
         else
         {
             send.completeExceptionally(
                 SendFailure.refused(code, send.route().topic(), send.target().broker().name()));
         }
+    }
+
+    private void onAnswered(final TopicRoute route)
+    {
+        unanswered.remove(route.topic());
+        List.copyOf(route.held()).forEach((sends) -> sends.release(this));
     }
 
     private int executeCommands(final int limit)
@@ -252,10 +311,20 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
 
     private void onTick()
     {
-        routes.values().forEach(TopicRoute::refresh);
-        for (int i = 0; i < brokers.size(); i++)
+        if (!held.isEmpty())
         {
-            brokers.get(i).onTick(nowNs);
+            List.copyOf(held).forEach((sends) -> sends.onTick(this));
+        }
+        for (int i = brokers.size() - 1; i >= 0; i--)
+        {
+            final BrokerSends broker = brokers.get(i);
+            broker.onTick(nowNs);
+            if (broker.isUnused())
+            {
+                brokers.remove(i);
+                brokersByName.remove(broker.name());
+                broker.close(nowNs);
+            }
         }
     }
 }

@@ -1,7 +1,12 @@
 package io.perigee.client.producer;
 
+import io.perigee.protocol.ErrorCode;
+import io.perigee.remoting.protocol.ResponseCode;
+
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
 
 /**
  * What the I/O thread keeps for one of the producers that share it.
@@ -9,14 +14,27 @@ import java.util.Map;
 final class ProducerSends
 {
     private final Map<BrokerTopic, WaitingSends> waiting = new HashMap<>();
+    private final Map<TopicRoute, HeldSends> held = new HashMap<>();
     private final long attemptTimeoutNs;
+    private final Set<Integer> retryResponseCodes;
+    private final Executor selectors;
 
-    /**
-     * @param attemptTimeoutNs after which a message that was not sent yet goes to another broker.
-     */
+    /** For a producer without threads. */
     ProducerSends(final long attemptTimeoutNs)
     {
+        this(attemptTimeoutNs, Set.of(), Runnable::run);
+    }
+
+    /**
+     * @param attemptTimeoutNs   after which a message that was not sent yet goes to another broker.
+     * @param retryResponseCodes of further refusals that are tried again; thread-safe.
+     * @param selectors          runs the selectors of sends that had to wait for their route.
+     */
+    ProducerSends(final long attemptTimeoutNs, final Set<Integer> retryResponseCodes, final Executor selectors)
+    {
         this.attemptTimeoutNs = attemptTimeoutNs;
+        this.retryResponseCodes = retryResponseCodes;
+        this.selectors = selectors;
     }
 
     long attemptTimeoutNs()
@@ -24,9 +42,27 @@ final class ProducerSends
         return attemptTimeoutNs;
     }
 
+    Executor selectors()
+    {
+        return selectors;
+    }
+
+    /** A message that may be stored is never sent elsewhere. */
+    boolean isRetryable(final ErrorCode code)
+    {
+        return SendFailure.isRetryable(code) ||
+            ErrorCode.OUTCOME_UNKNOWN != code && retryResponseCodes.contains(ResponseCode.forError(code));
+    }
+
     /** The producer's sends that wait for the transport. */
     WaitingSends waiting(final BrokerTopic target)
     {
         return waiting.computeIfAbsent(target, (key) -> new WaitingSends());
+    }
+
+    /** The producer's sends that wait for a route. */
+    Map<TopicRoute, HeldSends> held()
+    {
+        return held;
     }
 }

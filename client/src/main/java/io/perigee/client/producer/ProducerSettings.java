@@ -9,12 +9,15 @@ import io.perigee.common.compression.CompressionType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
 
 /**
  * Settings of a producer, with RocketMQ's names and defaults. They count when the producer is started.
  */
 abstract class ProducerSettings extends MQAdminMethods
 {
+    private final Set<Integer> retryResponseCodes = new CopyOnWriteArraySet<>();
     private String producerGroup;
     private int sendMsgTimeout = 3000;
     private int sendMsgMaxTimeoutPerRequest = -1;
@@ -26,9 +29,13 @@ abstract class ProducerSettings extends MQAdminMethods
     private int compressMsgBodyOverHowmuch = Integer.MAX_VALUE;
     private int compressLevel = 5;
     private CompressionType compressType = CompressionType.ZLIB;
-    private boolean isSendLatencyFaultEnable;
     private long[] latencyMax = {50, 100, 550, 1_800, 3_000, 5_000, 15_000};
     private long[] notAvailableDuration = {0, 0, 2_000, 5_000, 6_000, 10_000, 30_000};
+    private boolean isSendMessageWithVIPChannel;
+    private boolean isRetryAnotherBrokerWhenNotStoreOK;
+    private boolean isEnableBackpressureForAsyncMode;
+    private int defaultTopicQueueNums = 4;
+    private boolean isAutoBatch;
 
     ProducerSettings(final String producerGroup)
     {
@@ -108,6 +115,26 @@ abstract class ProducerSettings extends MQAdminMethods
     public void setRetryTimesWhenSendAsyncFailed(final int retryTimesWhenSendAsyncFailed)
     {
         this.retryTimesWhenSendAsyncFailed = retryTimesWhenSendAsyncFailed;
+    }
+
+    /**
+     * The response codes that were added to the temporary refusals, which are always tried again.
+     *
+     * @return the live set.
+     */
+    public Set<Integer> getRetryResponseCodes()
+    {
+        return retryResponseCodes;
+    }
+
+    /**
+     * Try a send to any queue again after a refusal with this code, too. A send whose outcome is unknown never is.
+     *
+     * @param responseCode of {@link io.perigee.remoting.protocol.ResponseCode}.
+     */
+    public void addRetryResponseCode(final int responseCode)
+    {
+        retryResponseCodes.add(responseCode);
     }
 
     public int getMaxMessageSize()
@@ -203,7 +230,7 @@ abstract class ProducerSettings extends MQAdminMethods
 
     public boolean isSendLatencyFaultEnable()
     {
-        return isSendLatencyFaultEnable;
+        return isSendLatencyEnable();
     }
 
     /**
@@ -211,7 +238,7 @@ abstract class ProducerSettings extends MQAdminMethods
      */
     public void setSendLatencyFaultEnable(final boolean isEnabled)
     {
-        isSendLatencyFaultEnable = isEnabled;
+        setSendLatencyEnable(isEnabled);
     }
 
     public long[] getLatencyMax()
@@ -244,29 +271,63 @@ abstract class ProducerSettings extends MQAdminMethods
         this.notAvailableDuration = notAvailableDuration.clone();
     }
 
+    public boolean isSendMessageWithVIPChannel()
+    {
+        return isSendMessageWithVIPChannel;
+    }
+
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setSendMessageWithVIPChannel(final boolean isEnabled)
     {
+        isSendMessageWithVIPChannel = isEnabled;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
+    public boolean isRetryAnotherBrokerWhenNotStoreOK()
+    {
+        return isRetryAnotherBrokerWhenNotStoreOK;
+    }
+
+    /**
+     * Set whether a synchronous send to any queue is tried again, at another broker if there is one, after a status
+     * other than {@link SendStatus#SEND_OK}. The first broker keeps its copy, so consumers may get the message twice.
+     */
     public void setRetryAnotherBrokerWhenNotStoreOK(final boolean isRetried)
     {
+        isRetryAnotherBrokerWhenNotStoreOK = isRetried;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
+    public boolean isEnableBackpressureForAsyncMode()
+    {
+        return isEnableBackpressureForAsyncMode;
+    }
+
+    /** Has no effect, because the sends in flight are always bounded. */
     public void setEnableBackpressureForAsyncMode(final boolean isEnabled)
     {
+        isEnableBackpressureForAsyncMode = isEnabled;
+    }
+
+    public int getDefaultTopicQueueNums()
+    {
+        return defaultTopicQueueNums;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setDefaultTopicQueueNums(final int count)
     {
+        warnIfIgnored("setDefaultTopicQueueNums", count != defaultTopicQueueNums);
+        defaultTopicQueueNums = count;
+    }
+
+    public boolean isAutoBatch()
+    {
+        return isAutoBatch;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
     public void setAutoBatch(final boolean isEnabled)
     {
+        isAutoBatch = isEnabled;
     }
 
     /** Name the client after the process, so that its producers share their connections, unless it has a name. */
@@ -287,8 +348,8 @@ abstract class ProducerSettings extends MQAdminMethods
     /** Producers for which these are equal share a {@link ClientInstance}. */
     final List<Object> sharedSettings()
     {
-        return Arrays.asList(getNamesrvAddr(), buildMQClientId(), maxMessageSize, isSendLatencyFaultEnable,
-            Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration));
+        return Arrays.asList(getNamesrvAddr(), maxMessageSize, isSendLatencyEnable(),
+            Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval());
     }
 
     final void checkSettings() throws MQClientException

@@ -6,6 +6,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingConnectException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
+import io.perigee.remoting.exception.RemotingTooMuchRequestException;
 import io.perigee.remoting.protocol.ResponseCode;
 
 import java.util.Set;
@@ -41,6 +42,13 @@ final class SendFailure
         return RETRYABLE.contains(code);
     }
 
+    /** Whether a refusal shows that the route is out of date. */
+    static boolean changesRoute(final ErrorCode code)
+    {
+        return ErrorCode.TOPIC_NOT_FOUND == code || ErrorCode.QUEUE_NOT_FOUND == code ||
+            ErrorCode.TOPIC_NOT_WRITABLE == code || ErrorCode.BROKER_DRAINED == code;
+    }
+
     /**
      * The broker's answer was not OK, or the client knew that it would not be.
      */
@@ -62,15 +70,28 @@ final class SendFailure
     static Exception notSent(final SendOperation send, final ErrorCode connectionFault, final long nowNs)
     {
         final String topic = send.route().topic();
-        if (isNameServerFault(connectionFault))
+        if (ErrorCode.NAMESERVER_UNREACHABLE == connectionFault)
         {
             return noRoute(topic, connectionFault);
         }
-        final String broker = "the broker of " + topic;
-        return new MQClientException("Send [" + send.attempts() + "] times, still failed, cost [" +
-            send.elapsedMs(nowNs) + "]ms, Topic: " + topic + ", BrokersSent: [" + broker + "]" +
+        final String broker = null == send.target() ? "the broker of " + topic : send.target().broker().name();
+        return new MQClientException(stillFailed(send, broker, nowNs) +
             (ErrorCode.OK == connectionFault ? "" : ", " + describe(connectionFault)),
             new RemotingConnectException(broker)).setResponseCode(ClientErrorCode.CONNECT_BROKER_EXCEPTION);
+    }
+
+    /** The last attempt of a synchronous send was refused, too. */
+    static MQClientException outOfRetries(final SendOperation send, final MQBrokerException last, final long nowNs)
+    {
+        return new MQClientException(stillFailed(send, last.getBrokerAddr(), nowNs) + ", " + last.getErrorMessage(),
+            last).setResponseCode(last.getResponseCode());
+    }
+
+    /** The time was over before the queue of this send, or of an earlier one, was chosen. */
+    static Exception notSelected(final SendOperation send, final long nowNs)
+    {
+        return new RemotingTooMuchRequestException("the message was not sent: after " + send.elapsedMs(nowNs) +
+            " ms an earlier send to " + send.route().topic() + " still waits for its route or its selector");
     }
 
     /** The broker did not answer in time. It is not known whether the message is stored. */
@@ -96,8 +117,15 @@ final class SendFailure
         return code.sentence() + ". " + code.hint() + " (" + code.label() + ")";
     }
 
+    private static String stillFailed(final SendOperation send, final String broker, final long nowNs)
+    {
+        return "Send [" + send.attempts() + "] times, still failed, cost [" + send.elapsedMs(nowNs) + "]ms, Topic: " +
+            send.route().topic() + ", BrokersSent: [" + broker + "]";
+    }
+
     private static boolean isNameServerFault(final ErrorCode code)
     {
-        return ErrorCode.NAMESERVER_UNREACHABLE == code || ErrorCode.NO_BROKER == code;
+        return ErrorCode.NAMESERVER_UNREACHABLE == code || ErrorCode.NO_BROKER == code ||
+            ErrorCode.ROUTE_INCOMPLETE == code;
     }
 }

@@ -1,9 +1,10 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
-import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -16,10 +17,16 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     private final ProducerSends producer;
     private final TopicRoute route;
     private final EncodedMessage message;
-    private final MessageQueue queue;
-    private final int maxAttempts;
     private final long startNs;
     private final long deadlineNs;
+    private MessageQueue queue;
+    /** Still to be asked for the queue; null if that is done. */
+    private Destination undecided;
+    private int maxAttempts;
+    private boolean isRetriedUnlessOk;
+    /** Of an attempt that was stored with another status than OK. */
+    private SendResult storedResult;
+    private boolean isOutOfRetries;
     private int number;
     private int attempts = 1;
     private BrokerTopic target;
@@ -27,6 +34,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     private int queueId;
     private long attemptStartNs;
     private long offeredNs;
+    private long bornTimestampMs;
 
     /**
      * @param queue       null for any; then further attempts go to other queues, of another broker if there is one.
@@ -65,6 +73,72 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         completeExceptionally(SendFailure.notSent(this, ErrorCode.OK, nowNs));
     }
 
+    /** A message that an earlier attempt has stored is not reported as failed. */
+    @Override
+    public boolean completeExceptionally(final Throwable failure)
+    {
+        return null == storedResult ? super.completeExceptionally(failure) : complete(storedResult);
+    }
+
+    /** Choose the queue when the route is known. Called before the send is submitted. */
+    SendOperation decideLater(final Destination destination)
+    {
+        undecided = destination;
+        maxAttempts = Destination.ANY == destination ? maxAttempts : 1;
+        return this;
+    }
+
+    /** Send again after a status other than OK. Called before the send is submitted. */
+    void retryUnlessOk(final boolean isRetried)
+    {
+        isRetriedUnlessOk = isRetried;
+    }
+
+    Destination undecided()
+    {
+        return undecided;
+    }
+
+    boolean isForAnyQueue()
+    {
+        return null == undecided ? null == queue : Destination.ANY == undecided;
+    }
+
+    /** Ask the destination for the queue. Called by the producer's thread for selectors. */
+    void decide(final List<MessageQueue> queues)
+    {
+        try
+        {
+            queue = undecided.queue(route.topic(), queues);
+        }
+        catch (final MQClientException | Error ex)
+        {
+            completeExceptionally(ex);
+        }
+    }
+
+    /** The I/O thread may read the result of {@link #decide}. */
+    void onDecided()
+    {
+        undecided = null;
+    }
+
+    ProducerSends producer()
+    {
+        return producer;
+    }
+
+    long deadlineNs()
+    {
+        return deadlineNs;
+    }
+
+    /** Whether it has failed with a refusal that a further attempt might have overcome. */
+    boolean isOutOfRetries()
+    {
+        return isOutOfRetries;
+    }
+
     TopicRoute route()
     {
         return route;
@@ -87,7 +161,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         {
             final int index = route.choose(number, refuser);
             target = route.targetOf(index);
-            queueId = route.queues().get(index).getQueueId();
+            queueId = route.queueIdOf(index);
         }
         else
         {
@@ -120,8 +194,9 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return offeredNs;
     }
 
-    void offeredNs(final long nowNs)
+    void onOffered(final long nowNs, final long bornMs)
     {
+        bornTimestampMs = bornMs;
         offeredNs = nowNs;
     }
 
@@ -172,20 +247,38 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return true;
     }
 
-    void onStored(
+    /** Prepare the next attempt after a refusal. Returns false if there is none. */
+    boolean onRefused(final ErrorCode code, final long nowNs)
+    {
+        final boolean isRetryable = producer.isRetryable(code);
+        final boolean isRetried = isRetryable && retry(nowNs);
+        isOutOfRetries = isRetryable && !isRetried && null == queue;
+        return isRetried;
+    }
+
+    /** Complete the send, or prepare its next attempt and return false. */
+    boolean onStored(
         final SendStatus status,
         final String brokerName,
-        final InetSocketAddress brokerAddress,
         final int storedQueueId,
         final long queueOffset,
-        final long position)
+        final long position,
+        final long nowNs)
     {
-        complete(new SendResult(
+        final SendResult result = new SendResult(
             status,
             message.msgId(),
-            brokerAddress,
+            bornTimestampMs,
             position,
             new MessageQueue(route.topic(), brokerName, storedQueueId),
-            queueOffset));
+            queueOffset);
+        if (SendStatus.SEND_OK != status && isRetriedUnlessOk && retry(nowNs))
+        {
+            storedResult = result;
+            return false;
+        }
+
+        complete(result);
+        return true;
     }
 }

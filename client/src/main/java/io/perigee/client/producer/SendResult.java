@@ -1,9 +1,7 @@
 package io.perigee.client.producer;
 
-import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageQueue;
-
-import java.net.SocketAddress;
+import io.perigee.protocol.OffsetMessageId;
 
 /**
  * Where a message was stored.
@@ -15,7 +13,8 @@ public class SendResult
     private String offsetMsgId;
     private MessageQueue messageQueue;
     private long queueOffset;
-    private SocketAddress storeHost;
+    private String brokerName;
+    private long bornTimestampMs;
     private long position;
 
     /**
@@ -52,13 +51,14 @@ public class SendResult
     SendResult(
         final SendStatus sendStatus,
         final String msgId,
-        final SocketAddress storeHost,
+        final long bornTimestampMs,
         final long position,
         final MessageQueue messageQueue,
         final long queueOffset)
     {
         this(sendStatus, msgId, null, messageQueue, queueOffset);
-        this.storeHost = storeHost;
+        this.brokerName = messageQueue.getBrokerName();
+        this.bornTimestampMs = bornTimestampMs;
         this.position = position;
     }
 
@@ -99,8 +99,8 @@ public class SendResult
      */
     public String getOffsetMsgId()
     {
-        return null == offsetMsgId && null != storeHost ?
-            MessageDecoder.createMessageId(storeHost, position) : offsetMsgId;
+        return null == offsetMsgId && null != brokerName ?
+            OffsetMessageId.of(brokerName, bornTimestampMs, position) : offsetMsgId;
     }
 
     public void setOffsetMsgId(final String offsetMsgId)

@@ -1,5 +1,6 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
@@ -7,24 +8,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 
 /**
- * The queues of a topic at all its brokers. Application threads wait for them; the rest belongs to the I/O thread.
+ * The queues of a topic at all its brokers, as the route gives them, whichever broker has answered. Application threads
+ * wait for them; the rest belongs to the I/O thread.
  */
 final class TopicRoute implements ProducerCommand
 {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final String topic;
-    private final List<BrokerTopic> targets = new ArrayList<>();
-    /** The target of each queue in {@link #queues}. */
+    /** The target of each known queue. */
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
-    private ErrorCode obstacle = ErrorCode.OK;
-    /** A hash of the numbers of queues at each broker. */
-    private int layout;
-    private volatile List<MessageQueue> queues = List.of();
-    private volatile ErrorCode fault = ErrorCode.OK;
-    private volatile ErrorCode connectionFault = ErrorCode.OK;
+    private final List<HeldSends> held = new ArrayList<>();
+    private List<BrokerTopic> targets = List.of();
+    private volatile KnownQueues known = KnownQueues.NONE;
 
     TopicRoute(final String topic)
     {
@@ -40,7 +39,7 @@ final class TopicRoute implements ProducerCommand
     @Override
     public void abandon(final long nowNs)
     {
-        update(queues, ErrorCode.BROKER_UNREACHABLE);
+        onFault(ErrorCode.BROKER_UNREACHABLE);
     }
 
     String topic()
@@ -48,21 +47,22 @@ final class TopicRoute implements ProducerCommand
         return topic;
     }
 
-    /** The queues of all brokers, those of a broker next to each other. */
+    /** The queues of all brokers, sorted; empty until a route was complete. */
     List<MessageQueue> queues()
     {
-        return queues;
+        final KnownQueues current = known;
+        return current.isComplete() ? current.list() : List.of();
     }
 
-    /** Why no queues are known. */
-    ErrorCode fault()
+    KnownQueues known()
     {
-        return ErrorCode.OK == fault ? connectionFault : fault;
+        return known;
     }
 
-    void add(final BrokerTopic target)
+    /** The sends that wait for these queues, of each producer that has some. */
+    List<HeldSends> held()
     {
-        targets.add(target);
+        return held;
     }
 
     /** The topic at a broker; null if it is not known there. */
@@ -89,7 +89,7 @@ final class TopicRoute implements ProducerCommand
     {
         final int count = queueTargets.size();
         final int first = (number & Integer.MAX_VALUE) % count;
-        int bestRank = queueTargets.get(first).rank(refuser);
+        int bestRank = rank(first, refuser);
         if (BrokerTopic.BEST == bestRank)
         {
             return first;
@@ -98,13 +98,13 @@ final class TopicRoute implements ProducerCommand
         int bestCount = 0;
         for (int i = 0; i < count; i++)
         {
-            final int rank = queueTargets.get(i).rank(refuser);
+            final int rank = rank(i, refuser);
             bestCount = rank > bestRank ? 1 : rank == bestRank ? bestCount + 1 : bestCount;
             bestRank = Math.max(rank, bestRank);
         }
         int next = (first + (number & Integer.MAX_VALUE) / count) % bestCount;
         int best = 0;
-        while (queueTargets.get(best).rank(refuser) < bestRank || next-- > 0)
+        while (rank(best, refuser) < bestRank || next-- > 0)
         {
             best++;
         }
@@ -122,13 +122,18 @@ final class TopicRoute implements ProducerCommand
         return queueTargets.get(queueIndex);
     }
 
+    int queueIdOf(final int queueIndex)
+    {
+        return known.list().get(queueIndex).getQueueId();
+    }
+
     /** Whether another broker would get a message soon. */
     boolean isAnyReadyBut(final BrokerTopic target)
     {
         for (int i = 0; i < targets.size(); i++)
         {
             final BrokerTopic other = targets.get(i);
-            if (target != other && other.isReady() && other.queueCount(true) > 0)
+            if (target != other && other.isAccepting())
             {
                 return true;
             }
@@ -136,75 +141,67 @@ final class TopicRoute implements ProducerCommand
         return false;
     }
 
-    /** Note why the brokers of the topic are not known; OK if they are. */
-    void obstacle(final ErrorCode code)
+    /**
+     * Take over a route. A partial one never replaces a complete one.
+     *
+     * @param found   sorted by name.
+     * @param brokers finds or opens the sends to the broker of a name.
+     */
+    void onRoute(final List<BrokerInfo> found, final boolean isComplete, final Function<String, BrokerSends> brokers)
     {
-        obstacle = code;
-        refresh();
+        if (!isComplete && known.isComplete())
+        {
+            return;
+        }
+
+        final List<BrokerTopic> newTargets = new ArrayList<>();
+        for (final BrokerInfo info : found)
+        {
+            final BrokerTopic old = target(info.name());
+            final BrokerTopic target = null == old ? brokers.apply(info.name()).addTopic(topic) : old;
+            target.onRoute(info);
+            newTargets.add(target);
+        }
+        replace(newTargets, isComplete, isComplete ? ErrorCode.OK : ErrorCode.ROUTE_INCOMPLETE);
     }
 
-    /** Look at the queues that the brokers name. */
-    void refresh()
+    /** There is no new route. The last one stays, unless its brokers confirm that the topic is deleted. */
+    void onNoRoute(final ErrorCode code)
     {
-        final boolean isAnyWritable = isAnyWritable();
-        final int newLayout = layout(isAnyWritable);
-        ErrorCode newFault = obstacle;
-        for (int i = 0; i < targets.size(); i++)
+        if (ErrorCode.TOPIC_NOT_FOUND == code && targets.stream().allMatch(BrokerTopic::isMissing))
         {
-            newFault = ErrorCode.OK == newFault ? targets.get(i).topic().fault() : newFault;
-            connectionFault = targets.get(i).broker().fault();
+            replace(List.of(), false, code);
         }
-        if (newLayout != layout)
+        else
         {
-            layout = newLayout;
-            queueTargets.clear();
-            final List<MessageQueue> newQueues = new ArrayList<>();
-            for (final BrokerTopic target : targets)
-            {
-                for (int i = 0; i < target.queueCount(isAnyWritable); i++)
-                {
-                    queueTargets.add(target);
-                    newQueues.add(new MessageQueue(topic, target.broker().name(), i));
-                }
-            }
-            update(List.copyOf(newQueues), ErrorCode.OK);
-        }
-        else if (newFault != fault)
-        {
-            update(queues, newFault);
+            onFault(code);
         }
     }
 
-    private int layout(final boolean isAnyWritable)
+    /**
+     * Wait until the queues suffice for a destination.
+     *
+     * @param endsWithFault whether to stop waiting when there is no such topic, or no NameServer; false if the topic
+     *                      was just created.
+     * @return the queues, which do not suffice after the timeout or a fault.
+     */
+    KnownQueues await(final Destination destination, final long timeoutNs, final boolean endsWithFault)
+        throws InterruptedException
     {
-        int sum = 0;
-        for (int i = targets.size() - 1; i >= 0; i--)
+        final KnownQueues current = known;
+        if (current.sufficeFor(destination))
         {
-            sum = 1_000_003 * sum + targets.get(i).queueCount(isAnyWritable);
+            return current;
         }
-        return sum;
-    }
-
-    private boolean isAnyWritable()
-    {
-        for (int i = 0; i < targets.size(); i++)
-        {
-            if (targets.get(i).queueCount(true) > 0)
-            {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private void update(final List<MessageQueue> newQueues, final ErrorCode newFault)
-    {
-        lock.lock();
+        long remainingNs = timeoutNs;
+        lock.lockInterruptibly();
         try
         {
-            queues = newQueues;
-            fault = newFault;
-            changed.signalAll();
+            while (!known.sufficeFor(destination) && remainingNs > 0 && !(endsWithFault && known.isHopeless()))
+            {
+                remainingNs = changed.awaitNanos(remainingNs);
+            }
+            return known;
         }
         finally
         {
@@ -212,28 +209,41 @@ final class TopicRoute implements ProducerCommand
         }
     }
 
-    /**
-     * Wait until the queues are known.
-     *
-     * @param endsWithFault whether to stop waiting when there is no such topic, or no NameServer; false if the topic
-     *                      was just created.
-     * @return false after the timeout or a fault.
-     */
-    boolean awaitQueues(final long timeoutNs, final boolean endsWithFault) throws InterruptedException
+    private int rank(final int queueIndex, final BrokerSends refuser)
     {
-        if (!queues.isEmpty())
+        return queueTargets.get(queueIndex).rank(queueIdOf(queueIndex), refuser);
+    }
+
+    private void replace(final List<BrokerTopic> newTargets, final boolean isComplete, final ErrorCode fault)
+    {
+        targets.stream().filter((old) -> !newTargets.contains(old)).forEach((old) -> old.broker().onTopicRemoved());
+        targets = newTargets;
+        final boolean isAnyWritable = targets.stream().anyMatch((target) -> target.queueCount(true) > 0);
+        final List<MessageQueue> queues = new ArrayList<>();
+        queueTargets.clear();
+        for (final BrokerTopic target : targets)
         {
-            return true;
+            for (int i = 0; i < target.queueCount(isAnyWritable); i++)
+            {
+                queueTargets.add(target);
+                queues.add(new MessageQueue(topic, target.broker().name(), i));
+            }
         }
-        long remainingNs = timeoutNs;
-        lock.lockInterruptibly();
+        update(new KnownQueues(queues.equals(known.list()) ? known.list() : List.copyOf(queues), isComplete, fault));
+    }
+
+    private void onFault(final ErrorCode code)
+    {
+        update(new KnownQueues(known.list(), known.isComplete(), code));
+    }
+
+    private void update(final KnownQueues queues)
+    {
+        lock.lock();
         try
         {
-            while (queues.isEmpty() && remainingNs > 0 && !(endsWithFault && ErrorCode.OK != fault))
-            {
-                remainingNs = changed.awaitNanos(remainingNs);
-            }
-            return !queues.isEmpty();
+            known = queues;
+            changed.signalAll();
         }
         finally
         {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EncodedMessageTest
@@ -47,6 +48,25 @@ class EncodedMessageTest
         MessageAccessor.putProperty(forwarded, "__COMPRESSED", "LZ4:1000000");
 
         assertTrue(encodedLength(forwarded) > LENGTH);
+    }
+
+    @Test
+    void shouldRefuseWhatRocketMqWouldHoldBack() throws Exception
+    {
+        for (final String name : List.of("DELAY", "TRAN_MSG", "TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS"))
+        {
+            final Message message = message(1);
+            message.getProperties().put(name, "3");
+
+            assertTrue(assertThrows(MQClientException.class, () -> encodedLength(message)).getMessage().contains(name));
+            assertThrows(MQClientException.class, () ->
+                encodedLength(MessageBatch.generateFromList(List.of(message(1), message))));
+        }
+
+        final Message harmless = message(1);
+        harmless.getProperties().put("DELAY", "0");
+        harmless.putUserProperty("TIMER_OF_MINE", "3");
+        assertTrue(encodedLength(harmless) > 1);
     }
 
     private int encodedLength(final Message message) throws MQClientException

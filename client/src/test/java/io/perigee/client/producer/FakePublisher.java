@@ -12,7 +12,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import org.agrona.DirectBuffer;
 
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +26,6 @@ import java.util.Set;
 final class FakePublisher implements Publisher
 {
     static final String BROKER = "b0";
-    static final InetSocketAddress ADDRESS = new InetSocketAddress("127.0.0.1", 10911);
 
     /** A send that was taken. */
     record Taken(String topic, int queueId, int messageCount)
@@ -41,6 +39,8 @@ final class FakePublisher implements Publisher
     final List<Long> givenUp = new ArrayList<>();
     volatile boolean isAnsweringAtOnce;
     volatile boolean isClosed;
+    /** Of the sends that are answered at once. */
+    volatile ErrorCode status = ErrorCode.OK;
     boolean isTakingNothing;
     /** Number of sends that it still takes. */
     int room = Integer.MAX_VALUE;
@@ -87,7 +87,7 @@ final class FakePublisher implements Publisher
         while (isAnsweringAtOnce && answered < taken.size())
         {
             final int messageCount = taken.get(answered).messageCount();
-            answer(answered++, 1, ErrorCode.OK, nextOffset, nextOffset * 200);
+            answer(answered++, 1, status, nextOffset, nextOffset * 200);
             nextOffset += messageCount;
             count++;
         }

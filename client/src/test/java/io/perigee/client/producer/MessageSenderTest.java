@@ -1,13 +1,16 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.FakeDatagrams;
 import io.perigee.client.Fixture;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.selector.SelectMessageQueueByHash;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageBatch;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
 import io.perigee.remoting.protocol.ResponseCode;
@@ -23,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -35,6 +39,7 @@ class MessageSenderTest
 
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final FakePublisher publisher = new FakePublisher();
+    private final Fixture fixture = new Fixture();
     private ClientInstance instance;
     private MessageSender sender;
     private volatile boolean isOpened;
@@ -129,6 +134,101 @@ class MessageSenderTest
     }
 
     @Test
+    void shouldNotWaitForTheRouteInAnAsynchronousSend()
+    {
+        fixture.datagrams.server(9876, FakeDatagrams.Mode.HAS_JUST_STARTED);
+        start(true);
+        final Outcomes outcomes = new Outcomes();
+        final Message message = new Message("TopicTest", BODY);
+        final long startNs = System.nanoTime();
+        sender.sendAsync(message, Destination.selected(new SelectMessageQueueByHash(), message, 6), 60_000, outcomes);
+
+        assertTrue(System.nanoTime() - startNs < TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS));
+        assertTrue(outcomes.queue.isEmpty());
+    }
+
+    @Test
+    void shouldWrapOnlyARefusalThatOutlastsTheRetries()
+    {
+        publisher.status = ErrorCode.STORAGE_FULL;
+        start(true);
+        final Message message = new Message("TopicTest", BODY);
+
+        final MQClientException ex =
+            assertThrows(MQClientException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
+        assertInstanceOf(MQBrokerException.class, ex.getCause());
+        assertEquals(ResponseCode.SERVICE_NOT_AVAILABLE, ex.getResponseCode());
+        assertTrue(ex.getMessage().contains("Send [3] times") && ex.getMessage().contains("PG-3003"));
+        assertThrows(MQBrokerException.class, () ->
+            sender.send(message, Destination.selected(new SelectMessageQueueByHash(), message, 6), TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldRetryAnAddedResponseCodeButNoUnknownOutcome()
+    {
+        publisher.status = ErrorCode.LIMIT_REACHED;
+        start(true);
+        final Message message = new Message("TopicTest", BODY);
+        assertThrows(MQBrokerException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
+        settings.addRetryResponseCode(ResponseCode.SYSTEM_BUSY);
+        assertThrows(MQClientException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
+        settings.addRetryResponseCode(ResponseCode.forError(ErrorCode.OUTCOME_UNKNOWN));
+        publisher.status = ErrorCode.OUTCOME_UNKNOWN;
+        assertThrows(MQBrokerException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
+
+        assertEquals(1 + 3 + 1, publisher.taken.size());
+    }
+
+    @Test
+    void shouldSendAgainAfterAStatusOtherThanOkIfAsked() throws Exception
+    {
+        publisher.status = ErrorCode.SLAVE_NOT_AVAILABLE;
+        start(true);
+        final Message message = new Message("TopicTest", BODY);
+        assertEquals(0, sender.send(message, Destination.ANY, TIMEOUT_MS).getQueueOffset());
+        settings.setRetryAnotherBrokerWhenNotStoreOK(true);
+        final SendResult last = sender.send(message, Destination.ANY, TIMEOUT_MS);
+
+        assertEquals(SendStatus.SLAVE_NOT_AVAILABLE, last.getSendStatus());
+        assertEquals(3, last.getQueueOffset());
+    }
+
+    @Test
+    void shouldAvoidSlowBrokersWithEitherSetter()
+    {
+        settings.setSendLatencyEnable(true);
+
+        assertTrue(new LatencyFaults(settings).afterUnknownNs() > 0);
+        assertTrue(settings.cloneClientConfig().isSendLatencyEnable());
+    }
+
+    @Test
+    void shouldFinishPendingSendsInAnInterruptedShutdown() throws Exception
+    {
+        start(true);
+        final Outcomes outcomes = new Outcomes();
+        sender.sendAsync(new Message("TopicTest", BODY), Destination.ANY, TIMEOUT_MS, outcomes);
+        Thread.currentThread().interrupt();
+        sender.close();
+
+        assertTrue(Thread.interrupted());
+        assertInstanceOf(SendResult.class, outcomes.next());
+    }
+
+    @Test
+    void shouldNotSendInAnInterruptedThread() throws Exception
+    {
+        start(true);
+        final Message message = new Message("TopicTest", BODY);
+        sender.send(message, Destination.ANY, TIMEOUT_MS);
+        Thread.currentThread().interrupt();
+
+        assertThrows(InterruptedException.class, () -> sender.send(message, Destination.ANY, TIMEOUT_MS));
+        assertFalse(Thread.interrupted());
+        assertEquals(1, sender.send(message, Destination.ANY, TIMEOUT_MS).getQueueOffset());
+    }
+
+    @Test
     void shouldRefuseTooManySends() throws Exception
     {
         settings.setBackPressureForAsyncSendNum(2);
@@ -209,7 +309,6 @@ class MessageSenderTest
     {
         publisher.queueCounts.put("TopicTest", 4);
         publisher.isAnsweringAtOnce = isAnsweringAtOnce;
-        final Fixture fixture = new Fixture();
         fixture.context.nanoClock(SystemNanoClock.INSTANCE);
         final PerigeeClient client = fixture.client();
         instance = new ClientInstance(client, new ProducerAgent(

@@ -9,6 +9,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetMessageId;
 import io.perigee.remoting.exception.RemotingConnectException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.protocol.ResponseCode;
@@ -67,7 +68,7 @@ class ProducerAgentTest
         assertEquals(17, result.getQueueOffset());
         assertEquals(send.message().msgId(), result.getMsgId());
         assertEquals(4096, MessageDecoder.decodeMessageId(result.getOffsetMsgId()).getOffset());
-        assertEquals(FakePublisher.ADDRESS, MessageDecoder.decodeMessageId(result.getOffsetMsgId()).getAddress());
+        assertEquals(OffsetMessageId.of(FakePublisher.BROKER, 0, 4096), result.getOffsetMsgId());
         assertFalse(agent.isExpecting());
     }
 
@@ -285,17 +286,12 @@ class ProducerAgentTest
     @Test
     void shouldReturnQueuesOnceKnown() throws Exception
     {
-        assertTrue(route.awaitQueues(0, true));
         final TopicRoute unknown = new TopicRoute("Unknown");
+        assertEquals(List.of(), unknown.queues());
         agent.submit(unknown);
         awaitRoutes();
-        assertFalse(unknown.awaitQueues(0, true));
-        publisher.queueCounts.put("Unknown", 2);
-        nowNs += TimeUnit.MILLISECONDS.toNanos(10);
-        agent.doWork();
 
-        assertTrue(unknown.awaitQueues(0, true));
-        assertEquals(2, unknown.queues().size());
+        assertEquals(4, unknown.await(Destination.ALL, 0, true).list().size());
     }
 
     @Test
