@@ -1,17 +1,11 @@
 package io.perigee.server.command;
 
-import io.perigee.client.Admin;
-import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.PerigeeException;
-import io.perigee.client.Publisher;
 import io.perigee.common.message.MessageConst;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.LineSource;
 import io.perigee.server.command.message.MessageTemplate;
 import io.perigee.server.command.message.PublishRun;
-import io.perigee.server.terminal.CommandException;
+import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -26,13 +20,10 @@ import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,20 +37,9 @@ import java.util.stream.Stream;
     description = "Publish a message, a whole file, or each line of a file or of standard input.")
 final class PubCommand implements Callable<Integer>
 {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final String STANDARD_INPUT = "-";
     /** Other tools write NAME:VALUE. */
     private static final Pattern HEADER = Pattern.compile("([^=:]+)(?:=|: ?)(.*)", Pattern.DOTALL);
-
-    /**
-     * A connected publisher.
-     *
-     * @param publisher         that the caller closes.
-     * @param areSeveralBrokers whether other brokers have its topic, too.
-     */
-    record Target(Publisher publisher, boolean areSeveralBrokers)
-    {
-    }
 
     private final Terminal terminal;
 
@@ -93,7 +73,7 @@ final class PubCommand implements Callable<Integer>
 
     @Option(
         names = "--broker", paramLabel = "NAME",
-        description = "Broker to publish to. Default: any one that has the topic.")
+        description = "Broker to publish to. Default: one for each key, or any one that has the topic.")
     private String broker;
 
     @Option(names = "--tag", paramLabel = "T", description = "Tag that consumers can filter by.")
@@ -135,44 +115,20 @@ final class PubCommand implements Callable<Integer>
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();
-        try (PerigeeClient perigee = client.connect())
+        try (PerigeeClient perigee = client.connect(); TargetQueues queues = connect(new PubTarget(perigee, topic)))
         {
-            return publish(connect(perigee, topic, broker), in, template);
+            return publish(queues, in, template);
         }
     }
 
-    /**
-     * Connect a publisher. For a Raft group it is idempotent, so that a change of the leader fails no message.
-     *
-     * @param broker null for any.
-     */
-    static Target connect(final PerigeeClient perigee, final String topic, final String broker)
+    private TargetQueues connect(final PubTarget target)
     {
-        final List<BrokerInfo> found;
-        try (Admin admin = perigee.admin())
+        if (null != broker)
         {
-            found = BrokerAdmins.brokers(admin, topic);
+            return target.broker(broker);
         }
-        final Set<String> brokers = new TreeSet<>(found.stream().map(BrokerInfo::name).toList());
-        if (null != broker && !brokers.contains(broker))
-        {
-            throw new CommandException(ErrorCode.NO_BROKER, "broker '" + broker + "' does not have topic '" + topic +
-                "'", "These brokers have it: " + String.join(", ", brokers));
-        }
-
-        final String name = null == broker ? "" : broker;
-        final Publisher publisher = found.stream().anyMatch((other) -> 0 != other.memberId()) ?
-            perigee.addIdempotentPublisher(topic, name, 0) : perigee.addPublisher(topic, name, 0);
-        try
-        {
-            publisher.awaitConnected(CONNECT_TIMEOUT);
-            return new Target(publisher, brokers.size() > 1);
-        }
-        catch (final PerigeeException ex)
-        {
-            publisher.close();
-            throw TopicErrors.explain(ex, perigee, topic);
-        }
+        return null != queueId ? target.firstBroker() :
+            null != key || null != keySeparator ? target.allBrokers() : target.anyBroker();
     }
 
     private Map<String, String> headers()
@@ -218,23 +174,19 @@ final class PubCommand implements Callable<Integer>
         return terminal.in();
     }
 
-    private int publish(final Target target, final InputStream in, final MessageTemplate template)
+    private int publish(final TargetQueues queues, final InputStream in, final MessageTemplate template)
     {
-        try (Publisher publisher = target.publisher())
+        if (null != queueId && (queueId < 0 || queueId >= queues.count()))
         {
-            final int queueCount = publisher.topic().queueCount();
-            if (null != queueId && (queueId < 0 || queueId >= queueCount))
-            {
-                throw TopicErrors.noSuchQueue(topic, queueId, queueCount);
-            }
+            throw TopicErrors.noSuchQueue(topic, queueId, queues.count());
+        }
 
-            final int maxLengthBytes = publisher.maxMessageLengthBytes();
-            try (LineSource source = new LineSource(isWhole() ?
-                LineReader.ofWhole(in, maxLengthBytes) : new LineReader(in, maxLengthBytes), template, queueCount))
-            {
-                return new PublishRun(terminal, publisher, target.areSeveralBrokers(), isQuiet, client.isJson())
-                    .run(source);
-            }
+        final PublishRun run = new PublishRun(terminal, queues, isQuiet, client.isJson());
+        final int maxLengthBytes = run.maxMessageLengthBytes();
+        try (LineSource source = new LineSource(isWhole() ?
+            LineReader.ofWhole(in, maxLengthBytes) : new LineReader(in, maxLengthBytes), template, queues.count()))
+        {
+            return run.run(source);
         }
     }
 }

@@ -1,9 +1,9 @@
 package io.perigee.server.command;
 
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.Publisher;
 import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.command.message.ReplaySource;
+import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Terminal;
@@ -62,10 +62,10 @@ final class ReplayCommand implements Callable<Integer>
         try (PerigeeClient perigee = client.connect();
             PerigeeClient other = null == targetNameServer ? null : ClientOptions.connect(targetNameServer);
             TopicReader reader = read.open(terminal, perigee, (it) -> it.returnsCredit(true).creditBytes(CREDIT_BYTES));
-            Publisher publisher = PubCommand.connect(null == other ? perigee : other, target, null).publisher())
+            TargetQueues queues = new PubTarget(null == other ? perigee : other, target).allBrokers())
         {
-            final ReplaySource source = new ReplaySource(reader, speed, publisher.topic().queueCount());
-            final int exitCode = new PublishRun(terminal, publisher, false, true, client.isJson()).run(source);
+            final ReplaySource source = new ReplaySource(reader, speed, queues);
+            final int exitCode = new PublishRun(terminal, queues, true, client.isJson()).run(source);
             terminal.out().flush();
             terminal.err().println(source.summary());
             return ExitCode.OK == exitCode && read.isBrokerMissing() ? ExitCode.PARTIAL : exitCode;

@@ -7,7 +7,10 @@ import io.perigee.client.OutgoingMessage;
  */
 public interface MessageSource
 {
-    /** The next message, which is valid until the next call; null if there is none now. Never waits. */
+    /**
+     * The next message, which is valid until the next call; null if there is none now. Never waits. Its queue id is a
+     * number of the {@link TargetQueues}.
+     */
     OutgoingMessage poll();
 
     boolean isAtEnd();

@@ -3,24 +3,27 @@ package io.perigee.server.command.message;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
-import io.perigee.client.common.MessageReader;
-import io.perigee.common.message.MessageDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetMessageId;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Terminal;
+import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Publishes all messages of a source, and prints and counts their results.
  */
-public final class PublishRun implements AckHandler
+public final class PublishRun
 {
+    public static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -28,8 +31,10 @@ public final class PublishRun implements AckHandler
 
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
     private final Terminal terminal;
-    private final Publisher publisher;
-    private final boolean isBrokerNamed;
+    private final TargetQueues queues;
+    private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
+    private final long createdNs = System.nanoTime();
+    private final int maxMessageLengthBytes;
     private final boolean isQuiet;
     private final boolean isJson;
     private long offered;
@@ -37,21 +42,26 @@ public final class PublishRun implements AckHandler
     private long failed;
 
     /**
-     * @param isBrokerNamed whether results start with the name of the broker.
+     * @param queues of which at least one is connected.
      */
-    public PublishRun(
-        final Terminal terminal,
-        final Publisher publisher,
-        final boolean isBrokerNamed,
-        final boolean isQuiet,
-        final boolean isJson)
+    public PublishRun(final Terminal terminal, final TargetQueues queues, final boolean isQuiet, final boolean isJson)
     {
         this.terminal = terminal;
-        this.publisher = publisher;
-        this.isBrokerNamed = isBrokerNamed;
+        this.queues = queues;
         this.isQuiet = isQuiet;
         this.isJson = isJson;
-        publisher.ackHandler(this);
+        this.maxMessageLengthBytes = queues.connected().maxMessageLengthBytes();
+        for (final TargetQueues.Broker broker : queues.brokers())
+        {
+            results.put(broker, new Results(broker));
+            broker.publisher().ackHandler(results.get(broker));
+        }
+    }
+
+    /** Longer bodies are rejected, whichever broker they are for. */
+    public int maxMessageLengthBytes()
+    {
+        return maxMessageLengthBytes;
     }
 
     /** Returns the exit code. */
@@ -64,86 +74,82 @@ public final class PublishRun implements AckHandler
             {
                 // Prints results while the input is idle.
                 terminal.out().flush();
-                idleStrategy.idle(publisher.poll());
+                idleStrategy.idle(queues.poll());
             }
             else
             {
                 send(message);
             }
         }
-        awaitResults();
+        queues.brokers().forEach((broker) -> awaitResults(broker.publisher()));
         terminal.out().println(isJson ?
             new JsonText().beginObject().field("published", stored).field("failed", failed).endObject() :
             "published " + stored + " messages, " + failed + " failed");
 
-        final ErrorCode loss = publisher.lastSessionEnd();
-        if (ErrorCode.OK != loss)
-        {
-            terminal.err().println("the connection was lost meanwhile: " + loss.label() + " " + loss.sentence());
-        }
+        queues.brokers().stream().map((broker) -> broker.publisher().lastSessionEnd())
+            .filter((loss) -> ErrorCode.OK != loss).findFirst().ifPresent((loss) ->
+            terminal.err().println("the connection was lost meanwhile: " + loss.label() + " " + loss.sentence()));
         return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED :
             0 == failed ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    @Override
-    public void onAck(
-        final long sequence,
-        final int count,
-        final int status,
-        final int queueId,
-        final long queueOffset,
-        final long position,
-        final int recordLengthBytes)
-    {
-        if (ErrorCode.OK.status() != status)
-        {
-            final ErrorCode code = ErrorCode.of(status);
-            fail(code, code.sentence(), count);
-            return;
-        }
-
-        stored += count;
-        for (int i = 0; !isQuiet && i < count; i++)
-        {
-            printStored(queueId, queueOffset + i, position + (long)i * recordLengthBytes);
-        }
     }
 
     private void send(final OutgoingMessage message)
     {
         final long startNs = System.nanoTime();
         offered++;
-        long result = publisher.offer(message);
+        final TargetQueues.Broker broker = queues.brokerOf(message.queueId());
+        final Publisher publisher = broker.publisher();
+        message.queueId(message.queueId() - broker.firstIndex());
+        long result =
+            message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
         while (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
         {
             if (terminal.shutdownSignal().isRequested())
             {
                 return;
             }
+            if (isUnreachable(publisher))
+            {
+                queues.poll();
+                fail(ErrorCode.BROKER_UNREACHABLE,
+                    "message " + offered + " is for broker " + broker.name() + ", which does not answer", 1);
+                return;
+            }
             if (System.nanoTime() - startNs > STUCK_TIMEOUT_NS)
             {
-                throw stuck();
+                throw stuck(publisher);
             }
-            idleStrategy.idle(publisher.poll());
+            idleStrategy.idle(queues.poll());
             result = publisher.offer(message);
         }
 
         if (result > 0)
         {
-            publisher.poll();
+            if (isJson && !isQuiet)
+            {
+                results.get(broker).bornTimestampsMs.put(result, publisher.lastBornTimestampMs());
+            }
+            queues.poll();
         }
         else
         {
-            onRejected(result, message.bodyLength());
+            onRejected(publisher, result, message.bodyLength());
         }
     }
 
-    private void onRejected(final long result, final int bodyLength)
+    /** One of several brokers has not been connected since the start. The messages for the others go on. */
+    private boolean isUnreachable(final Publisher publisher)
+    {
+        return 0 == publisher.topic().queueCount() && System.nanoTime() - createdNs > CONNECT_TIMEOUT_NS;
+    }
+
+    private void onRejected(final Publisher publisher, final long result, final int bodyLength)
     {
         if (Publisher.MESSAGE_TOO_LARGE == result)
         {
-            final boolean isBody = bodyLength > publisher.maxMessageLengthBytes();
-            final int limit = isBody ? publisher.maxMessageLengthBytes() : publisher.maxAttributesLengthBytes();
+            final int maxBodyLength = Math.min(maxMessageLengthBytes, publisher.maxMessageLengthBytes());
+            final boolean isBody = bodyLength > maxBodyLength;
+            final int limit = isBody ? maxBodyLength : publisher.maxAttributesLengthBytes();
             fail(ErrorCode.MESSAGE_TOO_LARGE, (isBody ? "message " + offered + " is" :
                 "key, tag and headers of message " + offered + " are") + " longer than the limit of " + limit +
                 " bytes (" + Sizes.text(limit) + ", " +
@@ -157,13 +163,13 @@ public final class PublishRun implements AckHandler
         }
     }
 
-    private void awaitResults()
+    private void awaitResults(final Publisher publisher)
     {
         long lastProgressNs = System.nanoTime();
         int inFlight = publisher.inFlight();
         while (publisher.inFlight() > 0)
         {
-            idleStrategy.idle(publisher.poll());
+            idleStrategy.idle(queues.poll());
             if (publisher.inFlight() != inFlight)
             {
                 inFlight = publisher.inFlight();
@@ -171,30 +177,18 @@ public final class PublishRun implements AckHandler
             }
             else if (System.nanoTime() - lastProgressNs > STUCK_TIMEOUT_NS)
             {
-                throw stuck();
+                throw stuck(publisher);
             }
         }
     }
 
-    private CommandException stuck()
+    private CommandException stuck(final Publisher publisher)
     {
         final ErrorCode fault = publisher.fault();
         final ErrorCode code = ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault;
         return new CommandException(code, code.sentence() + " for " +
             TimeUnit.NANOSECONDS.toSeconds(STUCK_TIMEOUT_NS) + " s; " + stored + " messages were stored, " +
-            publisher.inFlight() + " have no result");
-    }
-
-    private void printStored(final int queueId, final long queueOffset, final long position)
-    {
-        final String topic = publisher.topic().name();
-        final String broker = publisher.broker().name();
-        terminal.out().println(isJson ?
-            new JsonText().beginObject()
-                .field("topic", topic).field("broker", broker).field("queue", queueId).field("offset", queueOffset)
-                .field("id", MessageDecoder.createMessageId(MessageReader.address(publisher.broker()), position))
-                .endObject() :
-            "stored " + (isBrokerNamed ? broker + " " : "") + topic + "/" + queueId + " offset " + queueOffset);
+            queues.brokers().stream().mapToInt((broker) -> broker.publisher().inFlight()).sum() + " have no result");
     }
 
     private void fail(final ErrorCode code, final String sentence, final int count)
@@ -205,5 +199,59 @@ public final class PublishRun implements AckHandler
                 code, count > 1 ? sentence + " (" + count + " messages)" : sentence), isJson);
         }
         failed += count;
+    }
+
+    /** Prints and counts the results of one broker. */
+    private final class Results implements AckHandler
+    {
+        /** By sequence, for the ids in JSON. */
+        private final Long2LongHashMap bornTimestampsMs = new Long2LongHashMap(Long.MIN_VALUE);
+        private final TargetQueues.Broker broker;
+
+        private Results(final TargetQueues.Broker broker)
+        {
+            this.broker = broker;
+        }
+
+        @Override
+        public void onAck(
+            final long sequence,
+            final int count,
+            final int status,
+            final int queueId,
+            final long queueOffset,
+            final long position,
+            final int recordLengthBytes)
+        {
+            final ErrorCode code = ErrorCode.of(status);
+            if (ErrorCode.OK == code)
+            {
+                stored += count;
+            }
+            else
+            {
+                fail(code, code.sentence(), count);
+            }
+            for (int i = 0; !isQuiet && i < count; i++)
+            {
+                final long bornMs = bornTimestampsMs.remove(sequence + i);
+                if (ErrorCode.OK == code)
+                {
+                    printStored(queueId, queueOffset + i, bornMs, position + (long)i * recordLengthBytes);
+                }
+            }
+        }
+
+        private void printStored(final int queueId, final long queueOffset, final long bornMs, final long position)
+        {
+            final String topic = broker.publisher().topic().name();
+            terminal.out().println(isJson ?
+                new JsonText().beginObject()
+                    .field("topic", topic).field("broker", broker.name()).field("queue", queueId)
+                    .field("offset", queueOffset).field("id", OffsetMessageId.of(broker.name(), bornMs, position))
+                    .endObject() :
+                "stored " + (queues.areSeveralBrokers() ? broker.name() + " " : "") + topic + "/" + queueId +
+                " offset " + queueOffset);
+        }
     }
 }

@@ -38,7 +38,7 @@ public final class ReplaySource implements MessageSource
     private final OutgoingMessage message = new OutgoingMessage();
     private final TopicReader reader;
     private final double speed;
-    private final int queueCount;
+    private final TargetQueues target;
     private boolean isStarted;
     private boolean wasStarved;
     private long starvedNs;
@@ -50,15 +50,14 @@ public final class ReplaySource implements MessageSource
     private long maxLateNs;
 
     /**
-     * @param reader     whose ends are known.
-     * @param speed      1 for the recorded spacing, infinite for none.
-     * @param queueCount of the target.
+     * @param reader whose ends are known.
+     * @param speed  1 for the recorded spacing, infinite for none.
      */
-    public ReplaySource(final TopicReader reader, final double speed, final int queueCount)
+    public ReplaySource(final TopicReader reader, final double speed, final TargetQueues target)
     {
         this.reader = reader;
         this.speed = speed;
-        this.queueCount = queueCount;
+        this.target = target;
         awaited = new HashSet<>(reader.queues());
     }
 
@@ -82,7 +81,8 @@ public final class ReplaySource implements MessageSource
         reader.release(next.queue().broker(), record);
         releasedCount++;
 
-        return message.queueId(record.queueId() % queueCount).userFlag(record.userFlag()).tagHash(record.tagHash())
+        return message.queueId(target.indexFor(next.queue().broker(), record.queueId()))
+            .userFlag(record.userFlag()).tagHash(record.tagHash())
             .keys(record.buffer(), record.keysOffset(), record.keysLength())
             .properties(record.buffer(), record.propertiesOffset(), record.propertiesLength())
             .body(record.buffer(), record.bodyOffset(), record.bodyLength());

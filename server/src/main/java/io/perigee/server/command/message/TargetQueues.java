@@ -1,0 +1,102 @@
+package io.perigee.server.command.message;
+
+import io.perigee.client.Publisher;
+import org.agrona.CloseHelper;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The queues that a command publishes to, numbered through all their brokers.
+ */
+public final class TargetQueues implements AutoCloseable
+{
+    /**
+     * The topic at one broker.
+     *
+     * @param name       of the broker.
+     * @param publisher  to the broker.
+     * @param firstIndex number of its queue 0.
+     * @param queueCount at the broker.
+     */
+    record Broker(String name, Publisher publisher, int firstIndex, int queueCount)
+    {
+    }
+
+    private final List<Broker> brokers = new ArrayList<>();
+    private final boolean areSeveralBrokers;
+    private int count;
+
+    /**
+     * @param areSeveralBrokers whether more than one broker has the topic, published to or not.
+     */
+    public TargetQueues(final boolean areSeveralBrokers)
+    {
+        this.areSeveralBrokers = areSeveralBrokers;
+    }
+
+    /** Add the queues of a broker, in the order of the names. Its publisher is closed with this. */
+    public void add(final String name, final Publisher publisher, final int queueCount)
+    {
+        brokers.add(new Broker(name, publisher, count, queueCount));
+        count += queueCount;
+    }
+
+    public int count()
+    {
+        return count;
+    }
+
+    /** A publisher that is connected; null if none is. */
+    public Publisher connected()
+    {
+        return brokers.stream().map(Broker::publisher).filter(Publisher::isConnected).findFirst().orElse(null);
+    }
+
+    public int poll()
+    {
+        int workCount = 0;
+        for (int i = 0; i < brokers.size(); i++)
+        {
+            workCount += brokers.get(i).publisher.poll();
+        }
+        return workCount;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(brokers.stream().map(Broker::publisher).toList());
+    }
+
+    boolean areSeveralBrokers()
+    {
+        return areSeveralBrokers;
+    }
+
+    List<Broker> brokers()
+    {
+        return brokers;
+    }
+
+    Broker brokerOf(final int index)
+    {
+        int i = brokers.size() - 1;
+        while (brokers.get(i).firstIndex > index)
+        {
+            i--;
+        }
+        return brokers.get(i);
+    }
+
+    /** The queue for the copy of another topic's queue: at the broker of the same name, if there is one. */
+    int indexFor(final String sourceBroker, final int sourceQueueId)
+    {
+        Broker target = brokers.get(Math.floorMod(sourceBroker.hashCode(), brokers.size()));
+        for (int i = 0; i < brokers.size(); i++)
+        {
+            target = brokers.get(i).name.equals(sourceBroker) ? brokers.get(i) : target;
+        }
+        return target.firstIndex + sourceQueueId % target.queueCount;
+    }
+}
