@@ -7,6 +7,7 @@ import io.perigee.broker.config.BrokerCounters;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.nameserver.RegistrationAgent;
+import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.transport.HeapCounters;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** A broker whose agents are stepped once a round, in their order, and whose work is counted. */
@@ -96,6 +98,8 @@ final class CountedBroker
         {
             registration = new RegistrationAgent(broker.registration().transport(host.datagramTransport())
                 .nameServers(nameServers).incarnation(100L * host.actorId() + incarnation)
+                // Beats are work for each second, not for each message.
+                .set(RegistrationContext.BEAT_INTERVAL, TimeUnit.SECONDS.toNanos(30))
                 .errorHandler(ctx.errorHandler()));
         }
 
