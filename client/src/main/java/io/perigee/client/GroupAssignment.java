@@ -1,5 +1,7 @@
 package io.perigee.client;
 
+import io.perigee.client.subscribe.TopicStart;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -16,7 +18,7 @@ import java.util.stream.IntStream;
 /**
  * Divides the queues of a consumer group among its members. Every member computes the result for itself; all have the
  * same lists and the same strategy, so they agree. There is one object for each member, which its subscribers at all
- * brokers share. Belongs to one thread.
+ * brokers share; by it they also carry the start of the group from one broker to another. Belongs to one thread.
  */
 public final class GroupAssignment
 {
@@ -67,7 +69,9 @@ public final class GroupAssignment
     /** Brokers whose queues only their own members get. */
     private final Set<String> separateBrokers = new TreeSet<>();
     private final Set<Queue> own = new HashSet<>();
+    private final Map<String, TopicStart> starts = new HashMap<>();
     private long subscriptionHash;
+    private long tagsHash;
     private long version;
     private long membersVersion;
     private boolean isStale = true;
@@ -99,6 +103,7 @@ public final class GroupAssignment
     public void change(final String strategyName, final Subscription subscription)
     {
         subscriptionHash = hash(strategyName + ' ' + subscription.selection());
+        tagsHash = hash(subscription.tagSelection()) >>> 1 | 1;
         onChanged();
     }
 
@@ -112,6 +117,30 @@ public final class GroupAssignment
     public long subscriptionHash()
     {
         return subscriptionHash;
+    }
+
+    /** Equal for members with the same tags, and not only the same hashes of them; more than 0. */
+    public long tagsHash()
+    {
+        return tagsHash;
+    }
+
+    /**
+     * The application expects the messages of a topic from now on. A new group that reads
+     * {@link Subscription#fromLatest() from the latest message} starts here at the latest, also if this member reaches
+     * its first broker later. Only the first call for a topic counts.
+     *
+     * @param nowNs by the {@link ClientContext#nanoClock()} of the subscribers.
+     */
+    public void onSubscribed(final String topic, final long nowNs)
+    {
+        start(topic).onExpected(nowNs, nowNs);
+    }
+
+    /** The start of the group in a topic, for the subscribers of this member. */
+    public TopicStart start(final String topic)
+    {
+        return starts.computeIfAbsent(topic, (name) -> new TopicStart(memberId));
     }
 
     /** Rises when {@link #isOwn} may have another result. */
@@ -204,6 +233,7 @@ public final class GroupAssignment
                 onQueues(broker.name(), topic, IntStream.range(0, broker.readQueueCount()).toArray());
             }
         }
+        start(topic).expect(names);
         final Map<String, int[]> byBroker = queuesByTopic.computeIfAbsent(topic, (name) -> new HashMap<>());
         if (byBroker.keySet().removeIf((name) -> !names.contains(name) && !membersByBroker.containsKey(name)))
         {

@@ -53,11 +53,21 @@ public interface Subscriber extends AutoCloseable
     boolean isClosed();
 
     /**
-     * The last error. LIMIT_REACHED or STORAGE_FULL while connected: the broker cannot grant the lease of a queue.
+     * The last error. While connected, why a queue cannot be read: see {@link SubscriptionListener#onQueueRefused}.
      *
      * @return OK while none is known.
      */
     ErrorCode fault();
+
+    /**
+     * What {@link #fault()} is about: the queue, topic or group, and a limit with its value and setting.
+     *
+     * @return may be empty.
+     */
+    default String faultDetail()
+    {
+        return "";
+    }
 
     /**
      * Why the last session was lost: first as this client saw it, then, once it is connected again, as the broker
@@ -200,6 +210,17 @@ public interface Subscriber extends AutoCloseable
     long maxOffset(int topicId, int queueId);
 
     /**
+     * Offset of the first stored message of a queue, as the broker last reported it: see
+     * {@link Subscription#tracksMinOffsets(boolean)}.
+     *
+     * @return -1 if it is not known.
+     */
+    default long minOffset(final int topicId, final int queueId)
+    {
+        return -1;
+    }
+
+    /**
      * Poll, without taking messages, until all queues are read.
      *
      * @throws PerigeeException      with the reason, after the timeout or earlier if more time cannot help. Also if the
@@ -217,10 +238,22 @@ public interface Subscriber extends AutoCloseable
 
     /**
      * End both sessions. Commits are stored first, also if that means to wait for a broker that is starting, but no
-     * longer than the close timeout of the context. Messages whose commit could not be stored come again. Idempotent.
+     * longer than the close timeout of the context. Messages whose commit could not be stored come again. An interrupt
+     * does not shorten this, and stays set. Idempotent.
      *
      * @throws IllegalStateException if a message handler calls it.
      */
     @Override
     void close();
+
+    /**
+     * End both sessions without waiting for commits. A thread that must not wait calls {@link #flushCommits()}, polls
+     * until {@link #areCommitsStored()}, and then calls this. Idempotent.
+     *
+     * @throws IllegalStateException if a message handler calls it.
+     */
+    default void closeNow()
+    {
+        close();
+    }
 }

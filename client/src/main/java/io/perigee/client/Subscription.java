@@ -23,13 +23,12 @@ public final class Subscription
     /** Begins the name of the topic that has the messages which a group gets again. */
     public static final String RETRY_TOPIC_PREFIX = MessageConst.RETRY_TOPIC_PREFIX;
 
-    private static final int MAX_TAGS = 64;
-
     private final List<TopicFilter> topics = new ArrayList<>();
     private String group = "";
     private String broker = "";
     private boolean commitsDelivered;
     private boolean returnsCredit;
+    private boolean tracksMinOffsets;
     private int creditBytes;
     private SubscriptionListener listener = SubscriptionListener.NONE;
     private GroupAssignment assignment;
@@ -83,19 +82,21 @@ public final class Subscription
      */
     public Subscription fromEarliest()
     {
-        last().startAt(TopicFilter.EARLIEST, () -> 0);
+        last().startAt(TopicFilter.EARLIEST, null);
         return this;
     }
 
     /**
      * Start at the first message that is stored after the subscriber has connected, unless the group has committed an
-     * offset.
+     * offset. For a group the first connect of its first member counts: the brokers store that moment, and members
+     * carry it to the brokers that they meet later with the same {@link #assignment(GroupAssignment) assignment}.
      *
      * @return this.
      */
     public Subscription fromLatest()
     {
-        return fromLatest(() -> 0);
+        last().startAt(TopicFilter.LATEST, null);
+        return this;
     }
 
     /**
@@ -122,7 +123,7 @@ public final class Subscription
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "offset " + queueOffset + " is negative");
         }
-        last().startAt(queueOffset, () -> 0);
+        last().startAt(queueOffset, null);
         return this;
     }
 
@@ -139,8 +140,8 @@ public final class Subscription
     }
 
     /**
-     * Read only messages with one of these tags. The broker compares hashes: a tag that has the same
-     * {@link String#hashCode()} passes too.
+     * Read only messages with one of these tags, as {@link TagFilter} compares them. The broker filters for up to 64
+     * tags of a topic; with more, all messages travel to the subscriber, which leaves the others out.
      *
      * @param tags to read.
      * @return this.
@@ -149,7 +150,7 @@ public final class Subscription
     {
         for (final String tag : tags)
         {
-            last().tagHash(tag.hashCode());
+            last().tag(tag);
         }
         return this;
     }
@@ -217,6 +218,18 @@ public final class Subscription
     public Subscription returnsCredit(final boolean returnsCredit)
     {
         this.returnsCredit = returnsCredit;
+        return this;
+    }
+
+    /**
+     * Keep {@link Subscriber#minOffset(int, int)} current, with a query for each queue in each session and then in each
+     * {@link ClientContext#ROUTE_INTERVAL}. The default is not to.
+     *
+     * @return this.
+     */
+    public Subscription tracksMinOffsets(final boolean tracksMinOffsets)
+    {
+        this.tracksMinOffsets = tracksMinOffsets;
         return this;
     }
 
@@ -321,6 +334,14 @@ public final class Subscription
     }
 
     /**
+     * Whether {@link Subscriber#minOffset(int, int)} is kept current.
+     */
+    public boolean tracksMinOffsets()
+    {
+        return tracksMinOffsets;
+    }
+
+    /**
      * The listener.
      */
     public SubscriptionListener listener()
@@ -328,7 +349,7 @@ public final class Subscription
         return listener;
     }
 
-    /** What is read: equal for equal topics, queues and tags, in any order. */
+    /** What is read: equal for equal topics, queues and hashes of tags, in any order. */
     String selection()
     {
         return topics.stream()
@@ -336,6 +357,15 @@ public final class Subscription
             .map((topic) -> topic.name() + sorted(Arrays.stream(topic.queueIds()).asLongStream().toArray()) +
                 sorted(topic.tagHashes()))
             .collect(Collectors.joining(" "));
+    }
+
+    /** Equal for equal tags of equal topics, in any order. */
+    String tagSelection()
+    {
+        return topics.stream()
+            .flatMap((topic) -> topic.tags().stream().map((tag) -> topic.name() + ' ' + tag.length() + ' ' + tag))
+            .sorted()
+            .collect(Collectors.joining());
     }
 
     private static String sorted(final long[] numbers)
@@ -346,14 +376,6 @@ public final class Subscription
     void check()
     {
         last();
-        for (final TopicFilter topic : topics)
-        {
-            if (topic.tagHashes().length > MAX_TAGS)
-            {
-                throw new PerigeeException(
-                    ErrorCode.CONFIGURATION_INVALID, "more than " + MAX_TAGS + " tags");
-            }
-        }
         if (commitsDelivered && !hasGroup())
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "commitsDelivered needs a group");

@@ -42,6 +42,18 @@ public interface SubscriptionListener
     }
 
     /**
+     * A queue cannot be read for now. The other queues go on, and this one is tried again every second. Called once for
+     * each queue and reason.
+     *
+     * @param code        why, such as LIMIT_REACHED, TOPIC_NOT_READABLE or STORAGE_FULL. After MESSAGE_TOO_LARGE the
+     *                    queue waits for {@link Subscriber#seek}.
+     * @param explanation names the limit and its setting, if one was reached; may be empty.
+     */
+    default void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
+    {
+    }
+
+    /**
      * This member of the group reads a queue from now on. Also called for each queue if the group has no other member.
      */
     default void onQueueAcquired(final String topic, final int queueId)
@@ -87,6 +99,16 @@ public interface SubscriptionListener
      */
     default void onSentBack(final long position, final ErrorCode code)
     {
+    }
+
+    /**
+     * Like {@link #onSentBack(long, ErrorCode)}, which it calls by default.
+     *
+     * @param explanation names the limit and its setting, if one was reached; may be empty.
+     */
+    default void onSentBack(final long position, final ErrorCode code, final String explanation)
+    {
+        onSentBack(position, code);
     }
 
     /**

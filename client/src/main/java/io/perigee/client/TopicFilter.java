@@ -1,8 +1,11 @@
 package io.perigee.client;
 
 import org.agrona.collections.IntArrayList;
-import org.agrona.collections.LongArrayList;
 
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,9 +22,9 @@ public final class TopicFilter
 
     private final String name;
     private final IntArrayList queueIds = new IntArrayList();
-    private final LongArrayList tagHashes = new LongArrayList();
+    private final Set<String> tags = new LinkedHashSet<>();
     private long startOffset = EARLIEST;
-    private LongSupplier startTimestampMs = () -> 0;
+    private LongSupplier startTimestampMs;
     private boolean isOptional;
 
     TopicFilter(final String name)
@@ -58,7 +61,15 @@ public final class TopicFilter
      */
     public long[] tagHashes()
     {
-        return tagHashes.toLongArray();
+        return tags.stream().mapToLong(String::hashCode).distinct().toArray();
+    }
+
+    /**
+     * The selected tags, empty for all.
+     */
+    public Set<String> tags()
+    {
+        return Collections.unmodifiableSet(tags);
     }
 
     /**
@@ -74,7 +85,15 @@ public final class TopicFilter
      */
     public long startTimestampMs()
     {
-        return startTimestampMs.getAsLong();
+        return hasStartTimestamp() ? startTimestampMs.getAsLong() : 0;
+    }
+
+    /**
+     * Whether the application names the time of the start, now or later.
+     */
+    public boolean hasStartTimestamp()
+    {
+        return null != startTimestampMs;
     }
 
     /**
@@ -103,12 +122,9 @@ public final class TopicFilter
         queueIds.clear();
     }
 
-    void tagHash(final long hash)
+    void tag(final String tag)
     {
-        if (!tagHashes.containsLong(hash))
-        {
-            tagHashes.addLong(hash);
-        }
+        tags.add(Objects.requireNonNull(tag));
     }
 
     void startAt(final long newStartOffset, final LongSupplier newStartTimestampMs)

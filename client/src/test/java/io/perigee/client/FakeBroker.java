@@ -13,6 +13,7 @@ import io.perigee.protocol.GroupDescribeDecoder;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.GroupPollDecoder;
 import io.perigee.protocol.GroupReplyEncoder;
+import io.perigee.protocol.GroupStartDecoder;
 import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.LeaseRequestDecoder;
@@ -84,6 +85,7 @@ public final class FakeBroker implements ClientTransport
     private final FakeSearch search = new FakeSearch(this);
     private final FakeSends sends = new FakeSends(this);
     private final FakeLeases leases = new FakeLeases(this);
+    private final FakeStarts starts = new FakeStarts(this);
     private String brokerName = "b0";
     private boolean isSilent;
     private boolean isMinimal;
@@ -322,6 +324,7 @@ public final class FakeBroker implements ClientTransport
                 leases.sendMembers(link);
             }
             case GroupPollDecoder.TEMPLATE_ID -> groupReply(link, sequence, 5, ErrorCode.OK);
+            case GroupStartDecoder.TEMPLATE_ID -> starts.onRequest(link, sequence, buffer, offset);
             case LeaseRequestDecoder.TEMPLATE_ID -> leases.onRequest(link, sequence);
             case GroupDescribeDecoder.TEMPLATE_ID -> groupReply(link, sequence, 0, ErrorCode.OK);
             case GroupDeleteDecoder.TEMPLATE_ID -> groupReply(link, sequence, 0, groupStatus);

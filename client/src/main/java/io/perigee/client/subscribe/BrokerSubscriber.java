@@ -11,14 +11,6 @@ import io.perigee.client.session.Connection;
 import io.perigee.client.session.ConnectionHandler;
 import io.perigee.client.session.Deadline;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ErrorReplyDecoder;
-import io.perigee.protocol.GroupMembersDecoder;
-import io.perigee.protocol.GroupReplyDecoder;
-import io.perigee.protocol.LeaseReplyDecoder;
-import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.MessageQueryReplyDecoder;
-import io.perigee.protocol.OffsetReplyDecoder;
-import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -52,14 +44,9 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     private final DeliverySession delivery;
     private final QueueLeases leases;
     private final SentBackMessages sentBack;
-    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
-    private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
-    private final GroupReplyDecoder groupReplyDecoder = new GroupReplyDecoder();
-    private final GroupMembersDecoder groupMembersDecoder = new GroupMembersDecoder();
-    private final LeaseReplyDecoder leaseReplyDecoder = new LeaseReplyDecoder();
-    private final OffsetReplyDecoder offsetReplyDecoder = new OffsetReplyDecoder();
-    private final MessageQueryReplyDecoder queryReplyDecoder = new MessageQueryReplyDecoder();
-    private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
+    private final SubscriberStarts starts;
+    private final QueueRefusals refusals;
+    private final ReplyAdapter replies;
     private long nextRequestPollNs;
     private boolean isConnected;
     private boolean isPolling;
@@ -78,12 +65,17 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         this.commits =
             new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
-        this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, commits,
+        this.refusals = new QueueRefusals(topics, subscription.listener());
+        this.delivery = new DeliverySession(context, subscription, membership, commits, refusals);
+        this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
+        final QueueLocator locator = new QueueLocator(
+            session, requests, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
+        this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, starts, locator,
             context.get(ROUTE_INTERVAL));
         this.sentBack = new SentBackMessages(requests, membership, subscription.listener());
-        this.delivery = new DeliverySession(context, subscription, membership, commits);
         this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
             delivery.pulls());
+        this.replies = new ReplyAdapter(session, setup, leases, commits, sentBack);
     }
 
     @Override
@@ -126,7 +118,13 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public ErrorCode fault()
     {
-        return ErrorCode.OK == connection.fault() ? leases.fault() : connection.fault();
+        return ErrorCode.OK == connection.fault() ? refusals.fault() : connection.fault();
+    }
+
+    @Override
+    public String faultDetail()
+    {
+        return ErrorCode.OK == connection.fault() ? refusals.faultDetail() : connection.explanation();
     }
 
     @Override
@@ -254,6 +252,13 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     }
 
     @Override
+    public long minOffset(final int topicId, final int queueId)
+    {
+        final QueueSubscription queue = queue(topicId, queueId);
+        return null == queue ? QueuePosition.UNKNOWN : queue.minOffset();
+    }
+
+    @Override
     public void awaitConnected(final Duration timeout)
     {
         if (isClosed)
@@ -282,23 +287,36 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public void close()
     {
-        if (isPolling)
-        {
-            throw new IllegalStateException("a message handler must not close its subscriber");
-        }
+        checkNotPolling();
         if (!isClosed)
         {
             delivery.dropMessages();
+            // An interrupt would end each wait for the broker at once.
+            final boolean isInterrupted = Thread.interrupted();
             try
             {
                 awaitCommits(new Deadline(context, context.get(CLOSE_TIMEOUT)));
             }
             finally
             {
-                isClosed = true;
-                connection.close();
-                endDelivery();
+                closeNow();
+                if (isInterrupted)
+                {
+                    Thread.currentThread().interrupt();
+                }
             }
+        }
+    }
+
+    @Override
+    public void closeNow()
+    {
+        checkNotPolling();
+        if (!isClosed)
+        {
+            isClosed = true;
+            connection.close();
+            endDelivery();
         }
     }
 
@@ -320,31 +338,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        switch (templateId)
-        {
-            case TopicReplyDecoder.TEMPLATE_ID ->
-                setup.onTopicReply(topicReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case GroupReplyDecoder.TEMPLATE_ID ->
-            {
-                groupReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                if (!leases.onPollReply(groupReplyDecoder))
-                {
-                    setup.onGroupReply(groupReplyDecoder);
-                }
-            }
-            case GroupMembersDecoder.TEMPLATE_ID ->
-                leases.onMembers(groupMembersDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case LeaseReplyDecoder.TEMPLATE_ID ->
-                leases.onReply(leaseReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case OffsetReplyDecoder.TEMPLATE_ID ->
-                onOffsetReply(offsetReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case MessageQueryReplyDecoder.TEMPLATE_ID ->
-                onQueryReply(queryReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case ErrorReplyDecoder.TEMPLATE_ID ->
-                onErrorReply(errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            default -> session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
-        }
-
+        replies.onFrame(templateId, buffer, offset);
         return FrameAction.CONTINUE;
     }
 
@@ -370,12 +364,24 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
             session.end(delivery.session().endCode(), delivery.session().endExplanation());
         }
         delivery.rethrowFailure();
+        if (limit > 0)
+        {
+            refusals.throwBlockage();
+        }
 
         return delivered;
     }
 
     private void pollRequests(final long nowNs)
     {
+        starts.pollApplication();
+        if (refusals.poll(nowNs))
+        {
+            // The topic of a refused queue may have changed.
+            setup.checkSoon();
+            setup.locator().resume();
+            delivery.pulls().resume();
+        }
         connection.poll(nowNs, FRAME_LIMIT);
         commits.throwRefusal();
         if (session.isOpen())
@@ -425,46 +431,15 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         membership.onSessionEnded();
         leases.onSessionEnded();
         sentBack.onSessionEnded();
+        refusals.onSessionEnded();
         isConnected = false;
     }
 
-    private void onOffsetReply(final OffsetReplyDecoder reply)
+    private void checkNotPolling()
     {
-        final long sequence = reply.requestSequence();
-        final ErrorCode status = ErrorCode.of(reply.status());
-        if (setup.onOffset(sequence, status, reply.queueOffset(), reply.resetEpoch()))
+        if (isPolling)
         {
-            delivery.pulls().resume();
-        }
-        else if (!sentBack.onReply(sequence, status))
-        {
-            switch (status)
-            {
-                case OK -> commits.onAccepted(sequence);
-                case OFFSET_TOO_LARGE, LIMIT_REACHED -> commits.onRefused(sequence, status);
-                default -> session.end(status, "an offset was not committed");
-            }
-        }
-    }
-
-    private void onQueryReply(final MessageQueryReplyDecoder reply)
-    {
-        final ErrorCode status = ErrorCode.of(reply.status());
-        final MessageQueryReplyDecoder.MessagesDecoder messages = reply.messages();
-        setup.onOffset(reply.requestSequence(), status, messages.hasNext() ? messages.next().queueOffset() : 0, 0);
-        delivery.pulls().resume();
-    }
-
-    private void onErrorReply(final ErrorReplyDecoder reply)
-    {
-        final ErrorCode code = ErrorCode.of(reply.status());
-        if (setup.isDone())
-        {
-            session.end(code, reply.explanation());
-        }
-        else
-        {
-            setup.onError(reply.correlationId(), code, reply.explanation());
+            throw new IllegalStateException("a message handler must not close its subscriber");
         }
     }
 

@@ -3,7 +3,6 @@ package io.perigee.client.subscribe;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
-import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.SessionFrameHandler;
@@ -39,6 +38,8 @@ final class DeliverySession implements SessionFrameHandler
 {
     private static final int MIN_FRAME_LIMIT = 16;
     private static final int MAX_FRAME_LIMIT = 1024;
+    /** A retry carries its origin beyond the limit of attributes. */
+    private static final int ORIGIN_LENGTH = 512;
 
     private final ClientContext context;
     private final Subscription subscription;
@@ -64,7 +65,8 @@ final class DeliverySession implements SessionFrameHandler
         final ClientContext context,
         final Subscription subscription,
         final GroupMembership membership,
-        final OffsetCommits commits)
+        final OffsetCommits commits,
+        final QueueRefusals refusals)
     {
         this.context = context;
         this.subscription = subscription;
@@ -73,6 +75,7 @@ final class DeliverySession implements SessionFrameHandler
         this.pulls = new Pulls(
             session,
             membership,
+            refusals,
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
@@ -233,7 +236,7 @@ final class DeliverySession implements SessionFrameHandler
         return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
-    /** Returns CONTINUE if the message was handed out now or before. */
+    /** Returns CONTINUE if the message was handed out now or before, or has another tag. */
     private FrameAction onRecord(
         final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -252,6 +255,13 @@ final class DeliverySession implements SessionFrameHandler
         {
             session.end(ErrorCode.SEQUENCE_GAP, "the broker left messages out");
             return FrameAction.BREAK;
+        }
+
+        if (!queue.topic().tags().accepts(view.wrap(buffer, offset)))
+        {
+            queue.position().onRead(queueOffset, RecordLayout.term(buffer, offset));
+            queue.pull().onConsumed(length);
+            return FrameAction.CONTINUE;
         }
 
         return delivered < limit && deliver(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
@@ -312,7 +322,7 @@ final class DeliverySession implements SessionFrameHandler
     private int maxRecordLength()
     {
         return RecordLayout.maxRecordLength(
-            context.get(MAX_MESSAGE_LENGTH) + session.handshake().maxAttributesLengthBytes());
+            context.get(MAX_MESSAGE_LENGTH) + session.handshake().maxAttributesLengthBytes() + ORIGIN_LENGTH);
     }
 
     private void onReadTo(final QueueSubscription queue, final long nextQueueOffset, final long maxQueueOffset)
@@ -322,7 +332,7 @@ final class DeliverySession implements SessionFrameHandler
         pulls.giveCredit(queue);
     }
 
-    /** Returns whether the handler has taken the message. */
+    /** Returns whether the handler has taken the message, which the view shows. */
     private boolean deliver(
         final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -330,7 +340,7 @@ final class DeliverySession implements SessionFrameHandler
         final long queueOffset = RecordLayout.queueOffset(buffer, offset);
         try
         {
-            handler.onMessage(view.wrap(buffer, offset));
+            handler.onMessage(view);
         }
         catch (final Throwable failure)
         {
@@ -379,6 +389,13 @@ final class DeliverySession implements SessionFrameHandler
             return;
         }
 
+        if (isRefusal(status))
+        {
+            pulls.onRefused(queue, status);
+            return;
+        }
+
+        queue.minOffset(endDecoder.minQueueOffset());
         queue.maxOffset(endDecoder.maxQueueOffset());
         switch (status)
         {
@@ -409,13 +426,27 @@ final class DeliverySession implements SessionFrameHandler
         }
     }
 
+    private static boolean isRefusal(final ErrorCode status)
+    {
+        return switch (status)
+        {
+            case OK, LONG_POLL_EXPIRED, PULL_STOPPED, CORRUPT -> false;
+            case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED -> false;
+            // Only the next session can get the lease again.
+            case QUEUE_TAKEN -> false;
+            default -> true;
+        };
+    }
+
     /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */
     private FrameAction refuseLength(final QueueSubscription queue, final int recordLength)
     {
-        pollFailure = new PerigeeException(ErrorCode.MESSAGE_TOO_LARGE, "message " + queue.position().nextOffset() +
+        pulls.stop(queue);
+        pulls.onPullEnd(queue, ErrorCode.MESSAGE_TOO_LARGE);
+        pulls.refusals().block(queue, ErrorCode.MESSAGE_TOO_LARGE, "message " + queue.position().nextOffset() +
             " of queue " + queue.queueId() + " of '" + queue.topic().name() + "' is a record of " + recordLength +
             " bytes; raise " + ClientContext.MAX_MESSAGE_LENGTH + ", or seek past it");
-        return FrameAction.ABORT;
+        return FrameAction.CONTINUE;
     }
 
     private FrameAction refuseRecord()

@@ -114,14 +114,15 @@ final class OffsetCommits
     }
 
     /** The application has committed an offset past the end of a queue: report it and keep the session. */
-    void onRefused(final long requestSequence, final ErrorCode code)
+    void onRefused(final long requestSequence, final ErrorCode code, final String limit)
     {
         for (final QueueSubscription queue : topics.queues())
         {
             final long queueOffset = queue.commit().onRefused(requestSequence);
             if (QueuePosition.UNKNOWN != queueOffset)
             {
-                refusal = new PerigeeException(code, "commit of offset " + queueOffset + " in " + queue);
+                refusal = new PerigeeException(
+                    code, "commit of offset " + queueOffset + " in " + queue + (limit.isEmpty() ? "" : ": " + limit));
             }
         }
     }

@@ -21,6 +21,7 @@ final class Pulls
     private final BrokerSession session;
     private final SubscriberProxy requests;
     private final GroupMembership membership;
+    private final QueueRefusals refusals;
     private final int creditBytes;
     private final int longPollMs;
     private QueueSubscription[] queues = {};
@@ -40,10 +41,15 @@ final class Pulls
      * @param longPollMs longest wait of a pull for a message.
      */
     Pulls(
-        final BrokerSession session, final GroupMembership membership, final int creditBytes, final int longPollMs)
+        final BrokerSession session,
+        final GroupMembership membership,
+        final QueueRefusals refusals,
+        final int creditBytes,
+        final int longPollMs)
     {
         this.session = session;
         this.membership = membership;
+        this.refusals = refusals;
         this.requests = new SubscriberProxy(session);
         this.creditBytes = creditBytes;
         this.longPollMs = longPollMs;
@@ -57,7 +63,12 @@ final class Pulls
         isRequestDue = true;
     }
 
-    /** Whether all queues were pulled in this session. */
+    QueueRefusals refusals()
+    {
+        return refusals;
+    }
+
+    /** Whether all queues were pulled or refused in this session. */
     boolean areAllPulled()
     {
         return areAllPulled;
@@ -108,6 +119,13 @@ final class Pulls
         }
         isRequestDue |= queue.pull().isAtSlave() || ErrorCode.OFFSET_NOT_AVAILABLE != status;
         queue.onPullEnd(status);
+    }
+
+    /** The pull of a queue has ended without messages, or cannot begin. */
+    void onRefused(final QueueSubscription queue, final ErrorCode status)
+    {
+        refusals.refuse(queue, status, ErrorCode.LIMIT_REACHED != status ? "" :
+            "it allows " + maxPulls() + " queues that a client reads at once (perigee.broker.max.pulls)");
     }
 
     /** A broker has named the replica for the next messages of a queue; 0 or less is the master. */
@@ -187,10 +205,15 @@ final class Pulls
         }
 
         isRequestDue = false;
+        int room = room();
         for (int i = 0; i < queues.length && !isRequestDue; i++)
         {
             final QueueSubscription queue = queues[i];
-            if (QueueSubscription.State.PULL_DUE == queue.state())
+            if (isDue(queue) && !hasPlace(queue) && room-- <= 0)
+            {
+                onRefused(queue, ErrorCode.LIMIT_REACHED);
+            }
+            else if (isDue(queue))
             {
                 isRequestDue = !pull(queue, i);
             }
@@ -202,6 +225,37 @@ final class Pulls
         areAllPulled |= !isRequestDue;
     }
 
+    private static boolean isDue(final QueueSubscription queue)
+    {
+        return QueueSubscription.State.PULL_DUE == queue.state() && !queue.isPaused();
+    }
+
+    /** Whether a queue counts for the broker's limit of pulls. It keeps its place from one pull to the next. */
+    private static boolean hasPlace(final QueueSubscription queue)
+    {
+        return QueueSubscription.State.PULLING == queue.state() || isDue(queue) && queue.wasPulled();
+    }
+
+    /** How many more queues may be read. The broker ends a session that goes far beyond its limit. */
+    private int room()
+    {
+        int room = maxPulls();
+        if (queues.length > room)
+        {
+            for (final QueueSubscription queue : queues)
+            {
+                room -= hasPlace(queue) ? 1 : 0;
+            }
+        }
+
+        return room;
+    }
+
+    private int maxPulls()
+    {
+        return session.handshake().brokerMaxInFlight();
+    }
+
     private SubscriberProxy requests(final QueueSubscription queue)
     {
         return queue.pull().isAtSlave() ? slaveRequests : requests;
@@ -211,8 +265,9 @@ final class Pulls
     {
         // The next message confirms the position. Without that, the application may be unable to make room.
         queue.pull().start(++pullCount << INDEX_BITS | index, creditBytes, queue.commit().isHeld());
-        // New messages are awaited at the master.
-        if (requests(queue).pull(membership, queue, queue.pull().isAtSlave() ? 1 : longPollMs) > 0)
+        // New messages are awaited at the master. After a refusal, an early end shows that the queue is readable.
+        final boolean isBrief = queue.pull().isAtSlave() || ErrorCode.OK != queue.refusal();
+        if (requests(queue).pull(membership, queue, isBrief ? 1 : longPollMs) > 0)
         {
             queue.onPulled();
             return true;

@@ -1,7 +1,5 @@
 package io.perigee.client.subscribe;
 
-import io.perigee.protocol.ErrorCode;
-
 /**
  * The right of a member to read a queue for its group.
  */
@@ -15,7 +13,6 @@ final class QueueLease
     private boolean isEnding;
     private long retryNs;
     private long keepUntilNs;
-    private ErrorCode fault = ErrorCode.OK;
 
     /** Generation of the lease that the member has in this session; 0 if it has none. */
     long generation()
@@ -75,12 +72,6 @@ final class QueueLease
         return isRefused;
     }
 
-    /** Why the broker could not grant the last request although the queue may be free; otherwise OK. */
-    ErrorCode fault()
-    {
-        return fault;
-    }
-
     /** Whether the member is giving the queue up. */
     boolean isEnding()
     {
@@ -121,7 +112,6 @@ final class QueueLease
 
     void onGranted(final long newGeneration)
     {
-        fault = ErrorCode.OK;
         generation = newGeneration;
         lastGeneration = 0;
         requestSequence = 0;
@@ -129,9 +119,8 @@ final class QueueLease
         isEnding = false;
     }
 
-    void onRefused(final ErrorCode code, final long newRetryNs)
+    void onRefused(final long newRetryNs)
     {
-        fault = ErrorCode.LIMIT_REACHED == code || ErrorCode.STORAGE_FULL == code ? code : ErrorCode.OK;
         lastGeneration = 0;
         requestSequence = 0;
         isRefused = true;

@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupMembersDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.LeaseReplyDecoder;
+import io.perigee.protocol.Limit;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +36,6 @@ final class QueueLeases
     private final OffsetCommits commits;
     private final Pulls pulls;
     private Map<Long, String> members = new HashMap<>();
-    private ErrorCode fault = ErrorCode.OK;
     private boolean hasMembers;
     private boolean wasMember;
     private long assignedVersion;
@@ -102,7 +102,6 @@ final class QueueLeases
             }
             queue.lease().onSessionEnded();
         }
-        fault = ErrorCode.OK;
         hasMembers = false;
         lacksMembers = false;
         pendingRequests = 0;
@@ -118,12 +117,6 @@ final class QueueLeases
     boolean isSettled()
     {
         return isSettled || !membership.hasLeases();
-    }
-
-    /** Why the broker cannot grant a queue of this member; OK if it can. */
-    ErrorCode fault()
-    {
-        return fault;
     }
 
     /** At a broker without leases the only member of a group reads all queues. */
@@ -280,7 +273,6 @@ final class QueueLeases
         final boolean isReleasing = hasMembers && !isAwaitingMembers();
         boolean areAllRead = hasMembers;
         boolean isAnyHeld = false;
-        fault = ErrorCode.OK;
         for (final QueueSubscription queue : topics.queues())
         {
             final QueueLease lease = queue.lease();
@@ -296,9 +288,12 @@ final class QueueLeases
             {
                 stepAt(lease.retryNs());
             }
-            fault = ErrorCode.OK == fault && lease.isAssigned() ? lease.fault() : fault;
+            if (!lease.isAssigned() && !lease.isHeld())
+            {
+                queue.clearRefusal();
+            }
             isAnyHeld |= lease.isHeld();
-            areAllRead &= !lease.isAssigned() || lease.isRefused() || QueueSubscription.State.PULLING == queue.state();
+            areAllRead &= !lease.isAssigned() || isReadOrRefused(queue);
         }
         isSettled |= areAllRead;
         isStepDue |= !isSettled;
@@ -307,6 +302,11 @@ final class QueueLeases
             // Members with another subscription are to have the queues of this broker, too.
             connection.session().leave(ErrorCode.SUBSCRIPTION_DIFFERS, "at broker " + assignment.refusingBroker());
         }
+    }
+
+    private static boolean isReadOrRefused(final QueueSubscription queue)
+    {
+        return QueueSubscription.State.PULLING == queue.state() || queue.lease().isRefused() || queue.isPaused();
     }
 
     private void stepAt(final long timeNs)
@@ -385,6 +385,7 @@ final class QueueLeases
                 {
                     lose(queue);
                 }
+                onLeaseAnswered(queue, status, reply.reachedLimit());
                 queue.lease().onGranted(reply.generation());
                 onGranted(queue, reply, !wasOwn || isLost);
             }
@@ -394,7 +395,8 @@ final class QueueLeases
                 {
                     lose(queue);
                 }
-                queue.lease().onRefused(status,
+                onLeaseAnswered(queue, status, reply.reachedLimit());
+                queue.lease().onRefused(
                     nowNs + (reply.retryMs() > 0 ? TimeUnit.MILLISECONDS.toNanos(reply.retryMs()) : RETRY_NS));
             }
             default -> connection.session().end(status, queue.toString());
@@ -406,6 +408,18 @@ final class QueueLeases
         }
     }
 
+    private void onLeaseAnswered(final QueueSubscription queue, final ErrorCode status, final long reachedLimit)
+    {
+        if (ErrorCode.OK == status || ErrorCode.QUEUE_TAKEN == status)
+        {
+            queue.clearRefusal();
+        }
+        else
+        {
+            pulls.refusals().report(queue, status, Limit.describe(reachedLimit));
+        }
+    }
+
     private void lose(final QueueSubscription queue)
     {
         queue.forget();
@@ -414,18 +428,11 @@ final class QueueLeases
 
     private void onGranted(final QueueSubscription queue, final LeaseReplyDecoder reply, final boolean isNew)
     {
-        final long nextOffset = queue.position().nextOffset();
-        if (queue.onGroupOffset(reply.queueOffset(), reply.resetEpoch()))
-        {
-            listener.onOffsetMoved(
-                queue.topic().name(), queue.queueId(), nextOffset, reply.queueOffset(), ErrorCode.OFFSETS_RESET);
-        }
+        setup.locator().onGroupOffset(queue, reply.queueOffset(), reply.resetEpoch());
         if (isNew)
         {
             listener.onQueueAcquired(queue.topic().name(), queue.queueId());
         }
-        setup.locate();
-        pulls.resume();
     }
 
     private long timeoutNs()

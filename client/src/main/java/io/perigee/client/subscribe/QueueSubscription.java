@@ -42,6 +42,10 @@ final class QueueSubscription
     private boolean isSought;
     private long maxOffset = UNKNOWN;
     private long missedMessages;
+    private ErrorCode refusal = ErrorCode.OK;
+    private String refusalDetail = "";
+    private boolean isPaused;
+    private boolean wasPulled;
 
     QueueSubscription(final TopicSubscription topic, final int queueId)
     {
@@ -113,16 +117,50 @@ final class QueueSubscription
         return groupOffset;
     }
 
-    /** First stored offset, as of the start of a new group; {@link QueuePosition#UNKNOWN} before that. */
+    /** First stored offset, as the broker last reported it; {@link QueuePosition#UNKNOWN} if it has not. */
     long minOffset()
     {
         return minOffset;
     }
 
-    void onMinOffset(final long queueOffset)
+    void minOffset(final long queueOffset)
     {
-        requestSequence = 0;
         minOffset = queueOffset;
+    }
+
+    /** Why the queue could not be read last; OK since it was read again. */
+    ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    String refusalDetail()
+    {
+        return refusalDetail;
+    }
+
+    void refusal(final ErrorCode code, final String detail)
+    {
+        refusal = code;
+        refusalDetail = detail;
+    }
+
+    /** Whether it waits for the next attempt after a refusal. */
+    boolean isPaused()
+    {
+        return isPaused;
+    }
+
+    void isPaused(final boolean isToBePaused)
+    {
+        isPaused = isToBePaused;
+        wasPulled &= !isToBePaused;
+    }
+
+    /** Whether it was pulled since it was last located or refused. */
+    boolean wasPulled()
+    {
+        return wasPulled;
     }
 
     /** How often the group's offset was reset; less than 0 if this is not known. */
@@ -158,7 +196,8 @@ final class QueueSubscription
         pull.end();
         requestSequence = 0;
         groupOffset = UNKNOWN;
-        minOffset = UNKNOWN;
+        isPaused = false;
+        wasPulled = false;
         startAtFixedOffset();
         transition(!membership.isMember() ? afterGroupOffset() :
             membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");
@@ -185,6 +224,7 @@ final class QueueSubscription
     {
         position.moveTo(UNKNOWN);
         commit.forget();
+        clearRefusal();
         isSought = false;
         pull.end();
         transition(State.NOT_OWNED, "owned by another member");
@@ -239,6 +279,7 @@ final class QueueSubscription
     {
         position.moveTo(newPosition);
         isSought = true;
+        clearRefusal();
         pull.end();
         final boolean mustWait = State.NOT_OWNED == state || State.GROUP_OFFSET_DUE == state;
         transition(mustWait ? state : State.PULL_DUE, "sought");
@@ -249,6 +290,7 @@ final class QueueSubscription
     {
         position.confirm();
         commit.release();
+        refusal = ErrorCode.OK;
     }
 
     void onPullEnd(final ErrorCode status)
@@ -271,6 +313,12 @@ final class QueueSubscription
             ": " + reason + ")";
     }
 
+    void clearRefusal()
+    {
+        refusal = ErrorCode.OK;
+        isPaused = false;
+    }
+
     private State afterGroupOffset()
     {
         return position.isKnown() ? State.PULL_DUE : State.START_OFFSET_DUE;
@@ -280,5 +328,6 @@ final class QueueSubscription
     {
         state = next;
         reason = why;
+        wasPulled = State.PULLING == next || State.PULL_DUE == next && wasPulled;
     }
 }

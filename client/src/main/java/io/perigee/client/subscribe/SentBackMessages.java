@@ -2,6 +2,7 @@ package io.perigee.client.subscribe;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import org.agrona.collections.Long2LongHashMap;
 
 import java.util.Arrays;
@@ -33,14 +34,14 @@ final class SentBackMessages
         if (membership.isMember() && !membership.hasLeases())
         {
             // A broker of an older version, which cannot do it.
-            listener.onSentBack(position, ErrorCode.REQUEST_INVALID);
+            listener.onSentBack(position, ErrorCode.REQUEST_INVALID, "");
             return true;
         }
         if (membership.isMember() && !queue.topic().isDescribed())
         {
             // This session gets no lease of the queue, and messages of other topics must not wait for one.
             listener.onSentBack(
-                position, queue.topic().isMissing() ? ErrorCode.MESSAGE_NOT_FOUND : ErrorCode.TOPIC_NOT_READABLE);
+                position, queue.topic().isMissing() ? ErrorCode.MESSAGE_NOT_FOUND : ErrorCode.TOPIC_NOT_READABLE, "");
             return true;
         }
         if (!queue.lease().isHeld() || queue.commit().isHeld())
@@ -58,12 +59,12 @@ final class SentBackMessages
     }
 
     /** Returns false if this did not ask. */
-    boolean onReply(final long requestSequence, final ErrorCode status)
+    boolean onReply(final long requestSequence, final ErrorCode status, final long reachedLimit)
     {
         final long position = positions.remove(requestSequence);
         if (UNKNOWN != position)
         {
-            listener.onSentBack(position, status);
+            listener.onSentBack(position, status, Limit.describe(reachedLimit));
         }
 
         return UNKNOWN != position;
@@ -73,6 +74,6 @@ final class SentBackMessages
     {
         final long[] unanswered = positions.values().stream().mapToLong(Long::longValue).toArray();
         positions.clear();
-        Arrays.stream(unanswered).forEach((position) -> listener.onSentBack(position, ErrorCode.OUTCOME_UNKNOWN));
+        Arrays.stream(unanswered).forEach((position) -> listener.onSentBack(position, ErrorCode.OUTCOME_UNKNOWN, ""));
     }
 }

@@ -6,6 +6,8 @@ import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupPollEncoder;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.PullEncoder;
@@ -23,6 +25,7 @@ final class SubscriberProxy extends RequestProxy
 
     private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
+    private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
     private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
     private final OffsetCommitEncoder offsetCommitEncoder = new OffsetCommitEncoder();
     private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
@@ -40,6 +43,7 @@ final class SubscriberProxy extends RequestProxy
         groupJoinEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
             .memberId(assignment.memberId())
             .subscriptionHash(assignment.subscriptionHash())
+            .tagsHash(assignment.tagsHash())
             .groupName(group);
         return write(groupJoinEncoder.encodedLength());
     }
@@ -50,6 +54,36 @@ final class SubscriberProxy extends RequestProxy
             .generation(membership.generation())
             .groupId(membership.groupId());
         return write(groupPollEncoder.encodedLength());
+    }
+
+    /** Read or store the start of a group. */
+    long groupStart(
+        final int action,
+        final int groupId,
+        final int topicId,
+        final int startId,
+        final long startMs,
+        final int replacedId)
+    {
+        groupStart(action, groupId, topicId, replacedId).argument(startMs).queueId(0).startId(startId);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    /** Move a group back in a queue, as long as the broker has the start that is replaced. */
+    long moveBack(final int groupId, final int topicId, final int queueId, final long queueOffset, final int replacedId)
+    {
+        groupStart(GroupStartAction.MOVE_BACK, groupId, topicId, replacedId)
+            .argument(queueOffset).queueId(queueId).startId(StartPoint.NONE);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    private GroupStartEncoder groupStart(final int action, final int groupId, final int topicId, final int replacedId)
+    {
+        return groupStartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .action(action)
+            .groupId(groupId)
+            .topicId(topicId)
+            .replacedId(replacedId);
     }
 
     /** Acquire, release or offer a queue. */

@@ -35,6 +35,12 @@ final class SubscriberTopics
             .toArray(QueueSubscription[]::new);
     }
 
+    /** Whether a queue is still read: its topic may have been deleted or changed. */
+    boolean contains(final QueueSubscription queue)
+    {
+        return queue.topic().isDescribed() && queue == queue.topic().queue(queue.queueId());
+    }
+
     TopicSubscription topic(final int topicId)
     {
         for (final TopicSubscription topic : topics)

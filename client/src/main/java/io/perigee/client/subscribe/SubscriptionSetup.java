@@ -6,24 +6,24 @@ import io.perigee.client.session.Connection;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.GroupStartReplyDecoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.TopicReplyDecoder;
 
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * Prepares each session of a subscriber: describes the topics, joins the group, and finds out where to go on in the
- * queues. Later it checks from time to time whether the topics have changed.
+ * Prepares each session of a subscriber: describes the topics, joins the group, settles its start, and finds out
+ * where to go on in the queues. Later it checks from time to time whether the topics have changed.
  */
 final class SubscriptionSetup
 {
-    private static final int MAX_QUERIES = 128;
-    /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
-    private static final int MAX_SEARCHES = 4;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private enum Step
     {
-        DESCRIBE, JOIN, LOCATE, DONE
+        DESCRIBE, JOIN, START, LOCATE, DONE
     }
 
     private final Connection connection;
@@ -31,15 +31,16 @@ final class SubscriptionSetup
     private final Subscription subscription;
     private final SubscriberTopics topics;
     private final GroupMembership membership;
-    private final OffsetCommits commits;
+    private final SubscriberStarts starts;
+    private final QueueLocator locator;
+    private final OffsetScan minOffsets;
     private final long checkIntervalNs;
     private Step step = Step.DESCRIBE;
     private long joinSequence;
-    private int pendingQueries;
-    private boolean isLocationDue;
     private long pollTimeNs;
     private long pauseEndNs;
     private long nextCheckNs;
+    private long nextScanNs;
 
     SubscriptionSetup(
         final Connection connection,
@@ -47,7 +48,8 @@ final class SubscriptionSetup
         final Subscription subscription,
         final SubscriberTopics topics,
         final GroupMembership membership,
-        final OffsetCommits commits,
+        final SubscriberStarts starts,
+        final QueueLocator locator,
         final long checkIntervalNs)
     {
         this.connection = connection;
@@ -55,7 +57,9 @@ final class SubscriptionSetup
         this.subscription = subscription;
         this.topics = topics;
         this.membership = membership;
-        this.commits = commits;
+        this.starts = starts;
+        this.locator = locator;
+        this.minOffsets = new OffsetScan(requests, RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
         this.checkIntervalNs = checkIntervalNs;
     }
 
@@ -63,7 +67,9 @@ final class SubscriptionSetup
     {
         step = Step.DESCRIBE;
         joinSequence = 0;
-        pendingQueries = 0;
+        starts.onSessionOpen();
+        locator.onSessionOpen(nowNs);
+        minOffsets.onSessionOpen();
         pollTimeNs = nowNs;
         pauseEndNs = nowNs;
         nextCheckNs = nowNs + checkIntervalNs;
@@ -89,10 +95,9 @@ final class SubscriptionSetup
         nextCheckNs = pollTimeNs;
     }
 
-    /** Find out where to start in queues that this member of a group has got. */
-    void locate()
+    QueueLocator locator()
     {
-        isLocationDue = true;
+        return locator;
     }
 
     /**
@@ -114,10 +119,13 @@ final class SubscriptionSetup
                         join();
                     }
                 }
+                case START -> pollStarts();
                 case LOCATE -> locateQueues();
                 case DONE ->
                 {
+                    starts.poll(nowNs);
                     locateQueues();
+                    trackMinOffsets();
                     checkTopics();
                 }
             }
@@ -140,6 +148,10 @@ final class SubscriptionSetup
         if (Step.DONE != step)
         {
             pauseAfter(topic.onReply(reply, connection.session().handshake().logId()), topic.name());
+            if (topic.isAbsent() && null != topic.start())
+            {
+                topic.start().onAbsent(pollTimeNs);
+            }
         }
         else
         {
@@ -180,31 +192,29 @@ final class SubscriptionSetup
             if (ErrorCode.OK == status)
             {
                 membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
-                startToLocate();
+                beginStarts();
             }
-            pauseAfter(status, subscription.group());
+            final String limit = Limit.describe(reply.reachedLimit());
+            pauseAfter(status, subscription.group() + (limit.isEmpty() ? "" : ": " + limit));
         }
     }
 
+    void onStartReply(final GroupStartReplyDecoder reply)
+    {
+        starts.onReply(reply);
+    }
+
     /**
-     * Where to go on in a queue was answered.
+     * A query or a search for an offset was answered.
      *
-     * @param resetEpoch how often the group's offset was reset, less than 0 if the broker does not send it.
+     * @param resetEpoch how often the group's offset was reset.
      * @return false if this did not ask.
      */
     boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final int resetEpoch)
     {
-        for (final QueueSubscription queue : topics.queues())
-        {
-            if (0 != queue.requestSequence() && queue.requestSequence() == requestSequence)
-            {
-                pendingQueries--;
-                onOffset(queue, status, queueOffset, Math.max(0, resetEpoch));
-                return true;
-            }
-        }
-
-        return false;
+        return locator.onOffset(requestSequence, status, queueOffset, resetEpoch) ||
+            minOffsets.onReply(requestSequence, status, queueOffset) ||
+            starts.onOffset(requestSequence, status, queueOffset, pollTimeNs);
     }
 
     /** A request could not be decoded or served. */
@@ -249,7 +259,7 @@ final class SubscriptionSetup
             }
             else
             {
-                startToLocate();
+                beginStarts();
             }
         }
     }
@@ -267,131 +277,47 @@ final class SubscriptionSetup
         }
     }
 
-    private void startToLocate()
+    private void beginStarts()
     {
-        step = Step.LOCATE;
-        isLocationDue = true;
+        step = Step.START;
         for (final QueueSubscription queue : topics.queues())
         {
             queue.onSessionOpen(membership, connection.session().handshake().logId(),
                 connection.session().handshake().term());
         }
+        starts.begin(pollTimeNs);
+        nextScanNs = pollTimeNs + checkIntervalNs;
+        // A new group hears how many messages it leaves out.
+        minOffsets.begin(Stream.of(topics.queues())
+            .filter((queue) -> subscription.tracksMinOffsets() ||
+                membership.isMember() && TopicFilter.EARLIEST != queue.startOffset())
+            .toArray(QueueSubscription[]::new));
+    }
+
+    private void pollStarts()
+    {
+        minOffsets.poll();
+        if (starts.poll(pollTimeNs) && minOffsets.isDone())
+        {
+            step = Step.LOCATE;
+            locator.resume();
+            locateQueues();
+        }
     }
 
     private void locateQueues()
     {
-        if (!isLocationDue)
-        {
-            return;
-        }
-        isLocationDue = false;
-        for (final QueueSubscription queue : topics.queues())
-        {
-            if (queue.isLocationDue())
-            {
-                isLocationDue = true;
-                if (0 == queue.requestSequence() && pendingQueries < maxQueries())
-                {
-                    requestOffset(queue);
-                }
-            }
-        }
-        if (!isLocationDue)
-        {
-            step = Step.DONE;
-        }
+        step = locator.poll(pollTimeNs) ? Step.DONE : step;
     }
 
-    private int maxQueries()
+    private void trackMinOffsets()
     {
-        return Math.min(MAX_QUERIES, connection.session().handshake().maxInFlight());
-    }
-
-    private void requestOffset(final QueueSubscription queue)
-    {
-        final TopicSubscription topic = queue.topic();
-        final long sequence;
-        if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+        if (subscription.tracksMinOffsets() && pollTimeNs - nextScanNs >= 0 && minOffsets.isDone())
         {
-            sequence = requests.offsetQuery(
-                topic.topicId(), queue.queueId(), membership.groupId(), RequestProxy.OFFSET_COMMITTED);
+            nextScanNs = pollTimeNs + checkIntervalNs;
+            minOffsets.begin(topics.queues());
         }
-        else if (isMinOffsetDue(queue))
-        {
-            sequence = requests.offsetQuery(topic.topicId(), queue.queueId(), 0, RequestProxy.OFFSET_MIN);
-        }
-        else if (TopicFilter.BY_TIME == queue.startOffset() ||
-            TopicFilter.LATEST == queue.startOffset() && 0 != topic.startTimestampMs())
-        {
-            sequence = pendingQueries >= MAX_SEARCHES ? 0 :
-                requests.offsetByTime(topic.topicId(), queue.queueId(), topic.startTimestampMs());
-        }
-        else
-        {
-            sequence = requests.offsetQuery(topic.topicId(), queue.queueId(), 0,
-                TopicFilter.LATEST == queue.startOffset() ? RequestProxy.OFFSET_MAX : RequestProxy.OFFSET_MIN);
-        }
-        if (sequence > 0)
-        {
-            queue.onRequested(sequence);
-            pendingQueries++;
-        }
-    }
-
-    /** A new group hears how many messages it leaves out. */
-    private boolean isMinOffsetDue(final QueueSubscription queue)
-    {
-        return membership.isMember() && TopicFilter.EARLIEST != queue.startOffset() &&
-            QueuePosition.UNKNOWN == queue.minOffset();
-    }
-
-    private void onOffset(
-        final QueueSubscription queue, final ErrorCode status, final long queueOffset, final int resetEpoch)
-    {
-        if (ErrorCode.SEARCH_BUSY == status || ErrorCode.INDEX_NOT_READY == status)
-        {
-            queue.onRequested(0);
-            pauseAfter(status, queue.toString());
-        }
-        else if (ErrorCode.OK != status)
-        {
-            connection.session().end(status, "the start of " + queue);
-        }
-        else if (QueueSubscription.State.GROUP_OFFSET_DUE != queue.state())
-        {
-            onStartOffset(queue, queueOffset);
-        }
-        else
-        {
-            final long nextOffset = queue.position().nextOffset();
-            if (queue.onGroupOffset(queueOffset, resetEpoch))
-            {
-                subscription.listener().onOffsetMoved(
-                    queue.topic().name(), queue.queueId(), nextOffset, queueOffset, ErrorCode.OFFSETS_RESET);
-            }
-        }
-    }
-
-    private void onStartOffset(final QueueSubscription queue, final long queueOffset)
-    {
-        if (isMinOffsetDue(queue))
-        {
-            queue.onMinOffset(queueOffset);
-            return;
-        }
-        // The application may have moved the queue since the request.
-        final boolean isStart = QueueSubscription.State.START_OFFSET_DUE == queue.state();
-        queue.onStartOffset(queueOffset);
-        if (membership.isMember())
-        {
-            final boolean isEarliest = TopicFilter.EARLIEST == queue.startOffset();
-            if (isStart)
-            {
-                commits.commitStart(queue);
-            }
-            subscription.listener().onGroupStarted(queue.topic().name(), queue.queueId(), queueOffset,
-                isEarliest ? 0 : queueOffset - queue.minOffset());
-        }
+        minOffsets.poll();
     }
 
     /** Report an error, and try again after a pause. */

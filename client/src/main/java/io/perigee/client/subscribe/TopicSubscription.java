@@ -1,5 +1,6 @@
 package io.perigee.client.subscribe;
 
+import io.perigee.client.TagFilter;
 import io.perigee.client.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
@@ -12,8 +13,13 @@ import java.util.Arrays;
  */
 final class TopicSubscription
 {
+    /** A broker refuses a pull with more. */
+    private static final int MAX_TAG_HASHES = 64;
+
     private final TopicFilter filter;
+    private final TagFilter tags;
     private final long[] tagHashes;
+    private BrokerStart start;
     private QueueSubscription[] queues = {};
     private int topicId;
     private int queueCount;
@@ -29,7 +35,9 @@ final class TopicSubscription
     TopicSubscription(final TopicFilter filter)
     {
         this.filter = filter;
-        this.tagHashes = filter.tagHashes();
+        this.tags = new TagFilter(filter.tags());
+        final long[] hashes = filter.tagHashes();
+        this.tagHashes = hashes.length > MAX_TAG_HASHES ? new long[0] : hashes;
     }
 
     String name()
@@ -47,9 +55,32 @@ final class TopicSubscription
         return queueCount;
     }
 
+    TagFilter tags()
+    {
+        return tags;
+    }
+
+    /** That the broker filters by; none if it sends all messages. */
     long[] tagHashes()
     {
         return tagHashes;
+    }
+
+    /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
+    boolean hasTimedStart(final boolean hasGroup)
+    {
+        return TopicFilter.LATEST == filter.startOffset() && (hasGroup || filter.hasStartTimestamp());
+    }
+
+    /** Null without a timed start. */
+    BrokerStart start()
+    {
+        return start;
+    }
+
+    void start(final BrokerStart newStart)
+    {
+        start = newStart;
     }
 
     /** Where to start in a queue. One that was created after its subscriber is read from its first message. */
@@ -141,7 +172,7 @@ final class TopicSubscription
      * The broker has described the topic.
      *
      * @param brokerLogId log of the session: a topic with another id in the same log was created again.
-     * @return QUEUE_NOT_FOUND if the topic does not have all queues of the filter.
+     * @return QUEUE_NOT_FOUND if the topic has never had all queues of the filter.
      */
     ErrorCode onReply(final TopicReplyDecoder reply, final long brokerLogId)
     {
@@ -171,8 +202,9 @@ final class TopicSubscription
         queueCount = readQueueCount(reply);
         firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
         final int[] queueIds = filter.queueIds();
-        if (Arrays.stream(queueIds).anyMatch((queueId) -> queueId < 0 || queueId >= queueCount))
+        if (lacksQueues(queueCount))
         {
+            isAbsent = true;
             return ErrorCode.QUEUE_NOT_FOUND;
         }
 
@@ -196,13 +228,20 @@ final class TopicSubscription
     {
         requestSequence = 0;
         final ErrorCode status = status(reply);
-        if (ErrorCode.OK != status)
+        if (ErrorCode.OK != status || lacksQueues(readQueueCount(reply)))
         {
             return isDescribed ? status : ErrorCode.OK;
         }
 
         return isDescribed && reply.topicId() == topicId && readQueueCount(reply) == queueCount ?
             ErrorCode.OK : ErrorCode.TOPIC_CHANGED;
+    }
+
+    /** A queue that the topic loses later is refused by the broker, and the others go on. */
+    private boolean lacksQueues(final int count)
+    {
+        return 0 == queues.length &&
+            Arrays.stream(filter.queueIds()).anyMatch((queueId) -> queueId < 0 || queueId >= count);
     }
 
     private static ErrorCode status(final TopicReplyDecoder reply)

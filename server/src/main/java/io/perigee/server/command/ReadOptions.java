@@ -14,6 +14,7 @@ import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.TimeConverter;
+import org.agrona.concurrent.IdleStrategy;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -23,6 +24,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,7 @@ import java.util.function.UnaryOperator;
 final class ReadOptions
 {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final long LAST_ATTEMPT_NS = Duration.ofSeconds(1).toNanos();
 
     private Set<String> brokerNames;
     private boolean isBrokerMissing;
@@ -119,7 +122,7 @@ final class ReadOptions
             brokerNames.forEach((broker) -> subscribers.put(broker, perigee.addSubscriber(settings.apply(
                 subscription().broker(broker)
                 .listener(new SubscriptionReporter(terminal.err(), areBrokersNamed() ? broker + ": " : ""))))));
-            subscribers.values().forEach((subscriber) -> connect(perigee, subscriber));
+            connect(perigee, subscribers.values());
             starts.forEach(reader::seek);
             return reader;
         }
@@ -204,11 +207,34 @@ final class ReadOptions
             admin.queueOffsets(topic, queueId).maxOffset() : admin.searchOffset(topic, queueId, untilMs).queueOffset();
     }
 
-    private void connect(final PerigeeClient perigee, final Subscriber subscriber)
+    /** All at once: a group takes its start from the answers of all brokers. */
+    private void connect(final PerigeeClient perigee, final Collection<Subscriber> subscribers)
+    {
+        final IdleStrategy idleStrategy = perigee.context().idleStrategy().get();
+        final long deadlineNs = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
+        while (!subscribers.stream().allMatch(Subscriber::isConnected) && System.nanoTime() - deadlineNs < 0 &&
+            subscribers.stream().noneMatch(ReadOptions::hasFailed))
+        {
+            subscribers.forEach((subscriber) -> subscriber.poll((message) -> {}, 0));
+            idleStrategy.idle(0);
+        }
+        for (final Subscriber subscriber : subscribers)
+        {
+            // The wait below forgets the last error, and needs time to meet it again.
+            connect(perigee, subscriber, Duration.ofNanos(Math.max(LAST_ATTEMPT_NS, deadlineNs - System.nanoTime())));
+        }
+    }
+
+    private static boolean hasFailed(final Subscriber subscriber)
+    {
+        return !subscriber.isConnected() && PerigeeException.isFinal(subscriber.fault());
+    }
+
+    private void connect(final PerigeeClient perigee, final Subscriber subscriber, final Duration timeout)
     {
         try
         {
-            subscriber.awaitConnected(CONNECT_TIMEOUT);
+            subscriber.awaitConnected(timeout);
         }
         catch (final PerigeeException ex)
         {

@@ -61,6 +61,17 @@ public final class SubscriptionReporter implements SubscriptionListener
             code.label() + " " + code.sentence());
     }
 
+    @Override
+    public void onQueueRefused(final String name, final int queueId, final ErrorCode code, final String explanation)
+    {
+        // The poll throws this one.
+        if (ErrorCode.MESSAGE_TOO_LARGE != code)
+        {
+            report(name + "/" + queueId + " is not read for now: " + code.label() + " " + code.sentence() +
+                (explanation.isEmpty() ? "" : ": " + explanation));
+        }
+    }
+
     private void report(final String text)
     {
         err.println(prefix + text);

@@ -1,6 +1,7 @@
 package io.perigee.server.command.message;
 
 import io.perigee.client.Subscriber;
+import io.perigee.client.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -33,7 +34,7 @@ public final class TopicReader implements AutoCloseable
 
     private final String topic;
     private final Map<String, Subscriber> subscribers;
-    private final List<String> tags;
+    private final TagFilter tags;
     private final Map<Queue, Long> uncommitted = new HashMap<>();
     private long untilMs = NEVER;
     private Supplier<Map<Queue, Long>> endLookup;
@@ -47,7 +48,7 @@ public final class TopicReader implements AutoCloseable
     {
         this.topic = topic;
         this.subscribers = subscribers;
-        this.tags = tags;
+        this.tags = new TagFilter(tags);
     }
 
     /** End before these offsets. */
@@ -150,7 +151,7 @@ public final class TopicReader implements AutoCloseable
             return;
         }
 
-        if (tags.isEmpty() || tags.stream().anyMatch((tag) -> tag.hashCode() == message.tagHash()))
+        if (tags.accepts(message))
         {
             handler.accept(broker, message);
         }

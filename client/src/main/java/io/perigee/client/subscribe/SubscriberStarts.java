@@ -1,0 +1,108 @@
+package io.perigee.client.subscribe;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.Subscription;
+import io.perigee.client.session.Connection;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupStartReplyDecoder;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The starts of a subscriber's topics that are a moment in time: those of a group that begins at the latest message,
+ * and those that the application dates.
+ */
+final class SubscriberStarts
+{
+    private final TopicSubscription[] topics;
+    private boolean areOwnStartsSet;
+
+    SubscriberStarts(
+        final ClientContext context,
+        final Connection connection,
+        final SubscriberProxy requests,
+        final Subscription subscription,
+        final SubscriberTopics allTopics,
+        final GroupMembership membership)
+    {
+        topics = Stream.of(allTopics.topics())
+            .filter((topic) -> topic.hasTimedStart(subscription.hasGroup()))
+            .toArray(TopicSubscription[]::new);
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start(new BrokerStart(context, connection, requests, membership, topic));
+            if (!subscription.broker().isEmpty())
+            {
+                membership.assignment().start(topic.name()).expect(List.of(subscription.broker()));
+            }
+        }
+    }
+
+    /** Also without a session: another member may store a later start before this one reaches a broker. */
+    void pollApplication()
+    {
+        if (!areOwnStartsSet)
+        {
+            areOwnStartsSet = true;
+            for (final TopicSubscription topic : topics)
+            {
+                areOwnStartsSet &= topic.start().isOwnStartSet();
+            }
+        }
+    }
+
+    void onSessionOpen()
+    {
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start().onSessionOpen();
+        }
+    }
+
+    void begin(final long nowNs)
+    {
+        for (final TopicSubscription topic : topics)
+        {
+            if (topic.isDescribed())
+            {
+                topic.start().begin(nowNs);
+            }
+        }
+    }
+
+    /** Returns whether the queues can be located. */
+    boolean poll(final long nowNs)
+    {
+        boolean areSettled = true;
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start().poll(nowNs);
+            areSettled &= topic.start().isSettled();
+        }
+
+        return areSettled;
+    }
+
+    void onReply(final GroupStartReplyDecoder reply)
+    {
+        for (final TopicSubscription topic : topics)
+        {
+            topic.start().onReply(reply);
+        }
+    }
+
+    /** Returns false if none of them did ask. */
+    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final long nowNs)
+    {
+        for (final TopicSubscription topic : topics)
+        {
+            if (topic.start().onOffset(requestSequence, status, queueOffset, nowNs))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+}
