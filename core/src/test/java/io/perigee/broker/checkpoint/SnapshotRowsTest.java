@@ -1,6 +1,8 @@
 package io.perigee.broker.checkpoint;
 
 import io.perigee.broker.delay.DelayedMessage;
+import io.perigee.broker.metadata.GroupStart;
+import io.perigee.broker.metadata.Lease;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Producer;
 import io.perigee.journal.storage.JournalException;
@@ -89,6 +91,21 @@ class SnapshotRowsTest
         assertEquals(4, copy.groups().lastId());
         assertEquals(2, copy.groups().count());
         assertArrayEquals(bytes, encode(copy, CAPACITY));
+    }
+
+    @Test
+    void shouldKeepStartsBesideLeases()
+    {
+        final Metadata metadata = smallMetadata();
+        metadata.groups().addDeleted(2);
+        metadata.groups().add(3, "audit").replaceStart(GroupStart.NONE, new GroupStart(1, 1, 0));
+        metadata.groups().byId(1).replaceStart(GroupStart.NONE, new GroupStart(1, 77, 1_800_000_000_000L));
+        metadata.topics().byId(1).queue(0).lease(new Lease(1, 5, 6, 7));
+        final Metadata copy = decode(encode(metadata, CAPACITY));
+
+        assertEquals(new GroupStart(1, 77, 1_800_000_000_000L), copy.groups().byId(1).start(1));
+        assertEquals(new GroupStart(1, 1, 0), copy.groups().byId(3).start(1));
+        assertEquals(List.of(new Lease(1, 5, 6, 7)), List.of(copy.topics().byId(1).queue(0).leases()));
     }
 
     @Test

@@ -1,0 +1,254 @@
+package io.perigee.broker.simulation;
+
+import io.perigee.client.Subscription;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A new group gets exactly the messages after the start of its first member, whenever it meets a broker. */
+class GroupStartTest extends SubscriberCluster
+{
+    private final Node first = new Node("b1");
+    private final Node second = new Node("b2");
+    private final List<String> expected = new ArrayList<>();
+
+    GroupStartTest()
+    {
+        first.send("old");
+        second.send("old");
+    }
+
+    @Test
+    void shouldStartAfterTheStoredMessages()
+    {
+        member().connect(first, second);
+        send("new", first, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldCarryTheStartToABrokerThatIsMetLater()
+    {
+        final Member member = member().connect(first);
+        send("new", first, second);
+        member.connect(second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldHoldForASecondMemberThatMeetsTheBrokerFirst()
+    {
+        final Member member = member().connect(first);
+        send("new", second);
+        first.hangMs(300);
+        member().connect(second, first);
+        await(() -> 2 == received.size());
+        member.connect(second);
+        send("later", first, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldHoldWithoutMembersAndAcrossRestartsOfTheBroker()
+    {
+        member().connect(first).stop();
+        first.stop();
+        first.start();
+        final Node added = new Node("b3");
+        send("new", first, second, added);
+        member().connect(added, second, first);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldBeCarriedOnByTheBrokerThatHasGotIt()
+    {
+        member().connect(first).stop();
+        member().connect(first, second).stop();
+        first.stop();
+        final Node added = new Node("b3");
+        send("new", added);
+        member().connect(added, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldNotWaitLongForABrokerThatIsDown()
+    {
+        second.stop();
+        final Member member = member().meet(first, second);
+        await(() -> member.subscribers.get(0).isConnected());
+        send("new", first);
+        member.stop();
+        second.start();
+        send("new", second);
+        member().connect(first, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldGoBackWhenTheBrokerWithTheStartReturns()
+    {
+        member().connect(first).stop();
+        first.stop();
+        second.send(message(0, "missed"));
+        passMs(50);
+        final Member member = member().meet(first, second);
+        await(() -> member.subscribers.get(1).isConnected());
+        send("new", second);
+        assertReceived(expected);
+
+        first.start();
+        // The queue without a missed message stays where it is.
+        expected.addAll(List.of("missed", "new@b2/0"));
+        assertReceived(expected);
+
+        member.stop();
+        member().connect(first, second);
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldRepeatNothingIfTheLaterStartHasSkippedNothing()
+    {
+        member().connect(first).stop();
+        final Member member = member().connect(second);
+        send("new", second);
+        assertReceived(expected);
+
+        member.connect(first);
+        assertReceived(expected);
+        assertEquals(List.of(), member.events);
+    }
+
+    @Test
+    void shouldCountFromAMemberThatHasReachedNoBrokerYet()
+    {
+        final Member early = member();
+        early.assignment.onSubscribed(TOPIC, early.client.context().nanoClock().nanoTime());
+        send("new", first, second);
+        passMs(50);
+        member().connect(first, second);
+        early.connect(first, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldStartAtTheTimeThatTheApplicationNames()
+    {
+        final AtomicLong sinceMs = new AtomicLong();
+        final Member member = new Member(() -> new Subscription().topic(TOPIC).fromLatest(sinceMs::get));
+        passMs(20);
+        sinceMs.set(member.client.context().epochClock().time());
+        send("new", first, second);
+        member.connect(first, second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldNotMoveBackForAnApplicationThatNamesAnOlderTime()
+    {
+        member().connect(first).stop();
+        send("new", first);
+        new Member(() -> new Subscription().group("g").topic(TOPIC).fromLatest(() -> 1)).connect(first);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldReadALaterBrokerWhollyIfTheGroupHasOffsetsAndNoStart()
+    {
+        final Member older = new Member(() -> subscription().fromEarliest()).connect(first);
+        await(() -> 2 == received.size());
+        older.stop();
+        expected.addAll(received);
+        final Node added = new Node("b3");
+        send("new", added);
+        member().connect(added, first);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldReadQueuesThatAreAddedWithoutMembers()
+    {
+        member().connect(first).stop();
+        second.administer((admin) -> admin.alterTopic(TOPIC, 3, 3, -1));
+        second.send(message(2, "added"));
+        member().connect(first, second);
+
+        assertReceived(List.of("added"));
+    }
+
+    @Test
+    void shouldAgreeOnOneStartIfMembersStartTogether()
+    {
+        final Member one = member().meet(first, second);
+        final Member other = member().connect(second, first);
+        one.connect();
+        send("new", first, second);
+        assertReceived(expected);
+
+        one.stop();
+        other.stop();
+        member().connect(first, second);
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldForgetTheStartWithTheGroup()
+    {
+        member().connect(first).stop();
+        passMs(50);
+        first.administer((admin) -> admin.deleteGroup("g"));
+        first.send("between");
+        member().connect(first);
+        send("new", first);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldCommitAndKeepTheFlagWhenClosedOnAnInterruptedThread()
+    {
+        final Member member = member().connect(first);
+        send("new", first);
+        await(() -> 2 == received.size());
+        Thread.currentThread().interrupt();
+        member.stop();
+        assertTrue(Thread.interrupted());
+
+        first.administer((admin) -> assertEquals(2, admin.committedOffset("g", TOPIC, 1)));
+    }
+
+    private void send(final String label, final Node... nodes)
+    {
+        for (final Node node : nodes)
+        {
+            expected.addAll(node.send(label));
+        }
+    }
+
+    private Member member()
+    {
+        return new Member(GroupStartTest::subscription);
+    }
+
+    private static Subscription subscription()
+    {
+        return new Subscription().group("g").commitsDelivered(true).topic(TOPIC).fromLatest();
+    }
+}
