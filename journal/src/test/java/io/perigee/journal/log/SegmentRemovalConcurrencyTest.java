@@ -26,7 +26,7 @@ class SegmentRemovalConcurrencyTest
 {
     private static final int SEGMENT_LENGTH = 4096;
     private static final int RECORD_LENGTH = 512;
-    private static final int SEGMENTS = 3000;
+    private static final int SEGMENTS = Boolean.getBoolean("test.long") ? 3000 : 600;
     private static final int SEGMENTS_KEPT = 3;
 
     private final AtomicLong published = new AtomicLong();
