@@ -30,6 +30,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import static io.perigee.journal.storage.MappedStorageFile.openChannel;
+
 /**
  * The file system of the operating system.
  */
@@ -126,7 +128,7 @@ public final class FileStorageIo implements StorageIo
     {
         try
         {
-            return new MappedStorageFile(file, FileChannel.open(file, CREATE_OPTIONS, FILE_ATTRIBUTE));
+            return new MappedStorageFile(file, openChannel(file, CREATE_OPTIONS, FILE_ATTRIBUTE));
         }
         catch (final IOException ex)
         {
@@ -225,7 +227,7 @@ public final class FileStorageIo implements StorageIo
     @Override
     public void forceDirectory(final Path directory)
     {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ))
+        try (FileChannel channel = openChannel(directory, Set.of(StandardOpenOption.READ)))
         {
             channel.force(true);
         }
@@ -305,7 +307,7 @@ public final class FileStorageIo implements StorageIo
             }
             // With larger blocks the file can be opened, but each write of a page fails.
             return blockLength > StoragePages.PAGE_LENGTH ? null :
-                FileChannel.open(file, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT);
+                openChannel(file, Set.of(StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT));
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
@@ -326,7 +328,7 @@ public final class FileStorageIo implements StorageIo
         try
         {
             return null == lockedChannel ?
-                new MappedStorageFile(file, FileChannel.open(file, options)) :
+                new MappedStorageFile(file, openChannel(file, Set.of(options))) :
                 MappedStorageFile.ofLocked(file, lockedChannel);
         }
         catch (final IOException ex)
@@ -371,7 +373,7 @@ public final class FileStorageIo implements StorageIo
         FileChannel channel = null;
         try
         {
-            channel = FileChannel.open(lockFile, LOCK_OPTIONS, FILE_ATTRIBUTE);
+            channel = openChannel(lockFile, LOCK_OPTIONS, FILE_ATTRIBUTE);
             final FileLock lock = tryLock(channel);
             if (null == lock)
             {

@@ -1,19 +1,27 @@
 package io.perigee.journal.storage;
 
 import org.agrona.IoUtil;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.util.Set;
 
 /**
- * A file of the operating system.
+ * A file of the operating system. An interrupt neither ends a call nor closes the file.
  */
 final class MappedStorageFile implements StorageFile
 {
+    private static final long NO_FIELD = -1;
+
     private final Path path;
     private final FileChannel channel;
     private final boolean isChannelOurs;
@@ -28,6 +36,37 @@ final class MappedStorageFile implements StorageFile
         this.path = path;
         this.channel = channel;
         this.isChannelOurs = isChannelOurs;
+    }
+
+    /**
+     * Open a channel that ignores interrupts. By default an interrupt closes a channel under all threads that share it,
+     * releases its lock, and replaces the result of a force. The JDK turns that off for its own streams, with a field
+     * that has no public setter.
+     */
+    static FileChannel openChannel(
+        final Path file, final Set<? extends OpenOption> options, final FileAttribute<?>... attributes)
+        throws IOException
+    {
+        final FileChannel channel = FileChannel.open(file, options, attributes);
+        final long offset = uninterruptibleOffset(channel.getClass());
+        if (NO_FIELD != offset)
+        {
+            UnsafeApi.putBooleanVolatile(channel, offset, true);
+        }
+        return channel;
+    }
+
+    private static long uninterruptibleOffset(final Class<?> channelClass)
+    {
+        try
+        {
+            final Field field = channelClass.getDeclaredField("uninterruptible");
+            return boolean.class == field.getType() ? UnsafeApi.objectFieldOffset(field) : NO_FIELD;
+        }
+        catch (final NoSuchFieldException ignore)
+        {
+            return NO_FIELD;
+        }
     }
 
     /** A file that is read and written through the channel of its lock, which stays open. */
@@ -83,6 +122,7 @@ final class MappedStorageFile implements StorageFile
                 final int bytesRead = channel.read(target, position + length);
                 if (bytesRead <= 0)
                 {
+                    checkOpen();
                     break;
                 }
                 length += bytesRead;
@@ -114,6 +154,7 @@ final class MappedStorageFile implements StorageFile
         try
         {
             channel.force(false);
+            checkOpen();
         }
         catch (final IOException ex)
         {
@@ -136,6 +177,15 @@ final class MappedStorageFile implements StorageFile
         catch (final IOException ex)
         {
             throw StorageErrors.translate("close", path, ex);
+        }
+    }
+
+    /** Such a channel returns as if it were done when another thread closes it during a call. */
+    private void checkOpen() throws ClosedChannelException
+    {
+        if (!channel.isOpen())
+        {
+            throw new ClosedChannelException();
         }
     }
 
