@@ -54,6 +54,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Long> PROMOTION_EPOCH = internal(0L);
     /** Whether the log only copies another one, so that it stays the same log when it loses its end. */
     public static final Setting<Boolean> IS_SLAVE = internal(false);
+    /** Whether the broker is only tried out, so that a file system without the guarantees is a warning. */
+    public static final Setting<Boolean> IS_TRIAL = internal(false);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */

@@ -36,21 +36,23 @@ public final class DataDirectoryCheck
     /** There, space can run out although it was filled with zeros, or a force may not reach the disk. */
     private static final Set<String> REFUSED_FILE_SYSTEMS = Set.of("btrfs", "zfs");
     private static final String NETWORK_FILE_SYSTEM_PREFIX = "nfs";
-    private static final Set<String> DOUBTFUL_FILE_SYSTEMS = Set.of("overlay", "tmpfs");
+    private static final Set<String> TESTED_FILE_SYSTEMS = Set.of("ext4", "xfs");
+    private static final String FIX = ": name a directory on ext4 or xfs";
 
     private final StorageIo storageIo;
     private final Path directory;
     private final int segmentLength;
     private final String brokerName;
+    private final boolean isTrial;
     private final List<String> warnings = new ArrayList<>();
 
-    /** The context is concluded. */
     public DataDirectoryCheck(final JournalContext context)
     {
         storageIo = context.storageIo();
         directory = context.get(DIRECTORY);
         segmentLength = context.get(SEGMENT_LENGTH);
         brokerName = context.get(BROKER_NAME);
+        isTrial = context.get(JournalContext.IS_TRIAL);
     }
 
     /** Sentences for an operator. */
@@ -59,19 +61,31 @@ public final class DataDirectoryCheck
         return warnings;
     }
 
-    /** Reject a file system that cannot keep the guarantees. The directory need not exist. */
+    /**
+     * Reject a file system that cannot keep the guarantees, and warn about one that is not known to keep them. The
+     * directory need not exist.
+     */
     public void checkFileSystem()
     {
         final String type = storageIo.fileSystemType(directory).toLowerCase(Locale.ROOT);
+        final String place = directory + " lies on " + type;
         if (REFUSED_FILE_SYSTEMS.contains(type) || type.startsWith(NETWORK_FILE_SYSTEM_PREFIX))
         {
-            throw new JournalException(JournalException.Kind.UNSUPPORTED, directory + " lies on " + type +
-                ", which guarantees neither preallocated space nor durable forces: " +
-                "name a directory on ext4 or xfs");
+            final String reason = place + ", which guarantees neither preallocated space nor durable forces" + FIX;
+            if (!isTrial)
+            {
+                throw new JournalException(JournalException.Kind.UNSUPPORTED, reason);
+            }
+            warnings.add(reason);
         }
-        if (DOUBTFUL_FILE_SYSTEMS.contains(type))
+        else if (!TESTED_FILE_SYSTEMS.contains(type))
         {
-            warnings.add(directory + " lies on " + type + ": a power loss deletes all data, even if it was forced");
+            warnings.add(place + switch (type)
+            {
+                case "tmpfs", "ramfs" -> ": a power loss deletes all data, even if it was forced";
+                case "overlay" -> ": the data is deleted with the container, so mount a volume there";
+                default -> ", where the guarantees for a power loss and a full disk are not tested" + FIX;
+            });
         }
     }
 

@@ -274,9 +274,10 @@ public final class FileStorageIo implements StorageIo
         {
             return Files.getFileStore(path).type();
         }
-        catch (final IOException ex)
+        catch (final IOException ignore)
         {
-            throw StorageErrors.translate("read the file system type of", path, ex);
+            // A chroot or a sandbox may hide the mounts.
+            return UNKNOWN_FILE_SYSTEM;
         }
     }
 

@@ -9,6 +9,9 @@ import java.util.List;
  */
 public interface StorageIo
 {
+    /** Type of a file system whose mount cannot be found. */
+    String UNKNOWN_FILE_SYSTEM = "an unknown file system";
+
     /**
      * Create a directory and its missing parents, readable by the owner only.
      *

@@ -9,6 +9,7 @@ import io.perigee.journal.storage.TwoSlotFile;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
@@ -42,20 +43,28 @@ class DataDirectoryCheckTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"overlay", "tmpfs"})
-    void shouldWarnAboutVolatileFileSystems(final String type)
+    @CsvSource({
+        "overlay, with the container", "tmpfs, a power loss deletes", "cifs, not tested", "fuse.sshfs, not tested",
+        "9p, not tested", "virtiofs, not tested", "bcachefs, not tested", "an unknown file system, not tested"})
+    void shouldWarnAboutOtherFileSystems(final String type, final String risk)
     {
         storageIo.fileSystemType(type);
-        try (LogFixture fixture = new LogFixture(context()))
-        {
-            assertEquals(1, fixture.log.warnings().size());
-            assertTrue(fixture.log.warnings().get(0).contains("lies on " + type), fixture.log.warnings().get(0));
-        }
+        assertWarning(context(), type, risk);
     }
 
-    @Test
-    void shouldNotWarnAboutExt4()
+    @ParameterizedTest
+    @ValueSource(strings = {"btrfs", "zfs", "nfs4"})
+    void shouldOnlyWarnAboutUnsafeFileSystemsInTrial(final String type)
     {
+        storageIo.fileSystemType(type);
+        assertWarning(context().set(JournalContext.IS_TRIAL, true), type, "guarantees neither");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ext4", "xfs"})
+    void shouldNotWarnAboutTestedFileSystems(final String type)
+    {
+        storageIo.fileSystemType(type);
         try (LogFixture fixture = new LogFixture(context()))
         {
             assertEquals(List.of(), fixture.log.warnings());
@@ -171,5 +180,15 @@ class DataDirectoryCheckTest
     private JournalContext context()
     {
         return LogFixture.context(storageIo, SEGMENT_LENGTH);
+    }
+
+    private static void assertWarning(final JournalContext context, final String type, final String risk)
+    {
+        try (LogFixture fixture = new LogFixture(context))
+        {
+            assertEquals(1, fixture.log.warnings().size());
+            final String warning = fixture.log.warnings().get(0);
+            assertTrue(warning.contains("lies on " + type) && warning.contains(risk), warning);
+        }
     }
 }

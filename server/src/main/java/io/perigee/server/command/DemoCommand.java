@@ -84,11 +84,11 @@ final class DemoCommand implements Callable<Integer>
         final List<byte[]> lines =
             readLines(null == file ? Path.of(System.getProperty("perigee.home", ""), FILE_DEFAULT) : file);
         final Path directory = null == dataDirectory ? Files.createTempDirectory("perigee-demo-") : dataDirectory;
-        try (PerigeeServer server = PerigeeServer.launch(options.newContext()
+        try (PerigeeServer server = PerigeeServer.launch(DevCommand.acceptAnyFileSystem(options.newContext()
             .set(JournalContext.DIRECTORY, directory)
             .set(PORT, port)
             .topic(DevCommand.TOPIC, DevCommand.QUEUE_COUNT)
-            .faultHandler(terminal.shutdownSignal()::request)))
+            .faultHandler(terminal.shutdownSignal()::request), terminal)))
         {
             ServerOptions.awaitReady(server);
             terminal.out().println("server     NameServer " + server.nameServer() + ", broker " +

@@ -1,5 +1,8 @@
 package io.perigee.server.command;
 
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.DataDirectoryCheck;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
@@ -74,6 +77,7 @@ final class DevCommand implements Callable<Integer>
         ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, ACCEPT_LOSS_FROM, acceptLossFrom);
+        acceptAnyFileSystem(context, terminal);
 
         if (null == consolePort && consoleOptions.areGiven())
         {
@@ -85,6 +89,20 @@ final class DevCommand implements Callable<Integer>
         {
             return ServerOptions.run(context, terminal, (server) -> onReady(server, console));
         }
+    }
+
+    /** A trial runs on a file system that a broker would refuse, too, and warns about it. */
+    static PerigeeServerContext acceptAnyFileSystem(final PerigeeServerContext context, final Terminal terminal)
+    {
+        try
+        {
+            new DataDirectoryCheck(new JournalContext().setAll(context)).checkFileSystem();
+        }
+        catch (final JournalException ex)
+        {
+            terminal.err().println("warning " + ex.getMessage());
+        }
+        return context.set(JournalContext.IS_TRIAL, true);
     }
 
     private AutoCloseable onReady(final PerigeeServer server, final ConsoleServer console)
