@@ -2,6 +2,7 @@ package io.perigee.journal;
 
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
@@ -12,6 +13,7 @@ import org.agrona.concurrent.SystemEpochNanoClock;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 
+import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.longSize;
@@ -45,6 +47,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Long> ACCEPT_LOSS_FROM = longSize(
         "perigee.journal.accept.loss.from", "-1", "-1", "1000000g",
         "Position from which on the log is given up, if a start finds it damaged exactly there; -1 for none.");
+    public static final Setting<DirectIo> DIRECT_IO = choice("perigee.journal.direct.io", DirectIo.ON,
+        "Whether segments are written past the page cache, where the file system can do that.");
 
     /** Name of the broker; a directory of another broker is refused. Empty to open any directory. */
     public static final Setting<String> BROKER_NAME = internal("");
@@ -70,6 +74,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Integer> QUEUE_FILE_ENTRIES = internal(300_000);
     /** Bytes of the key index that are not in its files yet, 8 for each key. */
     public static final Setting<Long> KEY_INDEX_MEMORY = internal(64L * 1024 * 1024);
+    /** The newest segments that are always mapped: half of the default {@code vm.max_map_count}. */
+    public static final Setting<Integer> MAPPED_SEGMENTS = internal(32 * 1024);
 
     /** Longest name of a broker, in characters. */
     static final int BROKER_NAME_LENGTH_MAX = 1000;
@@ -108,6 +114,12 @@ public final class JournalContext extends Settings<JournalContext>
     {
         this.storageIo = storageIo;
         return this;
+    }
+
+    /** Open a segment to write whole pages, with direct I/O unless that is turned off. */
+    public StorageFile openForPages(final Path file)
+    {
+        return DirectIo.ON == get(DIRECT_IO) ? storageIo.openForPages(file) : storageIo.open(file);
     }
 
     /** Wall clock, from which retention and store times are taken. */

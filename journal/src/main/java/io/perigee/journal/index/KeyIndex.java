@@ -9,6 +9,7 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageIo;
 import org.agrona.DirectBuffer;
@@ -46,6 +47,7 @@ public final class KeyIndex implements AutoCloseable
     private static final int BYTES_PER_ENTRY = 3 * KeyIndexEntry.LENGTH;
 
     private final StorageIo storageIo;
+    private final OpenFiles files;
     private final Path directory;
     private final SegmentTable segments;
     private final int segmentLength;
@@ -87,10 +89,11 @@ public final class KeyIndex implements AutoCloseable
         segments = log.segments();
         recoveredPosition = log.recoveredPosition();
         storageIo = context.storageIo();
+        files = new OpenFiles(storageIo, storageIo::openForReading);
         directory = context.get(DIRECTORY).resolve(DirectoryLayout.KEY_INDEX);
         segmentLength = context.get(SEGMENT_LENGTH);
         maxEntries = (int)(context.get(KEY_INDEX_MEMORY) / BYTES_PER_ENTRY);
-        writer = new KeyIndexWriter(storageIo, directory, segmentLength, block);
+        writer = new KeyIndexWriter(storageIo, files, directory, segmentLength, block);
         reader = log.newReader();
         indexedPosition = segments.minPosition();
     }
@@ -157,13 +160,7 @@ public final class KeyIndex implements AutoCloseable
     {
         writer.close();
         reader.close();
-        for (final KeyIndexRun run : runs)
-        {
-            if (run instanceof SortedRun)
-            {
-                ((SortedRun)run).close();
-            }
-        }
+        files.close();
         runs.clear();
     }
 
@@ -217,7 +214,7 @@ public final class KeyIndex implements AutoCloseable
 
     private void openFile(final Path path)
     {
-        final SortedRun run = SortedRun.open(storageIo, path, segmentLength, block);
+        final SortedRun run = SortedRun.open(files, path, segmentLength, block);
         if (null == run)
         {
             discardedFiles += SortedRun.isUnfinished(storageIo, path) ? 0 : 1;

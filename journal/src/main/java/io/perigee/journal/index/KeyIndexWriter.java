@@ -1,5 +1,6 @@
 package io.perigee.journal.index;
 
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
@@ -25,6 +26,7 @@ final class KeyIndexWriter
     private static final int PASSES = 3;
 
     private final StorageIo storageIo;
+    private final OpenFiles files;
     private final Path directory;
     private final int segmentLength;
     private final KeyIndexBlock readBlock;
@@ -39,9 +41,14 @@ final class KeyIndexWriter
     private long forcedBlocks;
 
     KeyIndexWriter(
-        final StorageIo storageIo, final Path directory, final int segmentLength, final KeyIndexBlock readBlock)
+        final StorageIo storageIo,
+        final OpenFiles files,
+        final Path directory,
+        final int segmentLength,
+        final KeyIndexBlock readBlock)
     {
         this.storageIo = storageIo;
+        this.files = files;
         this.directory = directory;
         this.segmentLength = segmentLength;
         this.readBlock = readBlock;
@@ -174,6 +181,6 @@ final class KeyIndexWriter
         file.close();
         file = null;
         run = null;
-        return SortedRun.open(storageIo, path, segmentLength, readBlock);
+        return SortedRun.open(files, path, segmentLength, readBlock);
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.journal.index;
 
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
@@ -37,13 +38,15 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     private static final int VERSION = 1;
     private static final int CRC_OFFSET = 72;
 
-    private final StorageFile file;
+    private final OpenFiles files;
+    private final Path path;
     private final KeyIndexBlock block;
 
-    private SortedRun(final StorageFile file, final KeyIndexBlock block, final UnsafeBuffer header)
+    private SortedRun(final OpenFiles files, final Path path, final KeyIndexBlock block, final UnsafeBuffer header)
     {
         super(header.getLong(8, LITTLE_ENDIAN));
-        this.file = file;
+        this.files = files;
+        this.path = path;
         this.block = block;
         endPosition = header.getLong(16, LITTLE_ENDIAN);
         entryCount = header.getLong(24, LITTLE_ENDIAN);
@@ -77,17 +80,17 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     /**
      * Open a file.
      *
-     * @param storageIo     to open it with.
+     * @param files         to open it with, now and for each search.
      * @param path          of the file.
      * @param segmentLength of the log in bytes.
      * @param block         to read with.
      * @return null if it is not a complete run of such a log.
      */
     public static SortedRun open(
-        final StorageIo storageIo, final Path path, final int segmentLength, final KeyIndexBlock block)
+        final OpenFiles files, final Path path, final int segmentLength, final KeyIndexBlock block)
     {
-        final StorageFile file = storageIo.openForReading(path);
-        final ByteBuffer bytes = ByteBuffer.allocateDirect(KeyIndexBlock.LENGTH);
+        final StorageFile file = files.get(path);
+        final ByteBuffer bytes = ByteBuffer.allocate(KeyIndexBlock.LENGTH);
         final UnsafeBuffer header = new UnsafeBuffer(bytes);
         final boolean isValid = KeyIndexBlock.LENGTH == file.read(0, bytes) &&
             MAGIC == header.getInt(0, LITTLE_ENDIAN) &&
@@ -98,13 +101,13 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
             path.getFileName().toString().equals(PositionName.of(header.getLong(8, LITTLE_ENDIAN)));
         if (isValid)
         {
-            final SortedRun index = new SortedRun(file, block, header);
-            if (index.isPlausible(segmentLength))
+            final SortedRun index = new SortedRun(files, path, block, header);
+            if (index.isPlausible(segmentLength, file.lengthBytes()))
             {
                 return index;
             }
         }
-        file.close();
+        files.close(path);
         return null;
     }
 
@@ -119,16 +122,16 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
         }
     }
 
-    private boolean isPlausible(final int segmentLength)
+    private boolean isPlausible(final int segmentLength, final long fileLength)
     {
         final long segmentEnd = (beginPosition & -segmentLength) + segmentLength;
         return beginPosition >= 0 && endPosition > beginPosition && endPosition <= segmentEnd &&
-            entryCount >= 0 && file.lengthBytes() == KeyIndexBlock.position(blockCount());
+            entryCount >= 0 && fileLength == KeyIndexBlock.position(blockCount());
     }
 
     Path path()
     {
-        return file.path();
+        return path;
     }
 
     @Override
@@ -165,7 +168,7 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     public void close()
     {
         block.clear();
-        file.close();
+        files.close(path);
     }
 
     private long floorInBlock(final long bound)
@@ -190,7 +193,9 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     private boolean load(final long number)
     {
         final long before = number * KeyIndexBlock.ENTRIES;
-        return block.load(this, file, number, (int)Math.min(KeyIndexBlock.ENTRIES, entryCount - before));
+        final StorageFile file = files.find(path);
+        return null != file &&
+            block.load(this, file, number, (int)Math.min(KeyIndexBlock.ENTRIES, entryCount - before));
     }
 
     private long blockCount()

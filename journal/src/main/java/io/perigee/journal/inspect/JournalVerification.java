@@ -121,7 +121,7 @@ final class JournalVerification
     private void checkSequence(final LogFiles files, final long beginPosition)
     {
         long expected = beginPosition;
-        for (final long start : files.segments().keySet())
+        for (final long start : files.startPositions())
         {
             if (0 != start % files.segmentLength())
             {

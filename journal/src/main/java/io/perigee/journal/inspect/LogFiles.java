@@ -5,6 +5,7 @@ import io.perigee.journal.log.SegmentSource;
 import io.perigee.journal.log.TailWindow;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
@@ -12,43 +13,52 @@ import io.perigee.journal.storage.StoragePages;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The segments of a log, open for reading without owning it. What is open stays readable when the owner deletes it, so
- * that retention cannot take a segment away in the midst of a scan.
+ * The segments of a log, for reading without owning it. What is open stays readable when the owner deletes it, and
+ * retention deletes the oldest segment first. So the oldest segments that were not read yet are held open, with up to
+ * half of the files that the process may open; any other one is opened when it is read.
  */
 final class LogFiles implements SegmentSource, AutoCloseable
 {
     private static final int MAX_SEGMENT_LENGTH = 1 << 30;
 
-    private final TreeMap<Long, StorageFile> files = new TreeMap<>();
+    private final StorageIo storageIo;
+    private final long maxHeld;
+    private final TreeMap<Long, Path> paths = new TreeMap<>();
+    private final TreeMap<Long, StorageFile> held = new TreeMap<>();
+    private final OpenFiles others;
     private int segmentLength;
     private StorageFile window;
 
-    private LogFiles()
+    private LogFiles(final StorageIo storageIo)
     {
+        this.storageIo = storageIo;
+        maxHeld = storageIo.openFileLimit() / 2;
+        others = new OpenFiles(storageIo, storageIo::openForReading);
     }
 
     /**
-     * Open all segments.
+     * Find all segments.
      *
      * @param storageIo     to read with.
      * @param dataDirectory whose log it is.
      * @param segmentLength length of a segment in bytes, or 0 to take it from the identity of the directory, or else
      *                      conclude it from the names and lengths of the files.
-     * @return the open files, none if there is no log.
+     * @return the files, none if there is no log.
      */
     static LogFiles open(final StorageIo storageIo, final Path dataDirectory, final int segmentLength)
     {
         final Path directory = dataDirectory.resolve(DirectoryLayout.COMMIT_LOG);
-        final LogFiles files = new LogFiles();
+        final LogFiles files = new LogFiles(storageIo);
         for (final String name : storageIo.list(directory))
         {
             final long position = PositionName.parse(name);
             if (position >= 0)
             {
-                files.add(storageIo, position, directory.resolve(name));
+                files.add(position, directory.resolve(name));
             }
         }
         final LogIdentity identity = 0 == segmentLength ? tryReadIdentity(storageIo, dataDirectory) : null;
@@ -57,7 +67,7 @@ final class LogFiles implements SegmentSource, AutoCloseable
         return files;
     }
 
-    /** Open all segments, and the tail window of the log. */
+    /** Find all segments, and open the tail window of the log. */
     static LogFiles openAll(final StorageIo storageIo, final Path dataDirectory)
     {
         final LogFiles files = open(storageIo, dataDirectory, 0);
@@ -88,14 +98,15 @@ final class LogFiles implements SegmentSource, AutoCloseable
     /** Ignore segments before a position: retention may have deleted some of them. */
     void closeBelow(final long position)
     {
-        final Map<Long, StorageFile> below = files.headMap(position);
+        paths.headMap(position).clear();
+        final Map<Long, StorageFile> below = held.headMap(position);
         below.values().forEach(StorageFile::close);
         below.clear();
     }
 
     boolean isEmpty()
     {
-        return files.isEmpty();
+        return paths.isEmpty();
     }
 
     @Override
@@ -107,39 +118,48 @@ final class LogFiles implements SegmentSource, AutoCloseable
     /** Start of the first segment. */
     long firstPosition()
     {
-        return files.isEmpty() ? 0 : files.firstKey();
+        return paths.isEmpty() ? 0 : paths.firstKey();
     }
 
     /** End of the last segment, whether it is filled up to there or not. */
     long endPosition()
     {
-        return files.isEmpty() ? 0 : files.lastKey() + segmentLength;
+        return paths.isEmpty() ? 0 : paths.lastKey() + segmentLength;
     }
 
-    /** The segments by start position. */
-    Map<Long, StorageFile> segments()
+    /** Start positions of the segments, ascending. */
+    Set<Long> startPositions()
     {
-        return files;
+        return paths.keySet();
     }
 
     @Override
     public long nextSegment(final long position)
     {
-        final Long start = files.ceilingKey(position);
+        final Long start = paths.ceilingKey(position);
         return null == start ? -1 : start;
     }
 
     @Override
     public long segmentOf(final long position)
     {
-        final Long start = files.floorKey(position);
+        final Long start = paths.floorKey(position);
         return null == start || position - start >= segmentLength ? -1 : start;
     }
 
     @Override
     public StorageFile file(final long startPosition)
     {
-        return files.get(startPosition);
+        final StorageFile file =
+            held.containsKey(startPosition) ? held.get(startPosition) : others.find(paths.get(startPosition));
+        if (null == file)
+        {
+            throw new JournalException(JournalException.Kind.INVALID, paths.get(startPosition) +
+                " was deleted before it was read, as the broker's retention is more than " + maxHeld +
+                " segments ahead: run the command again, with a higher ulimit -n if this repeats");
+        }
+        holdAheadOf(startPosition);
+        return file;
     }
 
     @Override
@@ -155,23 +175,52 @@ final class LogFiles implements SegmentSource, AutoCloseable
         {
             window.close();
         }
-        files.values().forEach(StorageFile::close);
+        held.values().forEach(StorageFile::close);
+        others.close();
     }
 
-    private void add(final StorageIo storageIo, final long position, final Path file)
+    private void add(final long position, final Path path)
     {
         try
         {
-            files.put(position, storageIo.openForReading(file));
+            if (held.size() >= maxHeld || hold(position, path))
+            {
+                paths.put(position, path);
+            }
         }
         catch (final JournalException ex)
         {
-            // Retention may have deleted it meanwhile.
-            if (storageIo.exists(file))
+            close();
+            throw ex;
+        }
+    }
+
+    /** Open a segment; false if retention has deleted it meanwhile. */
+    private boolean hold(final long position, final Path path)
+    {
+        try
+        {
+            held.put(position, storageIo.openForReading(path));
+            return true;
+        }
+        catch (final JournalException ex)
+        {
+            if (storageIo.exists(path))
             {
-                close();
                 throw ex;
             }
+            return false;
+        }
+    }
+
+    /** A scan that has left the first held segment makes room for the next one. A scanner also reads one back. */
+    private void holdAheadOf(final long startPosition)
+    {
+        final Map.Entry<Long, Path> next = held.isEmpty() ? null : paths.higherEntry(held.lastKey());
+        if (null != next && held.firstKey() == startPosition - 2L * segmentLength &&
+            hold(next.getKey(), next.getValue()))
+        {
+            held.pollFirstEntry().getValue().close();
         }
     }
 
@@ -179,13 +228,13 @@ final class LogFiles implements SegmentSource, AutoCloseable
     private int concludeLength()
     {
         long shortest = Long.MAX_VALUE;
-        long longest = StoragePages.PAGE_LENGTH;
+        final long longest =
+            Math.max(StoragePages.PAGE_LENGTH, 1 == paths.size() ? file(paths.firstKey()).lengthBytes() : 0);
         long previous = -1;
-        for (final Map.Entry<Long, StorageFile> entry : files.entrySet())
+        for (final long position : paths.keySet())
         {
-            longest = Math.max(longest, entry.getValue().lengthBytes());
-            shortest = previous < 0 ? shortest : Math.min(shortest, entry.getKey() - previous);
-            previous = entry.getKey();
+            shortest = previous < 0 ? shortest : Math.min(shortest, position - previous);
+            previous = position;
         }
         final long length = Long.MAX_VALUE == shortest ? Long.highestOneBit(longest * 2 - 1) : shortest;
         return (int)Math.min(length, MAX_SEGMENT_LENGTH);

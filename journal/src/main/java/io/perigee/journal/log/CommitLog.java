@@ -31,7 +31,9 @@ public final class CommitLog implements AutoCloseable
     static final int PREPARED_LENGTH = 1024 * 1024;
 
     private final JournalContext context;
+    private final SegmentFiles files;
     private final SegmentTable segments;
+    private final SegmentMappings mappings;
     private final LogReaders readers = new LogReaders();
     private final AtomicLong usablePosition = new AtomicLong();
     private final AtomicLong appendPosition = new AtomicLong();
@@ -54,7 +56,10 @@ public final class CommitLog implements AutoCloseable
     private CommitLog(final JournalContext context)
     {
         this.context = context;
+        files = new SegmentFiles(context.storageIo(),
+            context.get(DIRECTORY).resolve(DirectoryLayout.COMMIT_LOG), context.get(SEGMENT_LENGTH));
         segments = new SegmentTable(context.get(SEGMENT_LENGTH));
+        mappings = new SegmentMappings(context.storageIo(), context.get(JournalContext.MAPPED_SEGMENTS));
     }
 
     /**
@@ -94,7 +99,7 @@ public final class CommitLog implements AutoCloseable
     /** A new reader for one agent, at the start of the log. Any thread may call this. */
     public LogReader newReader()
     {
-        final LogReader reader = new LogReader(segments, window, readers, segments.minPosition());
+        final LogReader reader = new LogReader(segments, mappings, window, readers);
         readers.add(reader);
         return reader;
     }
@@ -104,7 +109,6 @@ public final class CommitLog implements AutoCloseable
         return context;
     }
 
-    /** The mapped segments. */
     public SegmentTable segments()
     {
         return segments;
@@ -310,11 +314,11 @@ public final class CommitLog implements AutoCloseable
     private void recover(final ReplayStart start)
     {
         final StorageIo storageIo = context.storageIo();
-        final Path directory = context.get(DIRECTORY).resolve(DirectoryLayout.COMMIT_LOG);
+        final Path directory = files.directory();
         takeDirectory();
         checkpoints = CheckpointWriter.open(storageIo, context.get(DIRECTORY));
         warnAboutSlots(DirectoryLayout.CHECKPOINT_FILE, checkpoints.damagedSlots());
-        final LogRecovery recovery = new LogRecovery(context, directory, segments, checkpoints);
+        final LogRecovery recovery = new LogRecovery(context, files, segments, mappings, checkpoints);
         try
         {
             examine(recovery, start);
@@ -326,7 +330,7 @@ public final class CommitLog implements AutoCloseable
         }
         catch (final RuntimeException | Error ex)
         {
-            recovery.close();
+            recovery.closeWindow();
             throw ex;
         }
 
@@ -336,12 +340,12 @@ public final class CommitLog implements AutoCloseable
         usablePosition.set(StoragePages.alignUp(tail.position()));
         openWindow();
         preparer = new LogPreparer(
-            context, directory, segments, recovery.ahead(), window, usablePosition, appendPosition);
+            context, files, segments, mappings, recovery.ahead(), window, usablePosition, appendPosition);
         preparer.prepare(tail.position() + Math.min(PREPARED_LENGTH, context.get(SEGMENT_LENGTH)));
         retention = new LogRetention(context, directory, segments, checkpoints,
             new RemovedSegments(storageIo, directory, readers), appendPosition, tail);
         scrub = new LogScrub(context, segments, window);
-        flusher = new LogFlusher(storageIo, segments, window, tail.position());
+        flusher = new LogFlusher(context, segments, window, tail.position());
         appender = new LogAppender(window, usablePosition, appendPosition, context, tail);
     }
 
@@ -442,7 +446,7 @@ public final class CommitLog implements AutoCloseable
             {
                 checkpoints.close();
             }
-            CloseHelper.closeAll(flusher, window);
+            CloseHelper.closeAll(flusher, window, files);
             for (final LogSegment segment : segments.segments())
             {
                 segment.close();

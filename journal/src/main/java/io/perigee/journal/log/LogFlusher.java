@@ -1,9 +1,10 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageFile;
-import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ public final class LogFlusher implements AutoCloseable
     /** Longest write. */
     private static final int SLICE_LENGTH = 4 * 1024 * 1024;
 
-    private final StorageIo storageIo;
+    private final JournalContext context;
     private final SegmentTable segments;
     private final TailWindow window;
     private final ByteBuffer pages;
@@ -28,13 +29,15 @@ public final class LogFlusher implements AutoCloseable
     private final UnsafeBuffer copyBuffer = new UnsafeBuffer(copy);
     private LogSegment segment;
     private StorageFile file;
+    /** The same segment through the page cache; null until a reader is behind. */
+    private StorageFile cachedFile;
     private long forcedPosition;
     private JournalException failure;
 
     LogFlusher(
-        final StorageIo storageIo, final SegmentTable segments, final TailWindow window, final long forcedPosition)
+        final JournalContext context, final SegmentTable segments, final TailWindow window, final long forcedPosition)
     {
-        this.storageIo = storageIo;
+        this.context = context;
         this.segments = segments;
         this.window = window;
         this.forcedPosition = forcedPosition;
@@ -93,11 +96,9 @@ public final class LogFlusher implements AutoCloseable
     @Override
     public void close()
     {
-        if (null != file)
-        {
-            file.close();
-            file = null;
-        }
+        CloseHelper.closeAll(file, cachedFile);
+        file = null;
+        cachedFile = null;
     }
 
     /** Continue at the position of a cut. */
@@ -113,15 +114,25 @@ public final class LogFlusher implements AutoCloseable
         {
             close();
             segment = segments.segmentAt(position);
-            file = storageIo.openForPages(segment.file().path());
+            file = context.openForPages(segment.path());
         }
+    }
+
+    /** Opened after {@link #file}, whose force therefore reports each failed write-back of these pages. */
+    private StorageFile cachedFile()
+    {
+        if (null == cachedFile)
+        {
+            cachedFile = context.storageIo().open(segment.path());
+        }
+        return cachedFile;
     }
 
     /** Write the records between two positions, with those before them in their first page. */
     private void write(final long fromPosition, final long toPosition)
     {
         final long lastPage = StoragePages.alignDown(toPosition);
-        final StorageFile target = window.isCached(fromPosition) ? segment.file() : file;
+        final StorageFile target = window.isCached(fromPosition) ? cachedFile() : file;
         long position = StoragePages.alignDown(fromPosition);
         while (toPosition - position > COPY_LENGTH)
         {

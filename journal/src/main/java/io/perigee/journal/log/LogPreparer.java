@@ -2,13 +2,11 @@ package io.perigee.journal.log;
 
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.JournalException;
-import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
 
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -51,9 +49,11 @@ public final class LogPreparer
     /** Bytes that may be filled before they are forced, so that no force is long. */
     static final int FORCE_LENGTH = 4 * 1024 * 1024;
 
+    private final JournalContext context;
     private final StorageIo storageIo;
-    private final Path directory;
+    private final SegmentFiles files;
     private final SegmentTable segments;
+    private final SegmentMappings mappings;
     private final TailWindow window;
     private final AtomicLong usablePosition;
     private final AtomicLong appendPosition;
@@ -80,8 +80,9 @@ public final class LogPreparer
      * Create for a log that was recovered.
      *
      * @param context        of the journal.
-     * @param directory      of the segments.
-     * @param segments       mapped ones.
+     * @param files          of the segments.
+     * @param segments       that readers can find.
+     * @param mappings       of those.
      * @param ahead          files after those, in order, not mapped.
      * @param window         whose pages are touched before they are handed out for the first time.
      * @param usablePosition to publish; set to the start of the first page that may hold something else than zeros.
@@ -89,8 +90,9 @@ public final class LogPreparer
      */
     LogPreparer(
         final JournalContext context,
-        final Path directory,
+        final SegmentFiles files,
         final SegmentTable segments,
+        final SegmentMappings mappings,
         final Deque<LogSegment> ahead,
         final TailWindow window,
         final AtomicLong usablePosition,
@@ -102,8 +104,10 @@ public final class LogPreparer
         urgentLength = Math.max(URGENT_LENGTH, context.get(METADATA_RESERVE));
         isForced = context.get(IS_SYNC);
         zeros = StoragePages.allocate(sliceLength);
-        this.directory = directory;
+        this.context = context;
+        this.files = files;
         this.segments = segments;
+        this.mappings = mappings;
         this.window = window;
         this.usablePosition = usablePosition;
         this.appendPosition = appendPosition;
@@ -147,7 +151,7 @@ public final class LogPreparer
         if (null == segment)
         {
             segment = unmapped.peekFirst();
-            segment.map();
+            mappings.mapNewest(segment);
             unmapped.removeFirst();
             segments.add(segment);
         }
@@ -198,11 +202,6 @@ public final class LogPreparer
     void close()
     {
         closeFillFile();
-        for (final LogSegment segment : unmapped)
-        {
-            segment.close();
-        }
-        unmapped.clear();
     }
 
     private void measureRate(final long position, final long nowNs)
@@ -264,7 +263,7 @@ public final class LogPreparer
     private boolean reserve()
     {
         return (!isForced || isFasterThanPace) && preparedPosition == fillSegment.startPosition() &&
-            0 == fillSegment.file().lengthBytes() && storageIo.reserve(fillSegment.file().path(), segmentLength);
+            0 == fillFile.lengthBytes() && storageIo.reserve(fillSegment.path(), segmentLength);
     }
 
     private void forceFilled()
@@ -282,12 +281,12 @@ public final class LogPreparer
         {
             final LogSegment existing = existingSegment(preparedPosition);
             fillSegment = null == existing ? createSegment(preparedPosition) : existing;
-            fillFile = storageIo.openForPages(fillSegment.file().path());
+            fillFile = context.openForPages(fillSegment.path());
         }
         if (isNameOwed)
         {
             // Before a record is acknowledged that lies in it, and none can be appended when this has not returned.
-            storageIo.forceDirectory(directory);
+            storageIo.forceDirectory(files.directory());
             isNameOwed = false;
         }
     }
@@ -315,8 +314,8 @@ public final class LogPreparer
 
     private LogSegment createSegment(final long startPosition)
     {
-        final Path file = directory.resolve(PositionName.of(startPosition));
-        final LogSegment segment = new LogSegment(startPosition, segmentLength, storageIo.create(file));
+        final LogSegment segment = files.segment(startPosition);
+        storageIo.create(segment.path()).close();
         unmapped.addLast(segment);
         isNameOwed = true;
         return segment;

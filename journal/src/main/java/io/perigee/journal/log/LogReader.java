@@ -58,18 +58,19 @@ public final class LogReader implements AutoCloseable
     private static final int COPY_LENGTH = 4096;
 
     private final SegmentTable segments;
+    private final SegmentMappings mappings;
     private final TailWindow window;
     private final LogReaders readers;
     private final int segmentLength;
     private final RecordVerifier verifier = new RecordVerifier();
     private final ByteBuffer[] views = new ByteBuffer[VIEWS];
-    private final long[] viewPositions = new long[VIEWS];
+    private final SegmentMapping[] viewMappings = new SegmentMapping[VIEWS];
     private RecordDefect defect = RecordDefect.NONE;
     private long cursor;
 
     private final ByteBuffer windowView;
     private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(COPY_LENGTH));
-    private LogSegment segment;
+    private SegmentMapping mapping;
     private UnsafeBuffer buffer;
     private long segmentStart;
     private long position;
@@ -82,14 +83,15 @@ public final class LogReader implements AutoCloseable
     private long heldPosition = NOTHING_HELD;
 
     LogReader(
-        final SegmentTable segments, final TailWindow window, final LogReaders readers, final long position)
+        final SegmentTable segments, final SegmentMappings mappings, final TailWindow window, final LogReaders readers)
     {
         this.segments = segments;
+        this.mappings = mappings;
         this.window = window;
         windowView = window.newView();
         this.readers = readers;
         this.segmentLength = segments.segmentLength();
-        this.cursor = position;
+        this.cursor = segments.minPosition();
         this.segmentStart = -segmentLength;
     }
 
@@ -275,9 +277,9 @@ public final class LogReader implements AutoCloseable
     public void release()
     {
         prefetchedPage = NOTHING_HELD;
-        segmentStart = -segmentLength;
         if (NOTHING_HELD != heldPosition)
         {
+            releaseMapping();
             HELD_POSITION.setRelease(this, NOTHING_HELD);
         }
     }
@@ -401,7 +403,7 @@ public final class LogReader implements AutoCloseable
             return false;
         }
         position = newPosition;
-        buffer = segment.buffer();
+        buffer = mapping.buffer();
         offset = (int)(newPosition - segmentStart);
         return true;
     }
@@ -409,6 +411,7 @@ public final class LogReader implements AutoCloseable
     /** Go to the segment of a position and keep it mapped; false if it was removed. */
     private boolean holdSegment(final long position)
     {
+        releaseMapping();
         LogSegment wanted = segments.segmentAt(position);
         while (null != wanted)
         {
@@ -419,7 +422,7 @@ public final class LogReader implements AutoCloseable
             final LogSegment current = segments.segmentAt(position);
             if (wanted == current)
             {
-                segment = wanted;
+                mapping = mappings.retain(wanted);
                 segmentStart = wanted.startPosition();
                 return true;
             }
@@ -430,14 +433,24 @@ public final class LogReader implements AutoCloseable
         return false;
     }
 
+    private void releaseMapping()
+    {
+        segmentStart = -segmentLength;
+        if (null != mapping)
+        {
+            mapping.release();
+            mapping = null;
+        }
+    }
+
     /** A view of the current segment. It is kept, so that alternating between a few segments allocates nothing. */
     private ByteBuffer view()
     {
         final int slot = (int)(segmentStart / segmentLength) & VIEWS - 1;
-        if (null == views[slot] || viewPositions[slot] != segmentStart)
+        if (viewMappings[slot] != mapping)
         {
-            views[slot] = segment.newView();
-            viewPositions[slot] = segmentStart;
+            views[slot] = mapping.newView();
+            viewMappings[slot] = mapping;
         }
         return views[slot];
     }

@@ -46,6 +46,7 @@ final class LogRecovery
     private final JournalContext context;
     private final Path directory;
     private final SegmentTable segments;
+    private final SegmentMappings mappings;
     private final CheckpointWriter checkpoints;
     private final SegmentFiles segmentFiles;
     private final SegmentTable files;
@@ -64,16 +65,18 @@ final class LogRecovery
 
     LogRecovery(
         final JournalContext context,
-        final Path directory,
+        final SegmentFiles segmentFiles,
         final SegmentTable segments,
+        final SegmentMappings mappings,
         final CheckpointWriter checkpoints)
     {
         this.context = context;
-        this.directory = directory;
+        this.segmentFiles = segmentFiles;
         this.segments = segments;
+        this.mappings = mappings;
         this.checkpoints = checkpoints;
         segmentLength = context.get(SEGMENT_LENGTH);
-        segmentFiles = new SegmentFiles(context.storageIo(), directory, segmentLength);
+        directory = segmentFiles.directory();
         files = new SegmentTable(segmentLength);
         scanner = new LogScanner(files);
         windowRanges = new WindowRanges(files);
@@ -178,7 +181,8 @@ final class LogRecovery
         return context.get(DIRECTORY).resolve(DirectoryLayout.WINDOW_FILE);
     }
 
-    private void closeWindow()
+    /** Close the window of the last process, also after a failure. */
+    void closeWindow()
     {
         if (null != files.window())
         {
@@ -200,20 +204,6 @@ final class LogRecovery
         }
     }
 
-    /** After a failure, close opened files that are not in the table of segments. */
-    void close()
-    {
-        closeWindow();
-        for (final LogSegment segment : files.segments())
-        {
-            if (segment != segments.segmentAt(segment.startPosition()))
-            {
-                segment.close();
-            }
-        }
-        ahead.clear();
-    }
-
     private boolean isTruncating()
     {
         return Checkpoint.NO_TRUNCATION != known.truncatePosition();
@@ -224,10 +214,7 @@ final class LogRecovery
         // An unreadable slot may have been the newest, with a later start of the log.
         final boolean isMinKnown = checkpoints.isPresent() && 0 == checkpoints.damagedSlots();
         final List<Long> positions = segmentFiles.startPositions(known.minPosition(), isMinKnown);
-        for (final long position : positions)
-        {
-            files.add(segmentFiles.open(position));
-        }
+        files.init(positions.stream().map(segmentFiles::open).toList());
         minPosition = positions.isEmpty() ? known.minPosition() : positions.get(0);
     }
 
@@ -422,6 +409,7 @@ final class LogRecovery
 
     private void map()
     {
+        final List<LogSegment> kept = new ArrayList<>();
         for (final LogSegment segment : files.segments())
         {
             if (segment.startPosition() > tail.position())
@@ -432,12 +420,13 @@ final class LogRecovery
 
             if (segment.endPosition() <= tail.position() && segment.file().lengthBytes() < segmentLength)
             {
-                warnings.add(segment.file().path() + " has " + segment.file().lengthBytes() + " bytes instead of " +
+                warnings.add(segment.path() + " has " + segment.file().lengthBytes() + " bytes instead of " +
                     segmentLength + ": what is missing is lost, restore the file from a backup");
             }
-            segment.map();
-            segments.add(segment);
+            kept.add(segment);
         }
+        segments.init(kept);
+        kept.subList(Math.max(0, kept.size() - mappings.newestCount()), kept.size()).forEach(mappings::mapNewest);
     }
 
     /** Fill the last page with zeros, then write and force what may not be on the disk. */
@@ -448,7 +437,7 @@ final class LogRecovery
         if (null != last)
         {
             // The rest of the page; the preparer refills what follows before the appender may use it.
-            last.buffer().setMemory(
+            last.mapping().buffer().setMemory(
                 (int)(tail.position() - last.startPosition()), (int)(zeroEnd - tail.position()), (byte)0);
         }
 

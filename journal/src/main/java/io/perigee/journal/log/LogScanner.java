@@ -125,7 +125,8 @@ public final class LogScanner
         {
             return RecordDefect.NONE;
         }
-        final RecordDefect defect = verify(segments.file(start), offset, candidate);
+        final StorageFile segment = segments.file(start);
+        final RecordDefect defect = null == segment ? RecordDefect.UNREADABLE : verify(segment, offset, candidate);
         isInWindow = RecordDefect.NONE != defect && null != segments.window() &&
             RecordDefect.NONE == verify(segments.window(), offset, candidate);
         return isInWindow ? RecordDefect.NONE : defect;
@@ -255,8 +256,7 @@ public final class LogScanner
         final StorageFile tail = segments.window();
         final StorageFile segment = segments.file(start);
         final long first = search(isInWindow ? tail : segment, start, from, to);
-        final long second = null == tail ? NOT_FOUND :
-            search(isInWindow ? segment : tail, start, from, NOT_FOUND == first ? to : first);
+        final long second = search(isInWindow ? segment : tail, start, from, NOT_FOUND == first ? to : first);
         final long found = NOT_FOUND == second ? first : second;
         isInWindow ^= NOT_FOUND != second;
         // Its header, after other candidates.
@@ -267,7 +267,7 @@ public final class LogScanner
     {
         final int end = (int)Math.min(to - start, segments.segmentLength() - RecordLayout.HEADER_LENGTH + 1L);
         int offset = (int)(from - start);
-        while (offset < end)
+        while (null != file && offset < end)
         {
             open(file);
             final int index = load(offset, RecordLayout.HEADER_LENGTH);
@@ -306,11 +306,11 @@ public final class LogScanner
     private boolean isInSegmentBefore(final int offset)
     {
         final long before = segments.segmentOf(headerPosition - segments.segmentLength());
+        final StorageFile file = before < 0 ? null : segments.file(before);
         final ByteBuffer bytes = ByteBuffer.allocate(RecordLayout.HEADER_LENGTH);
         try
         {
-            return before >= 0 && segments.file(before).read(offset, bytes) > 0 &&
-                Arrays.equals(header.byteArray(), bytes.array());
+            return null != file && file.read(offset, bytes) > 0 && Arrays.equals(header.byteArray(), bytes.array());
         }
         catch (final JournalException ex)
         {

@@ -1,29 +1,33 @@
 package io.perigee.journal.log;
 
-import io.perigee.journal.storage.MappedRegion;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StoragePages;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * One file of the log. It is mapped as a whole for readers of records that are not in the {@link TailWindow}; flusher
- * and preparer force it through files of their own.
+ * One file of the log. It is {@link SegmentMappings mapped} as a whole for readers of records that are not in the
+ * {@link TailWindow}. Recovery, and then housekeeping, open it when they need it; flusher and preparer write and force
+ * it through files of their own.
  */
 public final class LogSegment
 {
     private final long startPosition;
     private final int lengthBytes;
-    private final StorageFile file;
-    private MappedRegion region;
+    private final Path path;
+    private final OpenFiles files;
+    private final AtomicReference<SegmentMapping> mapping = new AtomicReference<>();
     private long filledNs;
 
-    LogSegment(final long startPosition, final int lengthBytes, final StorageFile file)
+    LogSegment(final long startPosition, final int lengthBytes, final Path path, final OpenFiles files)
     {
         this.startPosition = startPosition;
         this.lengthBytes = lengthBytes;
-        this.file = file;
+        this.path = path;
+        this.files = files;
     }
 
     public long startPosition()
@@ -36,25 +40,39 @@ public final class LogSegment
         return startPosition + lengthBytes;
     }
 
+    Path path()
+    {
+        return path;
+    }
+
+    /** Housekeeping: the file for reading, until other segments are opened. */
     StorageFile file()
     {
-        return file;
+        return files.get(path);
     }
 
-    /** Map all of it. A file that is shorter grows. */
-    void map()
+    /** Housekeeping: like {@link #file()}, but null if the file was deleted from outside. */
+    StorageFile findFile()
     {
-        region = file.map(0, lengthBytes);
+        return files.find(path);
     }
 
-    public UnsafeBuffer buffer()
+    /** Housekeeping: the file for writing, until other segments are opened. */
+    StorageFile fileForWriting()
     {
-        return region.buffer();
+        return files.getForWriting(path);
     }
 
-    ByteBuffer newView()
+    /** The last mapping, which may have ended; null if there was none. */
+    SegmentMapping mapping()
     {
-        return region.newView();
+        return mapping.get();
+    }
+
+    /** Set the mapping; false if another agent was first. */
+    boolean replaceMapping(final SegmentMapping last, final SegmentMapping next)
+    {
+        return mapping.compareAndSet(last, next);
     }
 
     /**
@@ -64,6 +82,7 @@ public final class LogSegment
     void copy(final StorageFile source, final long fromPosition, final long toPosition)
     {
         final ByteBuffer page = ByteBuffer.allocate(StoragePages.PAGE_LENGTH);
+        final StorageFile file = fileForWriting();
         long position = fromPosition;
         while (position < toPosition)
         {
@@ -87,10 +106,10 @@ public final class LogSegment
 
     void close()
     {
-        if (null != region)
+        if (null != mapping())
         {
-            region.close();
+            mapping().close();
         }
-        file.close();
+        files.close(path);
     }
 }

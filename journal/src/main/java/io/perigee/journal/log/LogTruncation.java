@@ -29,9 +29,9 @@ final class LogTruncation
     {
         for (final LogSegment segment : files)
         {
-            if (segment.endPosition() > position)
+            if (segment.endPosition() > position && segment.startPosition() < endPosition)
             {
-                truncate(segment.file(), Math.max(0, position - segment.startPosition()),
+                truncate(segment.fileForWriting(), Math.max(0, position - segment.startPosition()),
                     Math.min(segment.file().lengthBytes(), endPosition - segment.startPosition()));
             }
         }

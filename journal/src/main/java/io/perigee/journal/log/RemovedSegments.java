@@ -59,7 +59,7 @@ final class RemovedSegments
     private void delete(final LogSegment segment)
     {
         segment.close();
-        storageIo.delete(segment.file().path());
+        storageIo.delete(segment.path());
         storageIo.forceDirectory(directory);
     }
 }

@@ -1,8 +1,8 @@
 package io.perigee.journal.log;
 
 import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
-import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 
 import java.nio.file.Path;
@@ -12,9 +12,9 @@ import java.util.List;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
- * Finds and opens the files of the log. Changes nothing.
+ * Finds and opens the files of the log, of which a few are open at a time. Changes nothing.
  */
-final class SegmentFiles
+final class SegmentFiles implements AutoCloseable
 {
     /** Marks of records reach no further. */
     private static final long MAX_START_POSITION = 1L << 50;
@@ -22,12 +22,19 @@ final class SegmentFiles
     private final StorageIo storageIo;
     private final Path directory;
     private final int segmentLength;
+    private final OpenFiles openFiles;
 
     SegmentFiles(final StorageIo storageIo, final Path directory, final int segmentLength)
     {
         this.storageIo = storageIo;
         this.directory = directory;
         this.segmentLength = segmentLength;
+        openFiles = new OpenFiles(storageIo, storageIo::open);
+    }
+
+    Path directory()
+    {
+        return directory;
     }
 
     /**
@@ -76,26 +83,31 @@ final class SegmentFiles
         return names;
     }
 
+    /** Any agent: the segment with this start. Touches no file. */
+    LogSegment segment(final long startPosition)
+    {
+        return new LogSegment(
+            startPosition, segmentLength, directory.resolve(PositionName.of(startPosition)), openFiles);
+    }
+
+    /** The segment with this start, if its file can be used. */
     LogSegment open(final long startPosition)
     {
-        final Path path = directory.resolve(PositionName.of(startPosition));
-        final StorageFile file = storageIo.open(path);
-        try
+        final LogSegment segment = segment(startPosition);
+        final long length = segment.file().lengthBytes();
+        if (length > segmentLength)
         {
-            final long length = file.lengthBytes();
-            if (length > segmentLength)
-            {
-                throw new JournalException(JournalException.Kind.INVALID, path + " has " + length +
-                    " bytes, which is more than " + segmentLength + ": set " + SEGMENT_LENGTH +
-                    " to what the log was written with, or restore the file");
-            }
+            throw new JournalException(JournalException.Kind.INVALID, segment.path() + " has " + length +
+                " bytes, which is more than " + segmentLength + ": set " + SEGMENT_LENGTH +
+                " to what the log was written with, or restore the file");
         }
-        catch (final RuntimeException ex)
-        {
-            file.close();
-            throw ex;
-        }
-        return new LogSegment(startPosition, segmentLength, file);
+        return segment;
+    }
+
+    @Override
+    public void close()
+    {
+        openFiles.close();
     }
 
     private long parse(final String name)

@@ -19,7 +19,7 @@ public interface SegmentSource
     /** Start of the first segment at or after a position, or {@link #NOT_FOUND}. */
     long nextSegment(long position);
 
-    /** The file of the segment with this start. */
+    /** The file of the segment with this start, open until other ones are read; null if it was deleted. */
     StorageFile file(long startPosition);
 
     /** The file of the {@link TailWindow}, which has records that are not in the segments yet; null without one. */

@@ -4,11 +4,12 @@ import io.perigee.journal.storage.StorageFile;
 import org.agrona.collections.ArrayUtil;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * The mapped segments, in order and without a gap. The preparer adds segments and housekeeping removes them; all agents
- * read the table, but only when they leave a segment.
+ * The segments, in order and without a gap. The preparer adds segments and housekeeping removes them; all agents read
+ * the table, but only when they leave a segment. Only housekeeping reads their files.
  */
 public final class SegmentTable implements SegmentSource
 {
@@ -77,7 +78,7 @@ public final class SegmentTable implements SegmentSource
     @Override
     public StorageFile file(final long startPosition)
     {
-        return segmentAt(startPosition).file();
+        return segmentAt(startPosition).findFile();
     }
 
     @Override
@@ -94,6 +95,12 @@ public final class SegmentTable implements SegmentSource
     void add(final LogSegment segment)
     {
         segments.updateAndGet((current) -> ArrayUtil.add(current, segment));
+    }
+
+    /** Set all segments at once, before any agent runs. */
+    void init(final List<LogSegment> found)
+    {
+        segments.set(found.toArray(new LogSegment[0]));
     }
 
     /**

@@ -170,8 +170,7 @@ public final class TailWindow implements AutoCloseable
         final long page = StoragePages.alignDown(startPosition);
         if (page < startPosition)
         {
-            buffer.putBytes(offset(page), segment.buffer(),
-                (int)(page - segment.startPosition()), (int)(startPosition - page));
+            segment.file().read(offset(page), newView().position(offset(page)).limit(offset(startPosition)));
         }
     }
 

@@ -15,15 +15,21 @@ import java.util.Set;
 /**
  * What the files of all consume queues share: a bound on those that are open, and which must be forced. Owned by
  * housekeeping.
+ * <p>
+ * A file is closed without a force, so the kernel may forget a failed write-back. That loses nothing: checks are
+ * computed in memory, and a block that does not match its check is rebuilt from the log.
  */
 final class ConsumeQueueStorage
 {
     /** Files that are open at once, however many queues there are. */
     static final int MAX_OPEN_FILES = 512;
+    /** They take at most this part of the files that the process may open. */
+    private static final int LIMIT_DIVISOR = 4;
 
     private final StorageIo storageIo;
     private final Path root;
     private final int fileEntries;
+    private final int capacity;
     private final LinkedHashMap<ConsumeQueueFile, StorageFile> openFiles = new LinkedHashMap<>(16, 0.75f, true);
     private final ArrayDeque<ConsumeQueueFile> changedFiles = new ArrayDeque<>();
     private final LinkedHashSet<Path> changedDirectories = new LinkedHashSet<>();
@@ -38,6 +44,12 @@ final class ConsumeQueueStorage
         this.storageIo = storageIo;
         this.root = root;
         this.fileEntries = fileEntries;
+        capacity = capacity(storageIo.openFileLimit());
+    }
+
+    static int capacity(final long openFileLimit)
+    {
+        return (int)Math.min(MAX_OPEN_FILES, openFileLimit / LIMIT_DIVISOR);
     }
 
     StorageIo storageIo()
@@ -69,7 +81,7 @@ final class ConsumeQueueStorage
         {
             opened = openOrCreate(file.path());
             openFiles.put(file, opened);
-            if (openFiles.size() > MAX_OPEN_FILES)
+            if (openFiles.size() > capacity)
             {
                 close(openFiles.keySet().iterator().next());
             }

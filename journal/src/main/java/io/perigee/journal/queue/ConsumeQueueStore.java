@@ -84,6 +84,12 @@ public final class ConsumeQueueStore implements AutoCloseable
         return new ConsumeQueueStore(context);
     }
 
+    /** Most files that a store keeps open in a process with this limit. */
+    public static int maxOpenFiles(final long openFileLimit)
+    {
+        return ConsumeQueueStorage.capacity(openFileLimit);
+    }
+
     /**
      * Find or create a queue, for any agent. Allocates: callers keep the queue.
      *

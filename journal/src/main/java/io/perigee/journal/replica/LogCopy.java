@@ -30,6 +30,7 @@ public final class LogCopy implements AutoCloseable
     /** Topic, queue, file. */
     private static final int QUEUE_DEPTH = 3;
 
+    private final JournalContext context;
     private final StorageIo storageIo;
     private final Path directory;
     private final Path segments;
@@ -43,6 +44,7 @@ public final class LogCopy implements AutoCloseable
 
     public LogCopy(final JournalContext context)
     {
+        this.context = context;
         storageIo = context.storageIo();
         directory = context.get(JournalContext.DIRECTORY);
         segments = directory.resolve(DirectoryLayout.COMMIT_LOG);
@@ -120,7 +122,7 @@ public final class LogCopy implements AutoCloseable
             final Path path = segments.resolve(PositionName.of(records.position()));
             storageIo.delete(path);
             storageIo.create(path).close();
-            file = storageIo.openForPages(path);
+            file = context.openForPages(path);
         }
 
         int done = 0;

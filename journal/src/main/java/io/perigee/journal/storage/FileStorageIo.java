@@ -282,6 +282,12 @@ public final class FileStorageIo implements StorageIo
     }
 
     @Override
+    public long openFileLimit()
+    {
+        return StorageErrors.openFileLimit();
+    }
+
+    @Override
     public long usableSpaceBytes(final Path directory)
     {
         // Asked of the file system itself: Files.getFileStore fails in containers whose mounts cannot be seen.

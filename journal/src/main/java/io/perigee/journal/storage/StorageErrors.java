@@ -8,11 +8,14 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Translates errors of the operating system into sentences for the user.
@@ -23,6 +26,8 @@ public final class StorageErrors
     private static final Path FULL_DEVICE = Path.of("/dev/full");
     /** Message of the operating system for a full device in the language of the user, or null. */
     private static final String LOCAL_FULL_TEXT = localFullText();
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final Pattern OPEN_FILES = Pattern.compile("^Max open files +(\\d{1,18}) ", Pattern.MULTILINE);
 
     private StorageErrors()
     {
@@ -86,6 +91,20 @@ public final class StorageErrors
     public static boolean isClosed(final JournalException ex)
     {
         return ex.getCause() instanceof ClosedChannelException;
+    }
+
+    /** The limit beyond which the process gets "too many open files"; {@link Long#MAX_VALUE} if unknown. */
+    static long openFileLimit()
+    {
+        try
+        {
+            final Matcher limit = OPEN_FILES.matcher(Files.readString(LIMITS));
+            return limit.find() ? Long.parseLong(limit.group(1)) : Long.MAX_VALUE;
+        }
+        catch (final IOException ignore)
+        {
+            return Long.MAX_VALUE;
+        }
     }
 
     static void closeQuietly(final Closeable closeable)

@@ -112,6 +112,12 @@ public interface StorageIo
     /** Type of the file system of a directory, which need not exist, for instance {@code ext4}. */
     String fileSystemType(Path directory);
 
+    /** Files that this process may have open at once, sockets included; {@link Long#MAX_VALUE} if unknown. */
+    default long openFileLimit()
+    {
+        return Long.MAX_VALUE;
+    }
+
     /** Bytes that this process can still write, 0 if unknown. */
     long usableSpaceBytes(Path directory);
 

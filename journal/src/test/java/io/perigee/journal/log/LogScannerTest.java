@@ -5,6 +5,7 @@ import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.journal.storage.StorageFile;
@@ -38,7 +39,8 @@ class LogScannerTest
 
         final SegmentTable segments = new SegmentTable(SEGMENT_LENGTH);
         final Path segment = LogFixture.DIRECTORY.resolve(DirectoryLayout.COMMIT_LOG).resolve(PositionName.of(0));
-        segments.add(new LogSegment(0, SEGMENT_LENGTH, counted(storageIo.open(segment))));
+        segments.add(new LogSegment(
+            0, SEGMENT_LENGTH, segment, new OpenFiles(storageIo, (path) -> counted(storageIo.open(path)))));
         segments.window(counted(storageIo.open(LogFixture.DIRECTORY.resolve(DirectoryLayout.WINDOW_FILE))));
         final LogScanner scanner = new LogScanner(segments);
         int found = 0;

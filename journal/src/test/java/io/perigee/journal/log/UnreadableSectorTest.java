@@ -4,6 +4,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.OpenFiles;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.journal.storage.StorageErrors;
@@ -133,7 +134,10 @@ class UnreadableSectorTest
                 throw interrupted;
             });
         final SegmentTable segments = new SegmentTable(SEGMENT_LENGTH);
-        segments.add(new LogSegment(0, SEGMENT_LENGTH, file));
+        final Path segment = LogFixture.DIRECTORY.resolve("segment");
+        storageIo.createDirectories(LogFixture.DIRECTORY, true);
+        storageIo.create(segment).close();
+        segments.add(new LogSegment(0, SEGMENT_LENGTH, segment, new OpenFiles(storageIo, (path) -> file)));
         assertSame(interrupted, assertThrows(JournalException.class, () -> new LogScanner(segments).verify(0)));
     }
 
