@@ -1,5 +1,6 @@
 package io.perigee.server.command.machine;
 
+import io.perigee.journal.DirectIo;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.storage.FileStorageIo;
@@ -42,13 +43,14 @@ public final class DiskChecks
         try
         {
             DataDirectory.check(directory);
-            final DataDirectoryCheck check = new DataDirectoryCheck(new JournalContext().setAll(context).conclude());
+            final JournalContext journal = new JournalContext().setAll(context).conclude();
+            final DataDirectoryCheck check = new DataDirectoryCheck(journal);
             check.checkFileSystem();
             check.checkContent();
             final Finding usable = check.warnings().isEmpty() ?
                 Finding.ok("data", directory + " is on " + storageIo.fileSystemType(directory)) :
                 Finding.warning("data", String.join("; ", check.warnings()), "name another directory with --data");
-            return List.of(usable, measure());
+            return List.of(usable, measure(journal));
         }
         catch (final CommandException | JournalException ex)
         {
@@ -56,7 +58,7 @@ public final class DiskChecks
         }
     }
 
-    static Finding force(final long medianNs, final boolean isDirect)
+    static Finding force(final long medianNs, final boolean isDirect, final boolean isDirectWanted)
     {
         final String text = String.format(
             Locale.ROOT, "%.2f ms to write and force a page, %s direct I/O", medianNs / NS_PER_MS,
@@ -65,22 +67,23 @@ public final class DiskChecks
         {
             return Finding.warning("disk", text, "use a faster disk, or acknowledge before the force: --flush async");
         }
-        return isDirect ? Finding.ok("disk", text) :
+        return isDirect || !isDirectWanted ? Finding.ok("disk", text) :
             Finding.warning("disk", text + ", so forces take longer under load", "use a directory on ext4 or xfs");
     }
 
     /** The file has no name while it is measured, so that nothing is left after a crash. */
-    private Finding measure()
+    private Finding measure(final JournalContext journal)
     {
         final Path file = DataDirectory.existing(DataDirectory.logs(directory))
             .resolve("doctor-" + ProcessHandle.current().pid());
         storageIo.create(file).close();
+        final boolean isDirectWanted = DirectIo.ON == journal.get(JournalContext.DIRECT_IO);
         final boolean isDirect;
         final StorageFile pages;
         try
         {
-            isDirect = storageIo.allowsDirectWrites(file);
-            pages = storageIo.openForPages(file);
+            isDirect = isDirectWanted && storageIo.allowsDirectWrites(file);
+            pages = journal.openForPages(file);
         }
         finally
         {
@@ -88,7 +91,7 @@ public final class DiskChecks
         }
         try (pages)
         {
-            return force(medianForceNs(pages), isDirect);
+            return force(medianForceNs(pages), isDirect, isDirectWanted);
         }
     }
 

@@ -1,18 +1,16 @@
 package io.perigee.server.command.machine;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
-import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.server.FileBudget;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,12 +29,10 @@ public final class MachineChecks
     static final int FEW_CORES = 4;
     /** Enough for a broker and ten clients. */
     static final long ENOUGH_SHARED_MEMORY = 128L * 1024 * 1024;
-    static final long ENOUGH_FILES = 4_096;
 
     private static final Path AUTOGROUP = Path.of("/proc/sys/kernel/sched_autogroup_enabled");
     private static final int SHARED_SPINNERS = 2;
     private static final int DEDICATED_SPINNERS = 8;
-    private static final int FILES_OF_A_SEGMENT = 2;
 
     private final PerigeeServerContext context;
 
@@ -59,8 +55,7 @@ public final class MachineChecks
                 driverDirectory.isEmpty() ? DriverDirectories.sharedMemory().toString() : driverDirectory)),
             socketBuffer("rmem_max", EmbeddedDriver.grantedBufferLength(buffer, true), buffer),
             socketBuffer("wmem_max", EmbeddedDriver.grantedBufferLength(buffer, false), buffer),
-            openFiles(((UnixOperatingSystemMXBean)ManagementFactory.getOperatingSystemMXBean())
-                .getMaxFileDescriptorCount()));
+            openFiles(FileBudget.ofProcess().limit()));
     }
 
     Finding cores(final int cores)
@@ -108,9 +103,16 @@ public final class MachineChecks
 
     Finding openFiles(final long limit)
     {
-        final String text = limit + " open files are enough for a log of " +
-            Sizes.text(Math.rint((double)limit / FILES_OF_A_SEGMENT * context.get(JournalContext.SEGMENT_LENGTH)));
-        return limit < ENOUGH_FILES ? Finding.warning("files", text, "raise ulimit -Hn") : Finding.ok("files", text);
+        final int sessions = context.get(BrokerContext.MAX_SESSIONS);
+        final long clients = new FileBudget(limit).clients();
+        final String fix = "raise ulimit -n to " + FileBudget.limitFor(sessions);
+        if (limit < FileBudget.MIN_LIMIT)
+        {
+            return Finding.failed("files", limit + " open files, and a broker needs " + FileBudget.MIN_LIMIT, fix);
+        }
+        final String text = (Long.MAX_VALUE == limit ? "unlimited" : limit) +
+            " open files are enough for any log and " + Math.min(clients, sessions) + " clients";
+        return clients < sessions ? Finding.warning("files", text, fix) : Finding.ok("files", text);
     }
 
     /** Threads that use a whole core each. */

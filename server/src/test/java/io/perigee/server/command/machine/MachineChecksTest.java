@@ -44,7 +44,8 @@ class MachineChecksTest
             MachineChecks.socketBuffer("rmem_max", 212_992, 2_097_152).fix());
         assertEquals(Result.OK, MachineChecks.socketBuffer("rmem_max", 2_097_152, 2_097_152).result());
 
-        assertEquals("1024 open files are enough for a log of 32 GiB", checks.openFiles(1_024).text());
+        assertEquals("1024 open files are enough for any log and 132 clients", checks.openFiles(1_024).text());
+        assertEquals(Result.FAILED, checks.openFiles(128).result());
         assertEquals(Result.WARNING, checks.openFiles(1_024).result());
         assertEquals(Result.OK, checks.openFiles(20_000).result());
 
@@ -56,9 +57,10 @@ class MachineChecksTest
     @Test
     void shouldJudgeForces()
     {
-        assertEquals(Result.OK, DiskChecks.force(Duration.ofMillis(1).toNanos(), true).result());
-        assertEquals(Result.WARNING, DiskChecks.force(Duration.ofMillis(1).toNanos(), false).result());
-        final Finding slow = DiskChecks.force(Duration.ofMillis(8).toNanos(), true);
+        assertEquals(Result.OK, DiskChecks.force(Duration.ofMillis(1).toNanos(), true, true).result());
+        assertEquals(Result.WARNING, DiskChecks.force(Duration.ofMillis(1).toNanos(), false, true).result());
+        assertEquals(Result.OK, DiskChecks.force(Duration.ofMillis(1).toNanos(), false, false).result());
+        final Finding slow = DiskChecks.force(Duration.ofMillis(8).toNanos(), true, true);
         assertEquals("8.00 ms to write and force a page, with direct I/O", slow.text());
         assertTrue(slow.fix().contains("--flush async"), slow.fix());
     }
