@@ -413,6 +413,14 @@ public interface Admin extends AutoCloseable
     AdminRequest requestSearchOffset(int topicId, int queueId, long timestampMs);
 
     /**
+     * Whether there is a session, and its broker was heard from in the last second, as far as this admin was polled.
+     */
+    default boolean isConnected()
+    {
+        return false;
+    }
+
+    /**
      * Process requests. Never waits.
      *
      * @return how much was done; 0 if nothing.

@@ -31,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -44,6 +45,7 @@ import static io.perigee.client.admin.PendingRequest.check;
 public final class BrokerAdmin implements Admin, ConnectionHandler
 {
     private static final int FRAME_LIMIT = 16;
+    private static final long CONNECTED_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientContext context;
     private final Connection connection;
@@ -329,6 +331,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public AdminRequest requestSearchOffset(final int topicId, final int queueId, final long timestampMs)
     {
         return add(() -> requests.offsetByTime(topicId, queueId, timestampMs));
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return session.hasHeardWithin(CONNECTED_SILENCE_NS);
     }
 
     @Override
