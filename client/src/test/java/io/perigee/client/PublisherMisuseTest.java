@@ -130,7 +130,7 @@ class PublisherMisuseTest
         broker.silent(true);
         final long before = fixture.clock.nanoTime();
         Thread.currentThread().interrupt();
-        assertCode(ErrorCode.BROKER_UNREACHABLE, () -> publisher.awaitConnected(Duration.ofDays(1_000_000)));
+        assertCode(ErrorCode.INTERRUPTED, () -> publisher.awaitConnected(Duration.ofDays(1_000_000)));
 
         assertTrue(Thread.interrupted());
         assertTrue(fixture.clock.nanoTime() - before < TimeUnit.SECONDS.toNanos(1));
