@@ -14,6 +14,12 @@ public interface ClientTransport extends AutoCloseable
      */
     ClientLink connect(BrokerAddress address, Lane lane);
 
+    /** Like {@link #connect}, for a publisher: a transport whose links share memory may give it a link of its own. */
+    default ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
+    {
+        return connect(address, lane);
+    }
+
     /** False if a broker is known to run on another host, so that its monotonic clock is not that of the client. */
     default boolean mayShareClock(final BrokerAddress address)
     {

@@ -1,0 +1,114 @@
+package io.perigee.transport.mux;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.FrameHandler;
+import org.agrona.DirectBuffer;
+
+/**
+ * The client's end of a branch. Its frames always pass through the backlog: a handler never runs while its thread holds
+ * the trunk, so one that blocks delays no other branch.
+ */
+final class ClientBranch extends Branch implements ClientLink
+{
+    private static final int WINDOW_LENGTH = 512 * 1024;
+
+    private final ClientTrunk trunk;
+    private final Runnable wake;
+    private volatile ErrorCode fault = ErrorCode.BROKER_UNREACHABLE;
+    private volatile String explanation = "";
+
+    ClientBranch(final ClientTrunk trunk, final TrunkWriter writer, final int branchId, final Runnable wake)
+    {
+        super(writer, branchId, WINDOW_LENGTH, false);
+        this.trunk = trunk;
+        this.wake = wake;
+    }
+
+    @Override
+    public int poll(final FrameHandler handler, final int frameLimit)
+    {
+        if (isClosed())
+        {
+            return 0;
+        }
+        final int connectSteps = trunk.poll();
+        // Read first: frames that came before the end are delivered before it.
+        final boolean hasEnded = isClosedByPeer();
+        if (backlog.needsSwap())
+        {
+            synchronized (backlog)
+            {
+                backlog.swap();
+            }
+        }
+        if (hasEnded && backlog.isEmpty())
+        {
+            close();
+        }
+        return connectSteps + deliverBacklog(handler, frameLimit);
+    }
+
+    @Override
+    public boolean hasUnread()
+    {
+        return !backlog.isEmpty();
+    }
+
+    @Override
+    public String explanation()
+    {
+        return explanation;
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        return fault;
+    }
+
+    @Override
+    void onClosed()
+    {
+        explain(ErrorCode.BROKER_UNREACHABLE, "the connection was closed");
+        trunk.remove(this);
+    }
+
+    @Override
+    void onHandlerFailure(final Throwable failure)
+    {
+        explain(ErrorCode.BROKER_UNREACHABLE, "a handler failed: " + failure);
+    }
+
+    void onFrame(final DirectBuffer buffer, final int offset, final int length)
+    {
+        synchronized (backlog)
+        {
+            backlog.add(buffer, offset, length);
+        }
+        wake.run();
+    }
+
+    /** The branch closes when its backlog is read. */
+    void end(final ErrorCode code, final String why)
+    {
+        explain(code, why);
+        onClosedByPeer();
+        wake.run();
+    }
+
+    void wake()
+    {
+        wake.run();
+    }
+
+    /** The first reason stays. */
+    void explain(final ErrorCode code, final String why)
+    {
+        if (explanation.isEmpty())
+        {
+            fault = code;
+            explanation = why;
+        }
+    }
+}

@@ -1,0 +1,286 @@
+package io.perigee.transport.mux;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.FrameHandler;
+import io.perigee.transport.Lane;
+import io.perigee.transport.Link;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import static io.perigee.transport.mux.TrunkLayout.HEADER_LENGTH;
+
+/**
+ * The client's end of a trunk. Any thread may poll it, and reads for all branches then.
+ */
+final class ClientTrunk implements FrameHandler
+{
+    static final long HELLO_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Time without an answer after which new branches get another trunk. */
+    static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Time without branches after which the trunk ends. */
+    static final long UNUSED_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int FRAME_LIMIT = 256;
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final BrokerAddress address;
+    private final Lane lane;
+    private final ClientLink link;
+    private final TrunkWriter writer;
+    private final NanoClock clock;
+    private final Runnable onRefused;
+    private final AtomicBoolean isPolled = new AtomicBoolean();
+    /** Guarded by this. */
+    private final Int2ObjectHashMap<ClientBranch> branches = new Int2ObjectHashMap<>();
+    private int lastBranchId;
+    private long lastUsedNs;
+    private long nextHelloNs;
+    private long askedNs;
+    private boolean isAnswerDue;
+    private volatile boolean isSilent;
+    private volatile boolean hasEnded;
+
+    /**
+     * @param onRefused runs if the broker has no trunks, before the branches end.
+     */
+    ClientTrunk(
+        final BrokerAddress address,
+        final Lane lane,
+        final ClientLink link,
+        final NanoClock clock,
+        final Runnable onRefused)
+    {
+        this.address = address;
+        this.lane = lane;
+        this.link = link;
+        this.writer = new TrunkWriter(link);
+        this.clock = clock;
+        this.onRefused = onRefused;
+        this.lastUsedNs = clock.nanoTime();
+        this.nextHelloNs = lastUsedNs + HELLO_INTERVAL_NS;
+        writer.sayHello();
+    }
+
+    /** Whether a new branch belongs here. */
+    boolean serves(final BrokerAddress otherAddress, final Lane otherLane)
+    {
+        return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed();
+    }
+
+    boolean hasEnded()
+    {
+        return hasEnded;
+    }
+
+    /** Returns null if the trunk takes no more branches. */
+    ClientBranch tryOpen(final Runnable wake)
+    {
+        final ClientBranch branch;
+        synchronized (this)
+        {
+            if (hasEnded || Integer.MAX_VALUE == lastBranchId)
+            {
+                return null;
+            }
+            branch = new ClientBranch(this, writer, ++lastBranchId, wake);
+            branches.put(branch.branchId(), branch);
+        }
+        branch.getInLine();
+        return branch;
+    }
+
+    synchronized void remove(final ClientBranch branch)
+    {
+        branches.remove(branch.branchId());
+        lastUsedNs = clock.nanoTime();
+    }
+
+    /**
+     * Read and write for all branches, unless another thread does.
+     *
+     * @return steps that the link has made to connect.
+     */
+    int poll()
+    {
+        if (hasEnded || isPolled.get() || !isPolled.compareAndSet(false, true))
+        {
+            return 0;
+        }
+        try
+        {
+            return hasEnded ? 0 : exchange();
+        }
+        finally
+        {
+            isPolled.setRelease(false);
+        }
+    }
+
+    /** End the trunk. No thread touches its memory after this. */
+    void close()
+    {
+        writer.flush();
+        end(ErrorCode.BROKER_UNREACHABLE, "the transport is closed");
+        final long startNs = System.nanoTime();
+        while ((isPolled.get() || !writer.tryTake()) && System.nanoTime() - startNs < CLOSE_TIMEOUT_NS)
+        {
+            Thread.yield();
+        }
+    }
+
+    @Override
+    public FrameAction onFrame(final Link from, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int type = TrunkLayout.type(buffer, offset, length);
+        if (!writer.isOpen())
+        {
+            onFirstFrame(type);
+        }
+        else if (0 == type)
+        {
+            end(ErrorCode.FRAME_INVALID, "the broker sent a frame that is not valid");
+        }
+        else if (TrunkLayout.HELLO != type)
+        {
+            onBranchFrame(type, buffer, offset, length);
+        }
+        return hasEnded ? FrameAction.BREAK : FrameAction.CONTINUE;
+    }
+
+    private int exchange()
+    {
+        final boolean wasOpen = writer.isOpen();
+        final int workCount = link.poll(this, FRAME_LIMIT);
+        writer.flush();
+        if (workCount > 0)
+        {
+            isAnswerDue = false;
+            if (isSilent)
+            {
+                isSilent = false;
+            }
+        }
+        else if (link.isClosed())
+        {
+            end(link.fault(), link.explanation());
+        }
+
+        final long nowNs = clock.nanoTime();
+        if (nowNs - nextHelloNs >= 0)
+        {
+            nextHelloNs = nowNs + HELLO_INTERVAL_NS;
+            onTick(nowNs);
+        }
+        return wasOpen ? 0 : workCount;
+    }
+
+    private void onTick(final long nowNs)
+    {
+        if (!isAnswerDue)
+        {
+            isAnswerDue = true;
+            askedNs = nowNs;
+        }
+        if (writer.isOpen())
+        {
+            writer.sayHello();
+            writer.flush();
+        }
+        // A link that does not connect ends by itself.
+        isSilent = nowNs - askedNs >= SILENCE_NS && (writer.isOpen() || link.isConnected());
+        if (isSilent)
+        {
+            // Open sessions have their own timeouts.
+            branches().stream().filter((branch) -> !branch.hasReceived()).forEach(this::abandon);
+        }
+        if (tryEndUnused(nowNs))
+        {
+            link.close();
+        }
+    }
+
+    private void abandon(final ClientBranch branch)
+    {
+        branch.explain(ErrorCode.BROKER_UNREACHABLE,
+            "the broker did not answer at " + address.host() + ":" + address.requestPort());
+        branch.close();
+        branch.wake();
+    }
+
+    private synchronized boolean tryEndUnused(final long nowNs)
+    {
+        final boolean isUnused = branches.isEmpty() && (isSilent || nowNs - lastUsedNs >= UNUSED_NS);
+        hasEnded |= isUnused;
+        return isUnused;
+    }
+
+    private void onFirstFrame(final int type)
+    {
+        if (TrunkLayout.HELLO == type)
+        {
+            writer.open();
+            branches().forEach(ClientBranch::wake);
+        }
+        else
+        {
+            onRefused.run();
+            end(ErrorCode.VERSION_UNSUPPORTED, "the broker does not share connections");
+        }
+    }
+
+    private void onBranchFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final ClientBranch branch = branch(TrunkLayout.branchId(buffer, offset));
+        if (null == branch || branch.isClosedByPeer())
+        {
+            return;
+        }
+        if (TrunkLayout.CREDIT == type)
+        {
+            branch.onCredit(TrunkLayout.limit(buffer, offset));
+        }
+        else if (TrunkLayout.CLOSE == type)
+        {
+            branch.end(ErrorCode.BROKER_UNREACHABLE, "the broker ended the connection");
+        }
+        else if (TrunkLayout.DATA == type && branch.tryReceive(length - HEADER_LENGTH))
+        {
+            branch.onFrame(buffer, offset + HEADER_LENGTH, length - HEADER_LENGTH);
+        }
+        else
+        {
+            end(ErrorCode.FRAME_INVALID, "the broker sent a frame that is not allowed");
+        }
+    }
+
+    private void end(final ErrorCode code, final String why)
+    {
+        synchronized (this)
+        {
+            hasEnded = true;
+        }
+        branches().forEach((branch) -> branch.end(code, why));
+        link.close();
+    }
+
+    private synchronized ClientBranch branch(final int branchId)
+    {
+        return branches.get(branchId);
+    }
+
+    private synchronized List<ClientBranch> branches()
+    {
+        final List<ClientBranch> copy = new ArrayList<>();
+        branches.values().forEach(copy::add);
+        return copy;
+    }
+}

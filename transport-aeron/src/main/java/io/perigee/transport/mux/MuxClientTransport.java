@@ -1,0 +1,118 @@
+package io.perigee.transport.mux;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientTransport;
+import io.perigee.transport.Lane;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Opens links as branches of one trunk for each broker and lane. Thread-safe; each link belongs to one thread at a
+ * time.
+ * <p>
+ * If a broker turns out to have no trunks, the links that wait for it end with {@link ErrorCode#VERSION_UNSUPPORTED},
+ * and further links to it are plain ones.
+ */
+public final class MuxClientTransport implements ClientTransport
+{
+    private final ClientTransport transport;
+    private final NanoClock clock;
+    /** By host and port. A restarted broker, which may be newer, has another address. */
+    private final Map<String, BrokerAddress> withoutTrunks = new ConcurrentHashMap<>();
+    private volatile ClientTrunk[] trunks = {};
+
+    /**
+     * @param transport of the trunks, which is closed with this one.
+     */
+    public MuxClientTransport(final ClientTransport transport, final NanoClock clock)
+    {
+        this.transport = transport;
+        this.clock = clock;
+    }
+
+    /** Whether a link is a branch, so that its owner is woken and need not poll while it has no unread frames. */
+    public static boolean isBranch(final ClientLink link)
+    {
+        return link instanceof ClientBranch;
+    }
+
+    @Override
+    public ClientLink connect(final BrokerAddress address, final Lane lane)
+    {
+        return connect(address, lane, () -> {});
+    }
+
+    /**
+     * Start to open a link, without waiting.
+     *
+     * @param wake is called by any thread when a branch has connected, has got a frame, or has ended.
+     */
+    public synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final Runnable wake)
+    {
+        final String name = address.host() + ":" + address.requestPort();
+        if (address.equals(withoutTrunks.get(name)))
+        {
+            return transport.connect(address, lane);
+        }
+        for (final ClientTrunk trunk : trunks)
+        {
+            final ClientBranch branch = trunk.serves(address, lane) ? trunk.tryOpen(wake) : null;
+            if (null != branch)
+            {
+                return branch;
+            }
+        }
+
+        final ClientLink link = transport.connect(address, lane);
+        if (link.isClosed())
+        {
+            return link;
+        }
+        final ClientTrunk trunk = new ClientTrunk(address, lane, link, clock, () -> withoutTrunks.put(name, address));
+        final ClientBranch branch = trunk.tryOpen(wake);
+        trunks = Stream.concat(Arrays.stream(trunks).filter((other) -> !other.hasEnded()), Stream.of(trunk))
+            .toArray(ClientTrunk[]::new);
+        return branch;
+    }
+
+    @Override
+    public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
+    {
+        return transport.connect(address, lane);
+    }
+
+    /**
+     * Read for all branches, and keep the trunks alive. Polling a branch does that for its trunk, too.
+     *
+     * @return steps that trunks have made to connect.
+     */
+    public int poll()
+    {
+        int workCount = 0;
+        for (final ClientTrunk trunk : trunks)
+        {
+            workCount += trunk.poll();
+        }
+        return workCount;
+    }
+
+    @Override
+    public boolean mayShareClock(final BrokerAddress address)
+    {
+        return transport.mayShareClock(address);
+    }
+
+    @Override
+    public synchronized void close()
+    {
+        Arrays.stream(trunks).forEach(ClientTrunk::close);
+        trunks = new ClientTrunk[0];
+        transport.close();
+    }
+}
