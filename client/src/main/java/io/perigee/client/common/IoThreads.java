@@ -118,7 +118,7 @@ final class IoThreads
             agent.moveTo(own, true);
             try
             {
-                start(agent.name(), () -> runAlone(agent, own));
+                start(agent.roleName(), () -> runAlone(agent, own));
             }
             catch (final OutOfMemoryError ex)
             {
@@ -132,7 +132,7 @@ final class IoThreads
     {
         while (!agent.isClosing() && agent.load() >= BUSY_LOAD / 2)
         {
-            own.idle(agent.doWork(System.nanoTime()));
+            own.idle(agent.doWork());
         }
         agent.moveTo(idleStrategy, false);
         ownThreadCount.decrementAndGet();
@@ -161,7 +161,9 @@ final class IoThreads
         private void round()
         {
             final long nowNs = System.nanoTime();
-            boolean hasWorked = false;
+            turn = nowNs | 1;
+            boolean hasWorked = SharedTransport.pollAll() > 0;
+            turn = 0;
             boolean isActive = false;
             boolean isExpecting = false;
             for (final SharedAgent agent : agents)

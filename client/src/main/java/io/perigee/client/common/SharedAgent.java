@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
  * be in different threads. An idle agent has a cycle every {@link #REST_NS}, when frames arrive for it, and after
  * {@link #wake()}. Not meant for applications.
  */
-public final class SharedAgent
+public final class SharedAgent implements Agent
 {
     /** Longest time between two cycles. */
     static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -56,6 +56,10 @@ public final class SharedAgent
     {
         if (null == threads && !isClosing)
         {
+            if (null != transport)
+            {
+                transport.onFrames(this::wake);
+            }
             threads = IoThreads.add(this);
         }
     }
@@ -111,11 +115,22 @@ public final class SharedAgent
         }
     }
 
+    @Override
+    public int doWork()
+    {
+        return doWork(System.nanoTime());
+    }
+
+    @Override
+    public String roleName()
+    {
+        return agent.roleName();
+    }
+
     /** Whether the thread of the idle agents must give this one a cycle now. */
     boolean isDue(final long nowNs)
     {
-        return !hasOwnThread &&
-            (isWoken || nowNs - dueNs >= 0 || null == transport || transport.needsPolling() || isExpecting());
+        return !hasOwnThread && (isWoken || nowNs - dueNs >= 0);
     }
 
     /** One cycle, unless another thread has one. */
@@ -164,11 +179,6 @@ public final class SharedAgent
         return isClosing;
     }
 
-    String name()
-    {
-        return agent.roleName();
-    }
-
     /** The agent runs in the thread that idles with this strategy from now on. */
     void moveTo(final PacedIdleStrategy newIdleStrategy, final boolean isOwnThread)
     {
@@ -189,7 +199,10 @@ public final class SharedAgent
             load++;
             alertEndNs = nowNs + ALERT_NS;
         }
-        dueNs = nowNs - alertEndNs < 0 ? nowNs : nowNs + REST_NS;
+        final boolean isAlert =
+            nowNs - alertEndNs < 0 || null == transport || transport.needsPolling() || isExpecting();
+        // All agents rest until the same time, so that their keep-alives wake the media drivers together.
+        dueNs = isAlert ? nowNs : nowNs + REST_NS - Math.floorMod(nowNs, REST_NS);
     }
 
     private void end(final Runnable release)

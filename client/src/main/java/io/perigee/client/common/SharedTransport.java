@@ -7,27 +7,44 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.mux.MuxClientTransport;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /**
- * The transport of the producers and consumers of a process, with one Aeron client for each media driver. The first of
- * them opens it, and the last one closes it.
+ * The transport of the producers and consumers of a process: one Aeron client for each media driver, and one trunk for
+ * each broker and lane. The first of them opens it, and the last one closes it.
  */
 final class SharedTransport
 {
     /** The open transports by their settings, which system properties may change; guarded by the class. */
     private static final Map<List<Object>, SharedTransport> TRANSPORTS = new HashMap<>();
+    private static volatile SharedTransport[] open = {};
 
-    private final ClientTransport transport;
+    private final MuxClientTransport transport;
     private int leaseCount;
+    /** The one client whose publishers have links of their own: usually all producers of a process are that client. */
+    private Lease bulkLease;
 
-    private SharedTransport(final ClientTransport transport)
+    private SharedTransport(final AeronClientContext context)
     {
-        this.transport = transport;
+        this.transport = new MuxClientTransport(AeronClientTransport.launch(context), context.nanoClock());
+    }
+
+    /** Read for all clients, and wake those that have got frames. Returns 0 unless a trunk is connecting. */
+    static int pollAll()
+    {
+        int workCount = 0;
+        for (final SharedTransport shared : open)
+        {
+            workCount += shared.transport.poll();
+        }
+        return workCount;
     }
 
     /**
@@ -44,21 +61,32 @@ final class SharedTransport
             context.get(AeronClientContext.UDP_MTU_LENGTH),
             context.driver().get(MediaDriverContext.DIRECTORY),
             context.driver().get(MediaDriverContext.IS_EXTERNAL));
-        final SharedTransport shared =
-            TRANSPORTS.computeIfAbsent(settings, (key) -> new SharedTransport(AeronClientTransport.launch(context)));
+        final SharedTransport shared = TRANSPORTS.computeIfAbsent(settings, (key) -> new SharedTransport(context));
+        open = TRANSPORTS.values().toArray(SharedTransport[]::new);
         shared.leaseCount++;
         return shared.new Lease();
     }
 
-    private void release()
+    private boolean tryReserveBulk(final Lease lease)
     {
         synchronized (SharedTransport.class)
         {
+            bulkLease = null == bulkLease ? lease : bulkLease;
+            return lease == bulkLease;
+        }
+    }
+
+    private void release(final Lease lease)
+    {
+        synchronized (SharedTransport.class)
+        {
+            bulkLease = lease == bulkLease ? null : bulkLease;
             if (--leaseCount > 0)
             {
                 return;
             }
             TRANSPORTS.values().remove(this);
+            open = TRANSPORTS.values().toArray(SharedTransport[]::new);
         }
         ClientThreads.runUninterruptibly("perigee-transport-close", transport::close);
     }
@@ -66,20 +94,20 @@ final class SharedTransport
     /** The transport as one client has it. Closing it ends the links of that client. */
     final class Lease implements ClientTransport
     {
-        private final List<ClientLink> links = new ArrayList<>();
+        private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
+        private volatile ClientLink[] links = {};
         private boolean isClosed;
 
         @Override
-        public synchronized ClientLink connect(final BrokerAddress address, final Lane lane)
+        public ClientLink connect(final BrokerAddress address, final Lane lane)
         {
-            final ClientLink link = transport.connect(address, lane);
-            links.removeIf(ClientLink::isClosed);
-            links.add(link);
-            if (isClosed)
-            {
-                link.close();
-            }
-            return link;
+            return add(transport.connect(address, lane, this::wake));
+        }
+
+        @Override
+        public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
+        {
+            return tryReserveBulk(this) ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
         }
 
         @Override
@@ -94,15 +122,44 @@ final class SharedTransport
             if (!isClosed)
             {
                 isClosed = true;
-                links.forEach(ClientLink::close);
-                release();
+                Arrays.stream(links).forEach(ClientLink::close);
+                release(this);
             }
         }
 
-        /** Whether the client has links whose frames do not wake it. */
+        /** Add what any thread runs when frames have arrived for the client. */
+        void onFrames(final Runnable wake)
+        {
+            wakes.add(wake);
+        }
+
+        /** Whether the client has frames that it has not read, or links that do not wake it. */
         boolean needsPolling()
         {
-            return true;
+            for (final ClientLink link : links)
+            {
+                if (!link.isClosed() && (!MuxClientTransport.isBranch(link) || link.hasUnread() || !link.isConnected()))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private void wake()
+        {
+            wakes.forEach(Runnable::run);
+        }
+
+        private synchronized ClientLink add(final ClientLink link)
+        {
+            links = Stream.concat(Arrays.stream(links).filter((other) -> !other.isClosed()), Stream.of(link))
+                .toArray(ClientLink[]::new);
+            if (isClosed)
+            {
+                link.close();
+            }
+            return link;
         }
     }
 }

@@ -49,6 +49,9 @@ public final class BrokerSession
         IDLE, LINKING, HANDSHAKE, OPEN
     }
 
+    /** Whether the owner sends messages, and should get a link of its own. */
+    boolean isBulk;
+
     private final ClientContext context;
     private final Lane lane;
     private final SessionHandshake handshake;
@@ -63,6 +66,7 @@ public final class BrokerSession
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
 
     private State state = State.IDLE;
+    private BrokerAddress address;
     private ClientLink link;
     private long sessionId;
     private long nextOutSequence;
@@ -73,6 +77,8 @@ public final class BrokerSession
     private long lastReceivedNs;
     private boolean hasSent;
     private boolean isHeld;
+    /** Of this poll. They are no work: a thread that polls on after work would never rest with many sessions. */
+    private int keepAlives;
     private int maxFrameLengthBytes;
     private ErrorCode endCode;
     private String endExplanation = "";
@@ -90,7 +96,8 @@ public final class BrokerSession
     /** Start to open a session. */
     public void connect(final BrokerAddress address, final long nowNs)
     {
-        link = context.transport().connect(address, lane);
+        this.address = address;
+        link = isBulk ? context.transport().connectForBulk(address, lane) : context.transport().connect(address, lane);
         handshake.begin();
         tracer.reset();
         tracer.sharesClock = context.transport().mayShareClock(address);
@@ -116,7 +123,8 @@ public final class BrokerSession
         final long pauseNs = nowNs - pollTimeNs;
         pollTimeNs = nowNs;
         final long before = nextInSequence;
-        int workCount = link.poll(onFrame, frameLimit);
+        keepAlives = 0;
+        int workCount = link.poll(onFrame, frameLimit) - keepAlives;
         if (null == endCode)
         {
             workCount += State.OPEN == state ? keepAlive(before, nowNs, pauseNs) : open(nowNs);
@@ -306,7 +314,11 @@ public final class BrokerSession
 
     private int open(final long nowNs)
     {
-        if (link.isClosed())
+        if (State.LINKING == state && link.isClosed() && ErrorCode.VERSION_UNSUPPORTED == link.fault())
+        {
+            connect(address, nowNs); // The broker has no shared links; the next link is a plain one.
+        }
+        else if (link.isClosed())
         {
             end(link.fault(), link.explanation());
         }
@@ -356,7 +368,6 @@ public final class BrokerSession
                 .sessionId(sessionId)
                 .sequence(nextOutSequence);
             commit();
-            return 1;
         }
 
         return 0;
@@ -412,7 +423,11 @@ public final class BrokerSession
             closeSessionDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
             end(reasonOf(closeSessionDecoder.status()), closeSessionDecoder.explanation());
         }
-        else if (KeepAliveDecoder.TEMPLATE_ID != templateId)
+        else if (KeepAliveDecoder.TEMPLATE_ID == templateId)
+        {
+            keepAlives++;
+        }
+        else
         {
             action = handler.onSessionFrame(templateId, buffer, offset);
         }
@@ -443,28 +458,11 @@ public final class BrokerSession
 
     private FrameAction onHandshakeFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        if (ConnectReplyDecoder.TEMPLATE_ID == templateId)
+        if (!handshake.onFrame(templateId, buffer, offset))
         {
-            if (handshake.onReply(buffer, offset))
-            {
-                onConnectReply();
-            }
-        }
-        else if (ErrorReplyDecoder.TEMPLATE_ID == templateId)
-        {
-            errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-            end(reasonOf(errorReplyDecoder.status()), errorReplyDecoder.explanation());
-        }
-        else
-        {
-            end(ErrorCode.FRAME_INVALID, "the broker did not answer the connect first");
+            return FrameAction.CONTINUE;
         }
 
-        return null == endCode ? FrameAction.CONTINUE : FrameAction.BREAK;
-    }
-
-    private void onConnectReply()
-    {
         if (ErrorCode.OK != handshake.refusal())
         {
             end(handshake.refusal(), handshake.explanation());
@@ -477,9 +475,11 @@ public final class BrokerSession
             maxFrameLengthBytes = link.maxFrameLengthBytes();
             state = State.OPEN;
         }
+
+        return null == endCode ? FrameAction.CONTINUE : FrameAction.BREAK;
     }
 
-    private static ErrorCode reasonOf(final int status)
+    static ErrorCode reasonOf(final int status)
     {
         final ErrorCode code = ErrorCode.of(status);
         return ErrorCode.OK == code ? ErrorCode.SHUTTING_DOWN : code;

@@ -2,10 +2,9 @@ package io.perigee.client.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
-import org.agrona.DirectBuffer;
 
 import java.util.Comparator;
 import java.util.List;
@@ -29,24 +28,6 @@ public final class Connection
     /** Connect to a master, or to a slave while that does not answer. */
     public static final int ANY_REPLICA = -1;
 
-    private static final ConnectionHandler NO_HANDLER = new ConnectionHandler()
-    {
-        @Override
-        public void onSessionOpen()
-        {
-        }
-
-        @Override
-        public void onSessionEnded(final ErrorCode code, final String explanation)
-        {
-        }
-
-        @Override
-        public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
-        {
-            return FrameAction.CONTINUE;
-        }
-    };
     private static final int WRITABLE = 2;
     private static final int MAX_DOUBLINGS = 20;
     private static final int LAST_FRAMES = 256;
@@ -99,13 +80,14 @@ public final class Connection
     {
         this(context, topic, brokerName, brokerId, ANY_REPLICA == brokerId ? Integer.MAX_VALUE : brokerId, handler,
             new BrokerSession(context, Lane.REQUEST, handler));
+        session.isBulk = handler instanceof Publisher;
     }
 
     /** Open a session of the caller, on any lane, with one replica. */
     public Connection(
         final ClientContext context, final String brokerName, final int brokerId, final BrokerSession session)
     {
-        this(context, "", brokerName, brokerId, brokerId, NO_HANDLER, session);
+        this(context, "", brokerName, brokerId, brokerId, ConnectionHandler.NONE, session);
     }
 
     private Connection(
@@ -322,8 +304,8 @@ public final class Connection
         }
         else if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
         {
-            probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, NO_HANDLER,
-                new BrokerSession(context, Lane.REQUEST, NO_HANDLER));
+            probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, ConnectionHandler.NONE,
+                new BrokerSession(context, Lane.REQUEST, ConnectionHandler.NONE));
             probe.replicas = replicas.subList(0, replicas.indexOf(broker));
         }
         handler.onSessionOpen();
@@ -422,8 +404,8 @@ public final class Connection
             {
                 final boolean isGroup = query.brokers().stream()
                     .anyMatch((other) -> 0 != other.memberId() && brokerName.equals(other.name()));
-                fail(ErrorCode.NO_BROKER,
-                    isGroup ? brokerName + " has no leader" : "none with the name " + brokerName, nowNs);
+                fail(ErrorCode.NO_BROKER, isGroup ? brokerName + " has no leader" :
+                    brokerName.isEmpty() ? "none is a master or a leader" : "none with the name " + brokerName, nowNs);
                 return;
             }
             // After failed connects one of the others.
@@ -472,7 +454,7 @@ public final class Connection
         }
         if (null == standbys && 0 != broker.memberId() && minBrokerId <= MASTER)
         {
-            standbys = new Standbys(context, broker.name(), nowNs);
+            standbys = new Standbys(context, broker.name(), session.isBulk, nowNs);
         }
         session.connect(broker.address(), nowNs);
     }

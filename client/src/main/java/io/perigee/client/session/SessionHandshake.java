@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -95,8 +96,30 @@ public final class SessionHandshake
         return true;
     }
 
-    /** Read ConnectReply. Returns false if it does not answer the Connect that was written last. */
-    boolean onReply(final DirectBuffer buffer, final int offset)
+    /** Read the broker's first frame. Returns false if it answers another Connect than the one written last. */
+    boolean onFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (ConnectReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            return onReply(buffer, offset);
+        }
+
+        if (ErrorReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            final ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+            refusal = BrokerSession.reasonOf(error.status());
+            explanation = error.explanation();
+        }
+        else
+        {
+            refusal = ErrorCode.FRAME_INVALID;
+            explanation = "the broker did not answer the connect first";
+        }
+
+        return true;
+    }
+
+    private boolean onReply(final DirectBuffer buffer, final int offset)
     {
         replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         if (replyDecoder.incarnation() != incarnation)

@@ -26,6 +26,7 @@ final class Standbys
     private final ClientContext context;
     private final NameServerQuery query;
     private final String name;
+    private final boolean isBulk;
     private int memberCount = Integer.MAX_VALUE;
     private long nextPollNs;
     private long lastQueryNs;
@@ -40,6 +41,7 @@ final class Standbys
         private Standby(final BrokerInfo member)
         {
             this.member = member;
+            session.isBulk = isBulk;
             session.handshake().standBy();
         }
 
@@ -60,10 +62,11 @@ final class Standbys
         }
     }
 
-    Standbys(final ClientContext context, final String name, final long nowNs)
+    Standbys(final ClientContext context, final String name, final boolean isBulk, final long nowNs)
     {
         this.context = context;
         this.name = name;
+        this.isBulk = isBulk;
         query = new NameServerQuery(context).withSlaves();
         nextPollNs = nowNs;
         lastQueryNs = nowNs;
