@@ -394,18 +394,9 @@ public final class Connection
                 // A NameServer that was just started may have the slaves only.
                 query.skipServer();
             }
-            if (candidates.isEmpty() && !isQueryForAll)
-            {
-                // The topic may be deleted at this broker only, which still has others.
-                query("", nowNs);
-                return;
-            }
             if (candidates.isEmpty())
             {
-                final boolean isGroup = query.brokers().stream()
-                    .anyMatch((other) -> 0 != other.memberId() && brokerName.equals(other.name()));
-                fail(ErrorCode.NO_BROKER, isGroup ? brokerName + " has no leader" :
-                    brokerName.isEmpty() ? "none is a master or a leader" : "none with the name " + brokerName, nowNs);
+                onNoCandidate(nowNs);
                 return;
             }
             // After failed connects one of the others.
@@ -413,12 +404,43 @@ public final class Connection
             replicas = candidates.stream().filter((candidate) -> broker.name().equals(candidate.name())).toList();
             connect(nowNs);
         }
-        else if (!isQueryForAll && (ErrorCode.TOPIC_NOT_FOUND == result || ErrorCode.NO_BROKER == result))
+        else if (!isQueryForAll && (ErrorCode.TOPIC_NOT_FOUND == result || ErrorCode.NO_BROKER == result ||
+            ErrorCode.ROUTE_INCOMPLETE == result))
         {
             // The NameServer may have no route to a new topic yet, but any broker describes it.
             query("", nowNs);
         }
-        else if (ErrorCode.NAMESERVER_UNREACHABLE == result && !replicas.isEmpty())
+        else
+        {
+            onNoRoute(result, nowNs);
+        }
+    }
+
+    private void onNoCandidate(final long nowNs)
+    {
+        if (!isQueryForAll)
+        {
+            // The topic may be deleted at this broker only, which still has others.
+            query("", nowNs);
+        }
+        else if (query.brokers().stream().anyMatch((other) -> 0 != other.memberId() && brokerName.equals(other.name())))
+        {
+            fail(ErrorCode.NO_BROKER, brokerName + " has no leader", nowNs);
+        }
+        else if (query.isPartial())
+        {
+            onNoRoute(ErrorCode.ROUTE_INCOMPLETE, nowNs);
+        }
+        else
+        {
+            fail(ErrorCode.NO_BROKER,
+                brokerName.isEmpty() ? "none is a master or a leader" : "none with the name " + brokerName, nowNs);
+        }
+    }
+
+    private void onNoRoute(final ErrorCode result, final long nowNs)
+    {
+        if ((ErrorCode.NAMESERVER_UNREACHABLE == result || ErrorCode.ROUTE_INCOMPLETE == result) && !replicas.isEmpty())
         {
             broker = replicas.get(failedConnects % replicas.size());
             connect(nowNs);
