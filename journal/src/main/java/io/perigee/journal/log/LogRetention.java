@@ -260,12 +260,18 @@ public final class LogRetention
         return startTimestampMs - timedTimestampMs + TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
     }
 
-    /** Store time of the first valid record after a segment; all records in the segment are older. */
+    /**
+     * Store time of the first valid record after a segment; all records in the segment are older. A time before the
+     * start of the segment is from a clock that was set back, and is passed over.
+     */
     private long timestampBehind(final LogSegment segment)
     {
+        final boolean hasStart = RecordDefect.NONE == scanner.verify(segment.startPosition()) &&
+            scanner.storeTimestampMs() <= startTimestampMs;
+        final long earliestMs = hasStart ? scanner.storeTimestampMs() : 0;
         for (long position = segment.endPosition(); position < recoveredPosition; position += segmentLength)
         {
-            if (RecordDefect.NONE == scanner.verify(position))
+            if (RecordDefect.NONE == scanner.verify(position) && scanner.storeTimestampMs() >= earliestMs)
             {
                 return Math.min(startTimestampMs, scanner.storeTimestampMs());
             }
