@@ -110,11 +110,62 @@ public final class Leadership
      */
     public boolean transfer(final int memberId, final long nowNs)
     {
+        return transfer(memberId, false, nowNs);
+    }
+
+    /** The same to the voter with the longest log among those that could accept messages. */
+    public boolean transferToFit(final long nowNs)
+    {
+        return transfer(0, true, nowNs);
+    }
+
+    /** Whether a member has reported that it could not accept messages as the leader. */
+    public boolean isUnfit(final int memberId)
+    {
+        return quorum.of(memberId).isUnfit;
+    }
+
+    /**
+     * Up to where a majority of the voters answers and has disk space for messages. Further messages would use up the
+     * space that these members reserve for offsets and terms, and then nothing could be committed.
+     *
+     * @return the largest number if no majority answers.
+     */
+    public long majorityLimit(final long nowNs)
+    {
+        long highest = -1;
+        for (int i = 0; i < log.members().all().size(); i++)
+        {
+            final long candidate = quorum.of(log.members().all().get(i).id()).limitPosition;
+            highest = candidate > highest && hasMajoritySpace(candidate, nowNs) ? candidate : highest;
+        }
+
+        return highest < 0 ? Long.MAX_VALUE : highest;
+    }
+
+    private boolean hasMajoritySpace(final long position, final long nowNs)
+    {
+        int lead = 0;
+        for (int i = 0; i < log.members().all().size(); i++)
+        {
+            final Member member = log.members().all().get(i);
+            final Quorum.Report report = quorum.of(member.id());
+            final boolean hasSpace = report.isCounted && nowNs - report.roundNs < 2 * config.timeoutNs() &&
+                report.limitPosition >= position;
+            lead += !member.isVoter() ? 0 : hasSpace ? 1 : -1;
+        }
+
+        return lead > 0;
+    }
+
+    private boolean transfer(final int memberId, final boolean mustBeFit, final long nowNs)
+    {
         successorId = 0;
         for (final Member member : log.members().all())
         {
             final int id = member.id();
             if (id != config.id() && (0 == memberId || id == memberId) && member.isVoter() && isInSync(id, nowNs) &&
+                !(mustBeFit && isUnfit(id)) &&
                 (0 == successorId || quorum.of(id).receivedPosition > quorum.of(successorId).receivedPosition))
             {
                 successorId = id;
@@ -160,7 +211,12 @@ public final class Leadership
     }
 
     /** Returns whether a further round is confirmed. */
-    boolean onBeatReply(final int memberId, final long answeredRound, final long recoveryId, final long nowNs)
+    boolean onBeatReply(
+        final int memberId,
+        final long answeredRound,
+        final long recoveryId,
+        final RaftMessage storage,
+        final long nowNs)
     {
         if (answeredRound > round || null == log.members().find(memberId))
         {
@@ -170,6 +226,8 @@ public final class Leadership
         final Quorum.Report report = quorum.of(memberId);
         report.round = Math.max(report.round, answeredRound);
         report.roundNs = nowNs;
+        report.limitPosition = storage.limitPosition;
+        report.isUnfit = storage.isUnfit;
         report.isCounted = 0 == recoveryId;
         report.recovery = report.isCounted ? null : recovery(memberId, recoveryId, nowNs);
         hasNews = true;

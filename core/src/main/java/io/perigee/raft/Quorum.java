@@ -26,6 +26,8 @@ final class Quorum
         long roundNs;
         long receivedPosition;
         long durablePosition;
+        long limitPosition = Long.MAX_VALUE;
+        boolean isUnfit;
         /** Null unless it is recovering. */
         Leadership.Recovery recovery;
     }

@@ -37,6 +37,10 @@ public final class RaftMessage
     public long round;
     /** Identifies this start of a recovering sender, otherwise 0. A heartbeat repeats it to end the recovery. */
     public long recoveryId;
+    /** Up to where the sender has disk space for messages. */
+    public long limitPosition = Long.MAX_VALUE;
+    /** Whether the sender could not accept messages as the leader. */
+    public boolean isUnfit;
 
     /** A copy that stays valid. */
     public RaftMessage copy()
@@ -48,6 +52,8 @@ public final class RaftMessage
         copy.position = position;
         copy.round = round;
         copy.recoveryId = recoveryId;
+        copy.limitPosition = limitPosition;
+        copy.isUnfit = isUnfit;
 
         return copy;
     }

@@ -23,6 +23,8 @@ public final class RaftNode
     private static final int MAX_HELD = 64;
     /** Campaigns that fail last up to this many timeouts, so that slow disks can store their votes. */
     private static final int MAX_BACKOFF = 4;
+    /** An unfit member waits this many timeouts before it campaigns, so that a fit one can win first. */
+    private static final int UNFIT_TIMEOUTS = 3;
 
     /**
      * The constants of a member.
@@ -147,6 +149,13 @@ public final class RaftNode
         }
     }
 
+    /** The state of this member's storage, which it sends with its messages; see {@link RaftMessage}. */
+    public void onStorage(final long limitPosition, final boolean isUnfit)
+    {
+        outgoing.limitPosition = limitPosition;
+        outgoing.isUnfit = isUnfit;
+    }
+
     /** A vote of {@link Effects#store} is on the disk; older ones may be left out. */
     public void onStored(final Vote stored, final long newNowNs)
     {
@@ -181,7 +190,7 @@ public final class RaftNode
             case VOTE, TRANSFER_VOTE -> onVote(senderId, message);
             case PRE_VOTE_GRANT, VOTE_GRANT -> onGrant(senderId, message.round, message.recoveryId);
             case BEAT -> onBeat(senderId, message);
-            case BEAT_REPLY -> onBeatReply(senderId, message.round, message.recoveryId);
+            case BEAT_REPLY -> onBeatReply(senderId, message.round, message.recoveryId, message);
             case TRANSFER -> onTransfer(senderId);
             default ->
             {
@@ -288,9 +297,10 @@ public final class RaftNode
         send(senderId, Type.BEAT_REPLY, beat.round, ownRecoveryId());
     }
 
-    private void onBeatReply(final int senderId, final long round, final long senderRecoveryId)
+    private void onBeatReply(
+        final int senderId, final long round, final long senderRecoveryId, final RaftMessage storage)
     {
-        if (null != leadership && leadership.onBeatReply(senderId, round, senderRecoveryId, nowNs))
+        if (null != leadership && leadership.onBeatReply(senderId, round, senderRecoveryId, storage, nowNs))
         {
             restartTimer();
         }
@@ -324,7 +334,7 @@ public final class RaftNode
                 send(members.get(i).id(), Type.BEAT, round, leadership.completedRecovery(members.get(i).id()));
             }
             endRecovery(leadership.completedRecovery(config.id()));
-            onBeatReply(config.id(), round, ownRecoveryId());
+            onBeatReply(config.id(), round, ownRecoveryId(), outgoing);
         }
         leadership.commit();
 
@@ -377,7 +387,7 @@ public final class RaftNode
         {
             case LEADER -> 2;
             case CANDIDATE -> Math.min(1 + failedCampaigns, MAX_BACKOFF);
-            default -> 1;
+            default -> outgoing.isUnfit ? UNFIT_TIMEOUTS : 1;
         };
         final long durationNs = timeouts * config.timeoutNs() + random.nextLong(config.timeoutNs() / 2);
         deadlineNs = nowNs + (RaftRole.CANDIDATE == role ? Math.min(durationNs, MAX_CAMPAIGN_NS) : durationNs);

@@ -17,6 +17,7 @@ import java.util.List;
  * @param formatVersion   of the group's records.
  * @param members         as ID=HOST:PORT, with /learner for those that do not vote, separated by commas.
  * @param elections       the last ones, the oldest first.
+ * @param obstacles       why it refuses sends, or would as the leader, as bits of {@link Obstacle}.
  */
 public record MemberState(
     int memberId,
@@ -29,7 +30,8 @@ public record MemberState(
     AckLevel level,
     int formatVersion,
     String members,
-    List<Election> elections)
+    List<Election> elections,
+    int obstacles)
 {
     /** Of a broker without a group. */
     public static final MemberState NONE =
@@ -46,6 +48,25 @@ public record MemberState(
     {
     }
 
+    /** Of a member without obstacles. */
+    @SuppressWarnings("checkstyle:ParameterNumber")
+    public MemberState(
+        final int memberId,
+        final int leaderId,
+        final long term,
+        final boolean isRecovering,
+        final long appendPosition,
+        final long durablePosition,
+        final long commitPosition,
+        final AckLevel level,
+        final int formatVersion,
+        final String members,
+        final List<Election> elections)
+    {
+        this(memberId, leaderId, term, isRecovering, appendPosition, durablePosition, commitPosition, level,
+            formatVersion, members, elections, 0);
+    }
+
     /** Read a reply up to its explanation. */
     public static MemberState decode(final MemberReplyDecoder reply)
     {
@@ -57,7 +78,7 @@ public record MemberState(
 
         return new MemberState(reply.memberId(), reply.leaderId(), reply.term(), 0 != reply.recovering(),
             reply.appendPosition(), reply.durablePosition(), reply.commitPosition(), AckLevel.of(reply.level()),
-            reply.formatVersion(), reply.members(), List.copyOf(elections));
+            reply.formatVersion(), reply.members(), List.copyOf(elections), Math.max(0, reply.obstacles()));
     }
 
     /** Write a reply up to its explanation. */
@@ -66,6 +87,7 @@ public record MemberState(
         final MemberReplyEncoder.ElectionsEncoder rows = reply.memberId(memberId).leaderId(leaderId).term(term)
             .recovering(isRecovering ? 1 : 0).appendPosition(appendPosition).durablePosition(durablePosition)
             .commitPosition(commitPosition).level(level.ordinal()).formatVersion(formatVersion)
+            .obstacles(obstacles)
             .electionsCount(elections.size());
         for (final Election election : elections)
         {

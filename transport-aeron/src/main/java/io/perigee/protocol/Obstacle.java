@@ -47,6 +47,12 @@ public enum Obstacle
         return 0 != (bits & bit(true));
     }
 
+    /** Whether it is not the wish of an operator. */
+    public boolean isFault()
+    {
+        return DRAINED != this;
+    }
+
     /** For the cell of a table. */
     public String label()
     {

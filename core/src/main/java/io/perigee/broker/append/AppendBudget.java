@@ -18,6 +18,7 @@ public final class AppendBudget
 
     private volatile boolean isExhausted;
     private volatile long messageLimit = UNLIMITED;
+    private volatile long spaceLimit = UNLIMITED;
     private volatile long preparedPosition;
 
     /**
@@ -53,6 +54,20 @@ public final class AppendBudget
         if (this.messageLimit != messageLimit)
         {
             this.messageLimit = messageLimit;
+        }
+    }
+
+    /** The same without a refusal that only keeps a share of the disk free: the limit of a follower. */
+    public long spaceLimit()
+    {
+        return spaceLimit;
+    }
+
+    public void spaceLimit(final long spaceLimit)
+    {
+        if (this.spaceLimit != spaceLimit)
+        {
+            this.spaceLimit = spaceLimit;
         }
     }
 

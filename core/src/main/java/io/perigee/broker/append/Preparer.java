@@ -66,8 +66,8 @@ public final class Preparer implements Duty
         final boolean isLimited = isFull || isQueueWaiting;
         final long prepared = log.preparedPosition();
         space.preparedPosition(prepared);
-        space.messageLimit(isRefusing.getAsBoolean() ? 0 :
-            isLimited ? prepared - metadataReserve : AppendBudget.UNLIMITED);
+        space.spaceLimit(isLimited ? Math.max(0, prepared - metadataReserve) : AppendBudget.UNLIMITED);
+        space.messageLimit(isRefusing.getAsBoolean() ? 0 : space.spaceLimit());
         space.isExhausted(isLimited && log.isHandedOut());
         return workCount;
     }

@@ -17,6 +17,9 @@ public final class RecordWriter
     /** Nothing was claimed: the disk is full. */
     public static final int STORAGE_FULL = NOT_READY - 1;
 
+    /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
+    private static final long MAX_HOLD_MS = 2_000;
+
     private final LogAppender appender;
     private final Position durable;
     private final EpochClock epochClock;
@@ -25,6 +28,7 @@ public final class RecordWriter
     private final long preparedLength;
     private long lastStoreTimestampMs;
     private long clockMs;
+    private long majorityLimit = AppendBudget.UNLIMITED;
     private long term;
     private boolean dropsMetadata;
 
@@ -71,18 +75,19 @@ public final class RecordWriter
     }
 
     /**
-     * Read the clock: records that follow bear this time, or the last one's if the clock has stepped back.
+     * Read the clock: records that follow bear this time, or the last one's if that is a little later.
      */
     public void readClock()
     {
         clockMs = epochClock.time();
-        lastStoreTimestampMs = Math.max(lastStoreTimestampMs, clockMs);
+        lastStoreTimestampMs =
+            lastStoreTimestampMs - clockMs > MAX_HOLD_MS ? clockMs : Math.max(lastStoreTimestampMs, clockMs);
     }
 
     /** Records of another leader were copied, up to a store time. */
     public void continueAfter(final long storeTimestampMs)
     {
-        lastStoreTimestampMs = Math.max(lastStoreTimestampMs, storeTimestampMs);
+        lastStoreTimestampMs = storeTimestampMs;
     }
 
     /** The last reading of the clock. Unlike the store time, it does not stand still after a step back. */
@@ -107,7 +112,7 @@ public final class RecordWriter
     public int room(final long lengthBytes, final int count)
     {
         final long end = appender.appendPosition() + lengthBytes;
-        if (end > space.messageLimit())
+        if (end > messageLimit())
         {
             return STORAGE_FULL;
         }
@@ -120,6 +125,24 @@ public final class RecordWriter
     public boolean isStorageLimited()
     {
         return AppendBudget.UNLIMITED != space.messageLimit();
+    }
+
+    /** Up to where this disk has space for the messages of a leader. */
+    public long spaceLimit()
+    {
+        return space.spaceLimit();
+    }
+
+    /** Refuse messages past a position, because a majority of the Raft group has no space for them. */
+    public void majorityLimit(final long position)
+    {
+        majorityLimit = position;
+    }
+
+    /** Whether the disks of other members limit the messages, so that those are refused or soon will be. */
+    public boolean isMajorityFull()
+    {
+        return majorityLimit < space.spaceLimit();
     }
 
     /**
@@ -169,7 +192,7 @@ public final class RecordWriter
 
         final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
             RecordType.TERM == type || RecordType.MEMBERS == type;
-        if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > space.messageLimit())
+        if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
         {
             return STORAGE_FULL;
         }
@@ -200,5 +223,10 @@ public final class RecordWriter
     {
         uncommitted.onAppended(appender.position());
         return publish();
+    }
+
+    private long messageLimit()
+    {
+        return Math.min(space.messageLimit(), majorityLimit);
     }
 }

@@ -8,6 +8,7 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Position;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -19,6 +20,7 @@ public final class LogFetcher
 {
     private final Fetch fetch;
     private final RecordCopier copier;
+    private final RecordWriter writer;
     private final LogAppender appender;
     private final ReplicaState replica;
     private final Position append;
@@ -31,6 +33,7 @@ public final class LogFetcher
     {
         this.fetch = new Fetch(ctx);
         this.copier = new RecordCopier(ctx, log, writer, (buffer, offset, position) -> {});
+        this.writer = writer;
         this.appender = writer.appender();
         this.replica = ctx.replica();
         this.append = ctx.positions().append();
@@ -46,6 +49,11 @@ public final class LogFetcher
      */
     public int doWork(final long nowNs, final long limitPosition)
     {
+        final int obstacles = Obstacle.DISK_FULL.bit(writer.isStorageLimited());
+        if (obstacles != replica.obstacles)
+        {
+            replica.obstacles = obstacles;
+        }
         if (!isFetching)
         {
             return 0;

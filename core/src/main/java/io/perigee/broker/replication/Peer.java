@@ -112,7 +112,8 @@ final class Peer
         {
             messageEncoder.wrapAndApplyHeader(session.request(), 0, headerEncoder).logId(logId).term(message.term)
                 .lastTerm(message.lastTerm).position(message.position).round(message.round)
-                .recoveryId(message.recoveryId).kind(message.type.ordinal());
+                .recoveryId(message.recoveryId).kind(message.type.ordinal())
+                .limitPosition(message.limitPosition).unfit(message.isUnfit ? 1 : 0);
             FrameChecksum.seal(session.request(), 0, PeerMessageEncoder.checksumEncodingOffset());
             if (!session.send(messageEncoder.limit()))
             {

@@ -293,6 +293,9 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             message.position = frame.position();
             message.round = frame.round();
             message.recoveryId = frame.recoveryId();
+            // Older members send neither. The checksum leaves them out: the next heartbeat corrects a wrong value.
+            message.limitPosition = frame.limitPosition() < 0 ? Long.MAX_VALUE : frame.limitPosition();
+            message.isUnfit = 1 == frame.unfit();
             node.onMessage(session.member.id(), message, nowNs());
         }
 

@@ -181,6 +181,12 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         return version;
     }
 
+    /** Report a sentence to the operator, unless it repeats a recent one. */
+    public void report(final String notice)
+    {
+        conductor.report(notice);
+    }
+
     /** The sequencer ends. */
     public void onClose()
     {

@@ -37,6 +37,7 @@ public final class LogSequencer implements Duty
     private final RetryCoordinator retries;
     private final UncommittedMetadata uncommitted;
     private final FlushGate flushGate;
+    private final ObstacleMonitor obstacles;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final LatencyTracer tracer;
@@ -72,6 +73,7 @@ public final class LogSequencer implements Duty
         this.retries = coordinator.retries();
         this.uncommitted = uncommitted;
         this.flushGate = flushGate;
+        this.obstacles = new ObstacleMonitor(ctx, stage, writer, uncommitted.committed().topics());
         this.positions = ctx.positions();
         this.replica = ctx.replica();
         this.tracer = ctx.tracer();
@@ -95,6 +97,11 @@ public final class LogSequencer implements Duty
     @Override
     public int perform(final long nowNs)
     {
+        if (obstacles.isDue(nowNs))
+        {
+            obstacles.sample(nowNs, State.LEADING == state);
+        }
+
         return switch (state)
         {
             case REPLAYING -> replay();
@@ -144,6 +151,11 @@ public final class LogSequencer implements Duty
     MetadataCoordinator coordinator()
     {
         return coordinator;
+    }
+
+    ObstacleMonitor obstacles()
+    {
+        return obstacles;
     }
 
     boolean isBetweenEvents()

@@ -53,7 +53,8 @@ final class MemberCoordinator
             log.members().version(), log.members().toString(),
             log.lastTerms(SHOWN_ELECTIONS).stream().filter((start) -> 0 != start.leaderId())
                 .map((start) -> new MemberState.Election(start.term(), start.leaderId(), start.timestampMs()))
-                .toList());
+                .toList(),
+            ctx.replica().obstacles);
 
         return true;
     }
@@ -65,6 +66,8 @@ final class MemberCoordinator
         if (ReplicaAction.TRANSFER_LEADER == event.action)
         {
             require(members.isVoter(id), "the group has no voter " + id);
+            require(!node.leadership().isUnfit(id) || node.leadership().isUnfit(ownId),
+                "member " + id + " cannot accept messages; 'cluster health' names the reason");
             return id == ownId || node.leadership().transfer(id, nowNs) || refuse(event, "member " + id);
         }
 

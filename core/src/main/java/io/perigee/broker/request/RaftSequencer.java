@@ -39,6 +39,7 @@ public final class RaftSequencer implements Duty
     private final RaftNode node;
     private final RaftLog log;
     private final LogSequencer sequencer;
+    private final HandOver handOver;
     private final RecordWriter writer;
     private final UncommittedMetadata uncommitted;
     private final BrokerPositions positions;
@@ -48,7 +49,6 @@ public final class RaftSequencer implements Duty
     private Leadership leadership;
     private long lastDurablePosition;
     private long progressNs;
-    private volatile boolean isLeaving;
 
     public RaftSequencer(
         final BrokerContext ctx,
@@ -61,6 +61,7 @@ public final class RaftSequencer implements Duty
         this.sequencer = sequencer;
         this.writer = writer;
         this.uncommitted = uncommitted;
+        handOver = new HandOver(ctx, raft, sequencer, writer);
         node = raft.node();
         log = raft.log();
         positions = ctx.positions();
@@ -73,7 +74,7 @@ public final class RaftSequencer implements Duty
     /** Hand the leadership over, whenever this member has it. Any thread. */
     public void leave()
     {
-        isLeaving = true;
+        handOver.leave();
     }
 
     @Override
@@ -92,6 +93,12 @@ public final class RaftSequencer implements Duty
         }
 
         followRole(nowNs);
+        if (sequencer.obstacles().isDue(nowNs))
+        {
+            final boolean isLeading = State.LEADING == state;
+            sequencer.obstacles().sample(nowNs, isLeading && !leadership.isTransferring());
+            handOver.onSample(isLeading ? leadership : null, nowNs);
+        }
         workCount += switch (state)
         {
             case FOLLOWING -> raft.fetch(nowNs);
@@ -194,12 +201,7 @@ public final class RaftSequencer implements Duty
 
     private int lead(final long nowNs)
     {
-        if (isLeaving && !leadership.isTransferring() && sequencer.isBetweenEvents())
-        {
-            sequencer.coordinator().offsets().appendChanged();
-            sequencer.publish();
-            leadership.transfer(0, nowNs);
-        }
+        handOver.onLead(leadership, nowNs);
         final Members members = log.members();
         final int version = raft.commonFormatVersion();
         if (version > members.version() && leadership.mayChangeMembers() && sequencer.isBetweenEvents())
