@@ -2,14 +2,19 @@ package io.perigee.broker.delay;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * The messages that wait for their time, as the committed records of the log say. One owner.
+ * <p>
+ * The time of a record is by a wall clock that may have been wrong. So the leader takes each message once to read its
+ * delay, and then {@linkplain #schedule schedules} it by its own {@link SteadyClock}.
  */
 public final class DelayedMessages
 {
@@ -18,10 +23,16 @@ public final class DelayedMessages
      * message: the one record that delivers a message also ends its delay, so no crash can come in between.
      */
     public static final long PRODUCER_ID = -1;
+    /** Result of {@link #dueMs}. */
+    public static final long UNSCHEDULED = Long.MIN_VALUE;
 
     private final TreeMap<Long, DelayedMessage> byPosition = new TreeMap<>();
-    /** Those that were not taken. */
+    /** Copies that have the steady time, by position. */
+    private final Map<Long, DelayedMessage> scheduled = new HashMap<>();
+    /** Those copies that were not taken. */
     private final TreeSet<DelayedMessage> waiting = new TreeSet<>();
+    /** Messages that are neither scheduled nor taken. */
+    private final TreeSet<DelayedMessage> unscheduled = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
     private volatile int[] countByTopic = {};
     private long lengthBytes;
@@ -81,7 +92,7 @@ public final class DelayedMessages
             countByTopic[message.topicId()]++;
         }
         sources.add(Source.of(message));
-        waiting.add(message);
+        putBack(message.position());
     }
 
     /**
@@ -98,7 +109,8 @@ public final class DelayedMessages
         }
         lengthBytes -= removed.lengthBytes();
         countByTopic[removed.topicId()]--;
-        waiting.remove(removed);
+        withdraw(removed);
+        scheduled.remove(position);
         sources.remove(Source.of(removed));
 
         return removed.sourcePosition();
@@ -113,9 +125,9 @@ public final class DelayedMessages
     }
 
     /**
-     * Take a message, to append it again. It stays in the list until that record is committed.
+     * Take a message, to schedule it or to append it again. It stays in the list until that record is committed.
      *
-     * @param timeMs       up to which messages are due.
+     * @param timeMs       steady time up to which messages are due.
      * @param keptPosition before which the log should not have to keep messages, due or not.
      * @return null if there is none.
      */
@@ -123,23 +135,51 @@ public final class DelayedMessages
     {
         for (final DelayedMessage message : byPosition.headMap(keptPosition).values())
         {
-            if (waiting.remove(message))
+            if (withdraw(message))
             {
                 return message;
             }
         }
 
-        return waiting.isEmpty() || waiting.first().timeMs() > timeMs ? null : waiting.pollFirst();
+        return waiting.isEmpty() || waiting.first().timeMs() > timeMs ? unscheduled.pollFirst() : waiting.pollFirst();
+    }
+
+    /** When a message is due by the steady clock; {@link #UNSCHEDULED} before it is scheduled. */
+    public long dueMs(final DelayedMessage message)
+    {
+        final DelayedMessage copy = scheduled.get(message.position());
+
+        return null == copy ? UNSCHEDULED : copy.timeMs();
+    }
+
+    /** Let an unscheduled message that was taken wait until a steady time. */
+    public void schedule(final DelayedMessage message, final long dueMs)
+    {
+        withdraw(message);
+        scheduled.put(message.position(), new DelayedMessage(
+            message.position(), message.lengthBytes(), dueMs, message.topicId(), message.sourcePosition()));
+        putBack(message.position());
     }
 
     /** The record that has taken the place of a message is cut off the log: the message waits again. */
     public void putBack(final long position)
     {
-        final DelayedMessage message = byPosition.get(position);
-        if (null != message)
+        if (scheduled.containsKey(position))
         {
-            waiting.add(message);
+            waiting.add(scheduled.get(position));
         }
+        else if (byPosition.containsKey(position))
+        {
+            unscheduled.add(byPosition.get(position));
+        }
+    }
+
+    /** Returns false if the message was taken already. */
+    private boolean withdraw(final DelayedMessage message)
+    {
+        final DelayedMessage copy = scheduled.get(message.position());
+
+        return null == copy ? unscheduled.remove(message) : waiting.remove(copy);
     }
 
     /**

@@ -52,6 +52,7 @@ public final class Searcher implements Duty
     private final Position durable;
     private final AtomicCounter remadeFiles;
     private final EpochClock epochClock;
+    private final TimeSearch byTime = new TimeSearch();
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private SearchRequest search;
     private boolean isLookingUp;
@@ -177,15 +178,16 @@ public final class Searcher implements Duty
         final ConsumeQueue queue = queue();
         if (null != queue)
         {
-            beginIn(queue);
+            beginIn(queue, 0);
         }
     }
 
-    private void beginIn(final ConsumeQueue queue)
+    private void beginIn(final ConsumeQueue queue, final long minOffset)
     {
-        final long first = SearchRequest.KIND_BACKLOG == search.kind ? search.position : 0;
+        final long first = Math.max(minOffset, SearchRequest.KIND_BACKLOG == search.kind ? search.position : 0);
         high = queue.maxOffset();
         low = Math.min(high, Math.max(first, queue.minOffset()));
+        byTime.begin(low, high, search.beginTimestampMs, epochClock.time());
         sampleCount = 0;
         sampledBytes = 0;
     }
@@ -260,26 +262,18 @@ public final class Searcher implements Duty
         return SearchRequest.KIND_TIME == search.kind ? isFoundByTime(queue, nowNs) : isMeasured(queue, nowNs);
     }
 
-    /** Find the first message that was stored at the time or later: store times never fall within a log. */
     private boolean isFoundByTime(final ConsumeQueue queue, final long nowNs)
     {
-        for (int i = 0; i < PROBES_PER_SLICE && low < high; i++)
+        for (int i = 0; i < PROBES_PER_SLICE && !byTime.isDone(); i++)
         {
-            final long middle = low + high >>> 1;
-            if (!read(queue, middle))
+            if (!read(queue, byTime.probeOffset()))
             {
-                return answerUnreadable(queue, middle, nowNs);
+                return answerUnreadable(queue, byTime.probeOffset(), nowNs);
             }
-            if (storeTimestampMs() >= search.beginTimestampMs)
-            {
-                high = middle;
-            }
-            else
-            {
-                low = middle + 1;
-            }
+            byTime.onProbe(storeTimestampMs());
         }
-        return low >= high && isFoundAt(queue, low, nowNs);
+
+        return byTime.isDone() && isFoundAt(queue, byTime.queueOffset(), nowNs);
     }
 
     /** Add the lengths up, or estimate them from evenly spaced messages. */
@@ -339,14 +333,13 @@ public final class Searcher implements Duty
     {
         if (queueOffset < queue.minOffset())
         {
-            beginIn(queue);
+            beginIn(queue, 0);
             return false;
         }
         if (ConsumeQueue.FOUND == readResult && !entry.isLost() && reader.isRemoved(entry.position()))
         {
             // The queue is not trimmed yet.
-            beginIn(queue);
-            low = queueOffset + 1;
+            beginIn(queue, queueOffset + 1);
             return false;
         }
         if (ConsumeQueue.NOT_READY == readResult)

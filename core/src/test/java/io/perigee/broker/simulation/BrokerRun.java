@@ -5,7 +5,6 @@ import io.perigee.broker.history.MessageContent;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.Trace;
-import io.perigee.sim.TraceKind;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -170,8 +169,6 @@ final class BrokerRun implements SeedRunner.Run
 
         if (!consumers.isEmpty())
         {
-            // Retries are due by the wall clock, which faults may have set back.
-            broker.clock().stepEpochMs(simulation.trace().count(TraceKind.CLOCK_STEP) * FaultPlan.HOUR_MS);
             awaitWithoutFaults(() -> IntStream.range(0, swarm.queueCount()).allMatch(consumed::hasConsumed),
                 "not everything was consumed");
             new DeadLetterReader(simulation, network, swarm, consumed, nextClient++);

@@ -37,11 +37,14 @@ final class SearchCheck
 
     private final BrokerSwarm swarm;
     private final List<Target> targets = new ArrayList<>();
+    private final boolean isOrdered;
     private Step step = Step.KEY;
     private long storeTimestampMs;
 
-    SearchCheck(final BrokerSwarm swarm, final History history, final RandomGenerator random)
+    /** After a step of the clock a time does not identify a place in a queue. */
+    SearchCheck(final BrokerSwarm swarm, final History history, final RandomGenerator random, final boolean isOrdered)
     {
+        this.isOrdered = isOrdered;
         this.swarm = swarm;
         for (int i = 0; i < ATTEMPTS && targets.size() < MESSAGES; i++)
         {
@@ -104,7 +107,7 @@ final class SearchCheck
         }
         else if (Step.TIME == step)
         {
-            if (answer.locations().get(0).queueOffset() > target.queueOffset)
+            if (isOrdered && answer.locations().get(0).queueOffset() > target.queueOffset)
             {
                 // Retention may have removed it since the search.
                 step = Step.MINIMUM;

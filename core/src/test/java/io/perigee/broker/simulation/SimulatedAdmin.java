@@ -76,7 +76,7 @@ final class SimulatedAdmin implements ClientProcess.Program
     /** From now on search for messages; it is known where the queues end. */
     void search()
     {
-        searches = new SearchCheck(swarm, history, random);
+        searches = new SearchCheck(swarm, history, random, 0 == simulation.trace().count(TraceKind.CLOCK_STEP));
         request = null;
         process.actor().wake();
     }

@@ -325,8 +325,9 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
     {
         final long offset = record.queueOffset();
         final long expected = nextOffsets[queue];
-        // The previous message may have been lost, replaced and removed since.
-        if (!history.mayForget(1) && record.storeTimestampMs() < storeTimestampsMs[queue])
+        // The previous message may have been lost, replaced and removed since. Store times follow a step back.
+        if (!history.mayForget(1) && record.storeTimestampMs() < storeTimestampsMs[queue] &&
+            0 == simulation.trace().count(TraceKind.CLOCK_STEP))
         {
             throw new AssertionError("offset " + offset + " of queue " + queue + " was stored at " +
                 record.storeTimestampMs() + ", before its predecessor at " + storeTimestampsMs[queue]);
