@@ -5,6 +5,7 @@ import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordView;
 import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.IdleStrategyKind;
@@ -205,8 +206,10 @@ public final class BrokerContext extends Settings<BrokerContext>
         concludeRole();
         if (!journal.isConcluded())
         {
+            final int segmentRoom = journal.get(JournalContext.SEGMENT_LENGTH) - RecordLayout.maxRecordLength(0);
             journal.set(JournalContext.BROKER_NAME, get(NAME))
-                .set(JournalContext.MAX_PAYLOAD_LENGTH, maxPayloadLength())
+                .set(JournalContext.MAX_PAYLOAD_LENGTH,
+                    Math.min(maxPayloadLength() + RecordView.MAX_ORIGIN_LENGTH, segmentRoom))
                 .set(JournalContext.IS_SYNC, FlushMode.SYNC == get(FLUSH_MODE));
         }
         // Where a payload does not fit before the end of the slab, that rest stays empty too.

@@ -5,6 +5,8 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.delay.SteadyClock;
+import io.perigee.broker.metadata.FailedMessages;
 import io.perigee.broker.metadata.Group;
 import io.perigee.broker.metadata.GroupTable;
 import io.perigee.broker.metadata.Metadata;
@@ -13,12 +15,12 @@ import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
@@ -26,6 +28,8 @@ import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.DELAY_LEVELS;
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
+import static io.perigee.broker.metadata.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
@@ -38,10 +42,7 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  */
 final class RetryCoordinator
 {
-    static final String RETRY_TOPIC_PREFIX = "%RETRY%";
-    private static final String DEAD_LETTER_TOPIC_PREFIX = "%DLQ%";
-    /** Property with the topic that the message was sent to. */
-    private static final String ORIGINAL_TOPIC = "RETRY_TOPIC";
+    static final String RETRY_TOPIC_PREFIX = FailedMessages.RETRY_TOPIC_PREFIX;
     /** Level of the first retry, counted from 1; each further retry has the next level. */
     private static final int FIRST_LEVEL = 3;
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -54,7 +55,6 @@ final class RetryCoordinator
     private static final int KEPT_SEGMENTS = 4;
     /** The same for many messages, as a multiple of their length: otherwise copies would cause further copies. */
     private static final int KEPT_COPIES = 4;
-    private static final int SCRATCH_LENGTH = 256;
     private static final long NOT_DELAYED = -1;
 
     private final RecordWriter writer;
@@ -67,14 +67,16 @@ final class RetryCoordinator
     private final DelayedMessageLoader loader;
     private final LogReader reader;
     private final Position commit;
+    private final SteadyClock steadyClock = new SteadyClock();
     private final RecordView message = new RecordView();
-    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
+    private final RetryOrigin origin;
     private final List<Long> delaysNs;
     private final int maxDelayed;
     private final int maxPayloadLength;
     private final long segmentLength;
     private DelayedMessage next;
     private long nextNs;
+    private long steadyMs;
 
     RetryCoordinator(
         final BrokerContext ctx,
@@ -97,7 +99,8 @@ final class RetryCoordinator
         this.commit = ctx.positions().commit();
         this.delaysNs = ctx.get(DELAY_LEVELS);
         this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
-        this.maxPayloadLength = ctx.maxPayloadLength();
+        this.origin = new RetryOrigin(ctx.get(BrokerContext.NAME));
+        this.maxPayloadLength = ctx.journal().get(MAX_PAYLOAD_LENGTH);
         this.segmentLength = ctx.journal().get(SEGMENT_LENGTH);
     }
 
@@ -165,17 +168,21 @@ final class RetryCoordinator
         final boolean isDead = event.delayLevel < 0 || retries >= event.maxReconsumeCount;
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
         final boolean isNew = null == topics.byName(name);
-        final int topicId = topicCoordinator.findOrCreate(name);
-        // A topic takes no more places than it leaves free, so that one group cannot stop the others.
-        if (TopicCoordinator.NO_ROOM == topicId || delayed.count(topicId) >= maxDelayed - delayed.count())
+        final int topicId = topicCoordinator.findOrCreate(event, name);
+        if (TopicCoordinator.NO_ROOM == topicId)
         {
-            event.status = ErrorCode.LIMIT_REACHED.status();
+            return true;
+        }
+        // A topic takes no more places than it leaves free, so that one group cannot stop the others.
+        if (topicId > 0 && delayed.count(topicId) >= maxDelayed - delayed.count())
+        {
+            event.refuse(Limit.DELAYED_MESSAGES, maxDelayed);
             return true;
         }
 
         final long delayMs = isDead ? 0 : delayMs(0 == event.delayLevel ? FIRST_LEVEL + retries : event.delayLevel);
-        final long end = topicId < 0 ? topicId : copy(RecordType.DELAYED, topicId, writer.clockMs() + delayMs,
-            retries + 1, NOT_DELAYED, putOriginalTopic(topics.byId(event.topicId)));
+        final long end = topicId < 0 ? topicId : copy(RecordType.DELAYED, topicId, writer.storeTimestampMs() + delayMs,
+            retries + 1, NOT_DELAYED, encodeOrigin(topics.byId(event.topicId).name()));
         if (end < 0)
         {
             return MetadataCoordinator.refuse(event, end);
@@ -191,20 +198,14 @@ final class RetryCoordinator
         return TimeUnit.NANOSECONDS.toMillis(delaysNs.get(Math.min(level, delaysNs.size()) - 1));
     }
 
-    /** Write the property that is added at the first retry, unless the message has no room for it; its length. */
-    private int putOriginalTopic(final Topic topic)
+    /** The length of the origin, or 0 if a record cannot have it: only extreme settings allow such a message. */
+    private int encodeOrigin(final String topic)
     {
-        final int propertiesLength = message.propertiesLength();
-        // A forwarded message may have the property of an earlier topic; the later one counts.
-        if (topic.name().startsWith(RETRY_TOPIC_PREFIX))
-        {
-            return 0;
-        }
-        final int length = PropertiesCodec.append(scratch, 0, 0, ORIGINAL_TOPIC, topic.name());
-        final int payloadLength = message.keysLength() + propertiesLength + message.bodyLength() + length;
+        final int length = origin.encode(message, reader.position(), topic, topic.startsWith(RETRY_TOPIC_PREFIX));
+        final int propertiesLength = message.propertiesLength() - message.originLength() + length;
+        final int payloadLength = message.keysLength() + propertiesLength + message.bodyLength();
 
-        return propertiesLength + length <= PropertiesCodec.MAX_LENGTH && payloadLength <= maxPayloadLength ?
-            length : 0;
+        return propertiesLength <= RecordLayout.U16_MAX && payloadLength <= maxPayloadLength ? length : 0;
     }
 
     boolean isDue(final long nowNs)
@@ -225,6 +226,7 @@ final class RetryCoordinator
             return 0;
         }
         nextNs = nowNs + INTERVAL_NS;
+        steadyMs = steadyClock.timeMs(writer.clockMs(), nowNs);
         requestDue();
 
         int count = 0;
@@ -248,7 +250,7 @@ final class RetryCoordinator
         boolean hasMore = true;
         while (hasMore && loader.hasRoom())
         {
-            final DelayedMessage due = delayed.take(writer.clockMs(), keptPosition);
+            final DelayedMessage due = delayed.take(steadyMs, keptPosition);
             hasMore = null != due;
             if (hasMore)
             {
@@ -257,7 +259,7 @@ final class RetryCoordinator
         }
     }
 
-    /** Append a message to its queue, or let it wait at the end of the log; false to try again later. */
+    /** Append a message to its queue, schedule it, or move it to the end of the log; false to try again later. */
     private boolean isAppended(final DelayedMessage due)
     {
         if (!delayed.contains(due))
@@ -269,10 +271,16 @@ final class RetryCoordinator
         {
             return drop(due) > 0;
         }
-        if (due.timeMs() > writer.clockMs())
+        final long dueMs = delayed.dueMs(due);
+        if (DelayedMessages.UNSCHEDULED == dueMs && remainingMs() > 0)
         {
-            return copy(
-                RecordType.DELAYED, due.topicId(), due.timeMs(), message.reconsumeCount(), due.position(), 0) > 0;
+            delayed.schedule(due, steadyMs + remainingMs());
+            return true;
+        }
+        if (dueMs > steadyMs)
+        {
+            return copy(RecordType.DELAYED, due.topicId(), writer.storeTimestampMs() + dueMs - steadyMs,
+                message.reconsumeCount(), due.position(), 0) > 0;
         }
 
         final TopicQueue queue = topics.byId(due.topicId()).queue(0);
@@ -283,12 +291,23 @@ final class RetryCoordinator
         return isStored;
     }
 
+    /** Of the delayed message that was read last: the time until it is due by the wall clock, at most its delay. */
+    private long remainingMs()
+    {
+        final long timeMs = message.queueOffset();
+        // Version 0.2 counts the delay from its clock, also while its store times stand still far ahead of that.
+        final long delayMs = timeMs < message.storeTimestampMs() ?
+            delayMs(delaysNs.size()) : timeMs - message.storeTimestampMs();
+
+        return Math.min(timeMs - writer.clockMs(), delayMs);
+    }
+
     /**
      * Append a copy of the message that was read last.
      *
      * @param queueOffset     of the copy; the time of a delayed one.
      * @param delayedPosition of the delayed message that the copy replaces, or {@link #NOT_DELAYED}.
-     * @param addedLength     of the properties in the scratch buffer, which the copy gets too.
+     * @param addedLength     of the encoded origin, which replaces that of the message; 0 to keep that.
      * @return end of the record, or why there is none, as of {@link RecordWriter}.
      */
     private long copy(
@@ -299,7 +318,8 @@ final class RetryCoordinator
         final long delayedPosition,
         final int addedLength)
     {
-        final int attributesLength = message.keysLength() + message.propertiesLength();
+        final int keptLength = message.propertiesLength() - (0 == addedLength ? 0 : message.originLength());
+        final int attributesLength = message.keysLength() + keptLength;
         final int bodyLength = message.bodyLength();
         final int payloadLength = attributesLength + addedLength + bodyLength;
         // A delayed message keeps segments from being deleted, so it may use the reserve of a full disk.
@@ -316,13 +336,13 @@ final class RetryCoordinator
             .queueOffset(queueOffset)
             .storeTimestampAndQueue(writer.storeTimestampMs(), 0)
             .tagHashAndUserFlag(message.tagHash(), message.userFlag())
-            .bornDelayAndLengths(0, message.keysLength(), message.propertiesLength() + addedLength)
-            .extension(isDelayed ? DelayedMessages.PRODUCER_ID : 0, isDelayed ? delayedPosition : reader.position(), 0,
-                reconsumeCount, message.bornTimestampMs());
+            .bornDelayAndLengths(0, message.keysLength(), keptLength + addedLength)
+            .extension(isDelayed ? DelayedMessages.PRODUCER_ID : 0, isDelayed ? delayedPosition : reader.position(),
+                0 == addedLength ? message.originLength() : addedLength, reconsumeCount, message.bornTimestampMs());
         final int payload = record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
         final UnsafeBuffer target = log.buffer();
         target.putBytes(payload, message.buffer(), message.keysOffset(), attributesLength);
-        target.putBytes(payload + attributesLength, scratch, 0, addedLength);
+        target.putBytes(payload + attributesLength, origin.buffer(), 0, addedLength);
         final long bodyPosition = reader.position() + message.bodyOffset() - message.offset();
         if (bodyLength > 0 && !reader.copy(bodyPosition, bodyLength, target, payload + attributesLength + addedLength))
         {

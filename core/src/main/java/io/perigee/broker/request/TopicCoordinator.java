@@ -11,6 +11,7 @@ import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.Permission;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -32,7 +33,7 @@ final class TopicCoordinator
 {
     /** A number that a change leaves as it is. */
     private static final int UNCHANGED = 0;
-    /** Result of {@link #findOrCreate(String)}: the broker has as many topics or queues as it may have. */
+    /** Result of {@link #findOrCreate}: the broker has as many topics or queues as it may have. */
     static final int NO_ROOM = 0;
     private static final int SCRATCH_LENGTH = 1024;
 
@@ -101,9 +102,10 @@ final class TopicCoordinator
     /**
      * Find a topic of the broker's own, or create it with one queue.
      *
+     * @param event that is refused at a limit.
      * @return its id, {@link #NO_ROOM}, or why its record was not appended, as of {@link RecordWriter}.
      */
-    int findOrCreate(final String name)
+    int findOrCreate(final BrokerEvent event, final String name)
     {
         if (uncommitted.isChanging())
         {
@@ -116,7 +118,7 @@ final class TopicCoordinator
         }
         if (null == uncommitted.topic(name))
         {
-            if (uncommitted.topicCount() >= ctx.get(MAX_TOPICS) || !hasRoomFor(1))
+            if (!hasRoomForTopic(event, 1))
             {
                 return NO_ROOM;
             }
@@ -144,13 +146,12 @@ final class TopicCoordinator
         }
         else if (!isQueueCount(queueCount))
         {
-            event.status = ErrorCode.QUEUE_COUNT_INVALID.status();
+            event.refuse(Limit.QUEUES_PER_TOPIC, ctx.get(MAX_QUEUES_PER_TOPIC));
         }
         else if (0 == find(event))
         {
-            if (uncommitted.topicCount() >= ctx.get(MAX_TOPICS) || !hasRoomFor(queueCount))
+            if (!hasRoomForTopic(event, queueCount))
             {
-                event.status = ErrorCode.LIMIT_REACHED.status();
                 return true;
             }
             final long end = append(event.name, queueCount);
@@ -196,16 +197,19 @@ final class TopicCoordinator
         final int permission = event.permission < 0 ? topic.permission() : event.permission;
         if (!isQueueCount(readQueueCount) || !isQueueCount(writeQueueCount))
         {
-            event.status = ErrorCode.QUEUE_COUNT_INVALID.status();
+            event.refuse(Limit.QUEUES_PER_TOPIC, ctx.get(MAX_QUEUES_PER_TOPIC));
         }
         else if (!Permission.isValid(permission))
         {
             event.status = ErrorCode.REQUEST_INVALID.status();
         }
-        else if (!hasRoomFor(Math.max(readQueueCount, writeQueueCount) - topic.storedQueueCount()) ||
-            !hasRoomForOffsets(topic, Math.max(readQueueCount, writeQueueCount) - topic.queueCount()))
+        else if (!hasRoomFor(Math.max(readQueueCount, writeQueueCount) - topic.storedQueueCount()))
         {
-            event.status = ErrorCode.LIMIT_REACHED.status();
+            event.refuse(Limit.QUEUES, ctx.get(MAX_QUEUES));
+        }
+        else if (!hasRoomForOffsets(topic, Math.max(readQueueCount, writeQueueCount) - topic.queueCount()))
+        {
+            event.refuse(Limit.OFFSETS, ctx.get(MAX_OFFSETS));
         }
         else if (readQueueCount != topic.readQueueCount() || writeQueueCount != topic.writeQueueCount() ||
             permission != topic.permission())
@@ -309,6 +313,21 @@ final class TopicCoordinator
     private boolean isQueueCount(final int queueCount)
     {
         return queueCount > 0 && queueCount <= ctx.get(MAX_QUEUES_PER_TOPIC);
+    }
+
+    /** Enters the limit in the event if there is no room. */
+    private boolean hasRoomForTopic(final BrokerEvent event, final int queueCount)
+    {
+        if (uncommitted.topicCount() >= ctx.get(MAX_TOPICS))
+        {
+            event.refuse(Limit.TOPICS, ctx.get(MAX_TOPICS));
+        }
+        else if (!hasRoomFor(queueCount))
+        {
+            event.refuse(Limit.QUEUES, ctx.get(MAX_QUEUES));
+        }
+
+        return Limit.NONE == event.limit;
     }
 
     private boolean hasRoomFor(final int queueCount)

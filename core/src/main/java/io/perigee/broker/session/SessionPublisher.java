@@ -74,7 +74,8 @@ public final class SessionPublisher
             .leaderId(ctx.replica().leaderId)
             .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
             .brokerName(ctx.get(NAME))
-            .explanation(ErrorCode.OK == status ? "" : status.sentence());
+            .explanation(ErrorCode.OK == status ? "" : status.sentence() + (ErrorCode.TOO_MANY_SESSIONS != status ?
+                "" : ": it allows " + ctx.get(MAX_SESSIONS) + " (" + MAX_SESSIONS + ")"));
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())
         {
             return false;

@@ -1,6 +1,7 @@
 package io.perigee.broker.config;
 
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordView;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
@@ -74,7 +75,8 @@ class BrokerContextTest
     void shouldConcludeOnceWithSettingsThatFitEachOther()
     {
         final BrokerContext ctx = valid().conclude();
-        assertEquals(ctx.maxPayloadLength(), ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
+        assertEquals(ctx.maxPayloadLength() + RecordView.MAX_ORIGIN_LENGTH,
+            ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
         assertThrows(IllegalStateException.class, ctx::conclude);
     }
 

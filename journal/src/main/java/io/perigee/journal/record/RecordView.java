@@ -4,6 +4,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -17,6 +18,8 @@ public final class RecordView
 {
     /** Result of a check that failed. */
     public static final int INVALID = -1;
+    /** Most bytes by which the origin of a retry exceeds the limits for attributes. */
+    public static final int MAX_ORIGIN_LENGTH = 512;
 
     private DirectBuffer buffer;
     private int offset;
@@ -244,6 +247,32 @@ public final class RecordView
     }
 
     /**
+     * Length of the origin of a retry or dead letter: the last part of its properties, with {@code RETRY_TOPIC} and
+     * {@code ORIGIN_MESSAGE_ID}. It can be read whatever the producer has written before it. The broker's copies are
+     * delayed records or have the producer id -1, and have this length in place of an epoch.
+     *
+     * @return 0 for other messages.
+     */
+    public int originLength()
+    {
+        final boolean isCopy = -1 == producerId() || RecordType.DELAYED == type();
+
+        return isCopy ? Math.max(0, Math.min(producerEpoch(), propertiesLength())) : 0;
+    }
+
+    /**
+     * Read all properties. Those of a producer that has not used the {@link PropertiesCodec} are left out.
+     *
+     * @param properties to put them into.
+     */
+    public void properties(final Map<String, String> properties)
+    {
+        final int ownLength = propertiesLength() - originLength();
+        decode(propertiesOffset(), ownLength, properties);
+        decode(propertiesOffset() + ownLength, originLength(), properties);
+    }
+
+    /**
      * Value of a property, which is a header of the message.
      *
      * @return null if there is none.
@@ -264,7 +293,11 @@ public final class RecordView
      */
     public boolean property(final byte[] name, final DirectBuffer value)
     {
-        final int valueOffset = PropertiesCodec.find(buffer, propertiesOffset(), propertiesLength(), name);
+        final int originLength = originLength();
+        final int ownLength = propertiesLength() - originLength;
+        final int inOrigin = PropertiesCodec.find(buffer, propertiesOffset() + ownLength, originLength, name);
+        final int valueOffset = PropertiesCodec.NOT_FOUND != inOrigin ?
+            inOrigin : PropertiesCodec.find(buffer, propertiesOffset(), ownLength, name);
         if (PropertiesCodec.NOT_FOUND != valueOffset)
         {
             value.wrap(buffer, valueOffset, PropertiesCodec.valueLength(buffer, valueOffset));
@@ -282,5 +315,13 @@ public final class RecordView
     {
         return null == buffer ? "RecordView{}" : "RecordView{topicId=" + topicId() + ", queueId=" + queueId() +
             ", queueOffset=" + queueOffset() + ", position=" + position() + ", bodyLength=" + bodyLength() + "}";
+    }
+
+    private void decode(final int start, final int length, final Map<String, String> properties)
+    {
+        if (PropertiesCodec.isValid(buffer, start, length))
+        {
+            PropertiesCodec.decode(buffer, start, length, properties);
+        }
     }
 }

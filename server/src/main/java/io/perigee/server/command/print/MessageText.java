@@ -2,7 +2,6 @@ package io.perigee.server.command.print;
 
 import io.perigee.common.compression.BodyCompression;
 import io.perigee.common.message.MessageConst;
-import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.DirectBuffer;
@@ -114,11 +113,7 @@ public final class MessageText
     static Map<String, String> properties(final RecordView message)
     {
         final Map<String, String> properties = new TreeMap<>();
-        if (PropertiesCodec.isValid(message.buffer(), message.propertiesOffset(), message.propertiesLength()))
-        {
-            PropertiesCodec.decode(
-                message.buffer(), message.propertiesOffset(), message.propertiesLength(), properties);
-        }
+        message.properties(properties);
         return properties;
     }
 
