@@ -4,12 +4,14 @@ import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
+import io.perigee.broker.config.ReplicaState;
 import io.perigee.client.NameServerAddresses;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Obstacle;
 import io.perigee.server.metrics.BrokerMetrics;
 import io.perigee.server.metrics.CounterMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
@@ -20,6 +22,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
@@ -68,6 +71,7 @@ public final class PerigeeServer implements AutoCloseable
     private final ServerLog log;
     private AeronServerTransport transport;
     private Broker broker;
+    private ReplicaState replica;
     private RegistrationAgent registration;
     private HttpEndpoint http;
     private volatile CommandException fault;
@@ -110,7 +114,7 @@ public final class PerigeeServer implements AutoCloseable
     /** The NameServers that clients can ask, as HOST:PORT, separated by commas. */
     public String nameServer()
     {
-        return context.hasNameServer() ? reachableHost() + ":" + context.get(PORT) : context.get(NAMESERVERS);
+        return context.hasNameServer() ? HostPort.text(reachableHost(), context.get(PORT)) : context.get(NAMESERVERS);
     }
 
     public BrokerAddress address()
@@ -227,6 +231,7 @@ public final class PerigeeServer implements AutoCloseable
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
+        replica = brokerContext.replica();
 
         // Only now does the broker hold the lock of the directory. The log is closed last.
         launched.add(0, log.open(context.get(JournalContext.DIRECTORY), "perigee " + BuildVersion.current() + " pid " +
@@ -268,9 +273,23 @@ public final class PerigeeServer implements AutoCloseable
     /** Why clients cannot use this server now; null if they can. */
     private String problem()
     {
-        return null != fault ? fault.getMessage() :
-            isMember() && 0 == broker.leaderId() ? "the Raft group has no leader that this member can reach" :
-            isReady() ? null : "the broker is reading its log";
+        if (null != fault)
+        {
+            return fault.getMessage();
+        }
+
+        final List<String> problems = new ArrayList<>();
+        if (isMember() && 0 == broker.leaderId())
+        {
+            problems.add("the Raft group has no leader that this member can reach");
+        }
+        else if (!isReady())
+        {
+            problems.add("the broker is reading its log");
+        }
+        Obstacle.of(replica.obstacles).forEach((obstacle) -> problems.add(obstacle.sentence()));
+
+        return problems.isEmpty() ? null : String.join("\n", problems);
     }
 
     /** A leader that is stopped spares its group the election timeout. */
@@ -391,7 +410,7 @@ public final class PerigeeServer implements AutoCloseable
 
     private static String hostAndPort(final InetSocketAddress address)
     {
-        return address.getHostString() + ':' + address.getPort();
+        return HostPort.text(address.getHostString(), address.getPort());
     }
 
     /** Replaces a wildcard by an address that can be reached. */

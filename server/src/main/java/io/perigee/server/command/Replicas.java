@@ -7,6 +7,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.command.admin.BrokerAdmins;
@@ -23,6 +24,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -42,6 +45,8 @@ final class Replicas
 
     private final PerigeeClient perigee;
     private final List<BrokerInfo> registered;
+    /** Of replicas that count as silent, because they have no session left for a query. */
+    private final Set<String> refusals = new TreeSet<>();
 
     Replicas(final PerigeeClient perigee)
     {
@@ -69,7 +74,8 @@ final class Replicas
     /** Query the Raft groups with some names. */
     Map<String, RaftGroup> groups(final Predicate<String> names)
     {
-        return RaftGroup.query(perigee, registered.stream().filter((replica) -> names.test(replica.name())).toList());
+        return RaftGroup.query(
+            perigee, registered.stream().filter((replica) -> names.test(replica.name())).toList(), this::noteRefusal);
     }
 
     /** Query a Raft group that must have a leader. */
@@ -89,14 +95,25 @@ final class Replicas
         return group;
     }
 
-    /** One line for each replica that is silent or not in sync. */
+    /** One line for each replica that is silent or not in sync, and for each reason for which sends are refused. */
     List<String> faults()
     {
         final Map<String, RaftGroup> groups = groups((name) -> true);
         final List<String> faults = new ArrayList<>();
-        groups.values().forEach((group) -> faults.addAll(group.faults()));
-        registered.stream().map(BrokerInfo::name).distinct().filter((name) -> !groups.containsKey(name))
-            .forEach((name) -> faults.addAll(ClusterTable.faults(describe(name))));
+        for (final String name : registered.stream().map(BrokerInfo::name).distinct().toList())
+        {
+            final RaftGroup group = groups.get(name);
+            final Map<BrokerInfo, Admin.Replica> states = null == group ? describe(name) : Map.of();
+            faults.addAll(null == group ? ClusterTable.faults(states) : group.faults());
+            final boolean isDrained = null == group ?
+                states.values().stream().anyMatch((own) -> null != own && own.obstacles().contains(Obstacle.DRAINED)) :
+                null != group.leader() && Obstacle.DRAINED.isIn(group.leader().obstacles());
+            if (isDrained)
+            {
+                faults.add(name + ": " + Obstacle.DRAINED.sentence());
+            }
+        }
+        faults.addAll(refusals);
 
         return faults;
     }
@@ -180,10 +197,19 @@ final class Replicas
         {
             return admin.describeReplica();
         }
-        catch (final PerigeeException ignore)
+        catch (final PerigeeException ex)
         {
-            // It is away, or of a version without slaves.
+            // Otherwise it is away, or of a version without slaves.
+            noteRefusal(replica, ex);
             return null;
+        }
+    }
+
+    private void noteRefusal(final BrokerInfo replica, final PerigeeException ex)
+    {
+        if (ErrorCode.TOO_MANY_SESSIONS == ex.code())
+        {
+            refusals.add(replica.name() + " at " + address(replica) + ": " + ex.getMessage());
         }
     }
 

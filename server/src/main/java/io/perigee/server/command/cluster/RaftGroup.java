@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.MemberState;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
@@ -15,8 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The members of one Raft group, as they answer now. */
 public final class RaftGroup
@@ -49,12 +52,15 @@ public final class RaftGroup
             new Member(member.memberId(), member.address().host(), member.address().requestPort(), true)).toList();
     }
 
-    /** Query the groups among the replicas of a route, by name. */
-    public static Map<String, RaftGroup> query(final PerigeeClient perigee, final List<BrokerInfo> replicas)
+    /** Query the groups among the replicas of a route, by name. The handler gets the reason of each silence. */
+    public static Map<String, RaftGroup> query(
+        final PerigeeClient perigee,
+        final List<BrokerInfo> replicas,
+        final BiConsumer<BrokerInfo, PerigeeException> onFailure)
     {
         return replicas.stream().filter((replica) -> 0 != replica.memberId()).collect(Collectors.groupingBy(
             BrokerInfo::name, TreeMap::new, Collectors.collectingAndThen(Collectors.toList(),
-                (members) -> new RaftGroup(members, (member, timeout) -> query(perigee, member, timeout)))));
+                (members) -> new RaftGroup(members, (member, timeout) -> query(perigee, member, timeout, onFailure)))));
     }
 
     public String name()
@@ -84,6 +90,12 @@ public final class RaftGroup
         return null == best ? List.of() : best.elections();
     }
 
+    /** Why a member refuses sends, or would as the leader. */
+    public List<Obstacle> obstacles(final int memberId)
+    {
+        return states.containsKey(memberId) ? Obstacle.of(states.get(memberId).obstacles()) : List.of();
+    }
+
     /** What is wrong with a member; null if it leads, or follows and has all that was committed before the query. */
     public String fault(final int memberId)
     {
@@ -102,28 +114,36 @@ public final class RaftGroup
         return state.isRecovering() ? "recovering" : position < best.commitPosition() ? "behind" : null;
     }
 
-    /** The faults of all members; empty if the group is healthy. */
+    /** The faults of all members; empty if the group is healthy. A drain is no fault. */
     public List<String> faults()
     {
-        return members.stream().filter((member) -> null != fault(member.id()))
-            .map((member) -> name + " member " + member + ": " + fault(member.id())).toList();
+        return members.stream().flatMap((member) -> Stream.concat(
+            Stream.ofNullable(fault(member.id())),
+            obstacles(member.id()).stream().filter(Obstacle::isFault).map(Obstacle::sentence))
+            .map((fault) -> name + " member " + member + ": " + fault)).toList();
     }
 
-    /** A voter without a fault that could take over; 0 if there is none. */
+    /** A voter without a fault that could take over, if possible one with disk space; 0 if there is none. */
     public int successorId()
     {
         return members.stream().filter(Member::isVoter).mapToInt(Member::id)
-            .filter((id) -> null == fault(id) && id != best.memberId()).findFirst().orElse(0);
+            .filter((id) -> null == fault(id) && id != best.memberId()).boxed()
+            .min(Comparator.comparing((id) -> obstacles(id).contains(Obstacle.DISK_FULL))).orElse(0);
     }
 
-    private static MemberState query(final PerigeeClient perigee, final BrokerInfo member, final Duration timeout)
+    private static MemberState query(
+        final PerigeeClient perigee,
+        final BrokerInfo member,
+        final Duration timeout,
+        final BiConsumer<BrokerInfo, PerigeeException> onFailure)
     {
         try (Admin admin = perigee.admin(member).timeout(timeout))
         {
             return admin.members(ReplicaAction.QUERY, 0, "");
         }
-        catch (final PerigeeException ignore)
+        catch (final PerigeeException ex)
         {
+            onFailure.accept(member, ex);
             return null;
         }
     }

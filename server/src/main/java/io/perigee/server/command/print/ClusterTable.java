@@ -3,10 +3,12 @@ package io.perigee.server.command.print;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.protocol.MemberState;
+import io.perigee.protocol.Obstacle;
 import io.perigee.raft.Member;
 import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Table;
+import io.perigee.transport.HostPort;
 
 import java.time.Instant;
 import java.util.ArrayList;
@@ -93,7 +95,7 @@ public final class ClusterTable
             final boolean isLeader = state.filter((own) -> own == group.leader()).isPresent();
             final Content shown = isLeader && null != content ? content : Content.NONE;
             final String role = isLeader ? "leader" : member.isVoter() ? "follower" : "learner";
-            final String fault = group.fault(member.id());
+            final String fault = state(group.fault(member.id()), group.obstacles(member.id()));
             final Function<Function<MemberState, Object>, Object> cell = (field) -> state.map(field).orElse(null);
             final Object level = cell.apply((own) -> String.valueOf(own.level()).toLowerCase(Locale.ROOT));
             final Object behind = null == group.leader() ? null :
@@ -135,10 +137,10 @@ public final class ClusterTable
     {
         final String role = (null != replica ? replica.role() : broker.isMaster() ? MASTER : SLAVE).name()
             .toLowerCase(Locale.ROOT);
-        final String fault = fault(broker, replica);
+        final String fault = state(fault(broker, replica), null == replica ? List.of() : replica.obstacles());
         final String state = null != fault ? fault : broker.isMaster() ? content.state : "following";
         isHealthy &= null == fault;
-        isReplicated |= !broker.isMaster() || null != fault;
+        isReplicated |= !broker.isMaster() || null != fault && replica.requiredSlaves() > 0;
 
         final List<Object> cells = positions(broker, replica, master);
         positions.row(Stream.concat(Stream.of(broker.name(), role), cells.stream()).toArray());
@@ -148,24 +150,32 @@ public final class ClusterTable
             Arrays.stream(Arrays.copyOf(cells.toArray(), cells.size() + GROUP_COLUMNS))).toArray());
     }
 
-    /** One line for each master or slave that is not in sync, or whose state is null because it is silent. */
+    /** One line for each fault of a master or slave; the state of a silent one is null. A drain is no fault. */
     public static List<String> faults(final Map<BrokerInfo, Admin.Replica> states)
     {
         final List<String> faults = new ArrayList<>();
         states.forEach((replica, state) ->
         {
             final String fault = null == state ? "silent" : fault(replica, state);
-            if (null != fault)
-            {
-                faults.add(replica.name() + " at " + address(replica) + ": " + fault);
-            }
+            final List<Obstacle> obstacles = null == state ? List.of() : state.obstacles();
+            Stream.concat(
+                Stream.ofNullable(obstacles.contains(Obstacle.LACKS_SLAVES) ? null : fault),
+                obstacles.stream().filter(Obstacle::isFault).map(Obstacle::sentence))
+                .forEach((line) -> faults.add(replica.name() + " at " + address(replica) + ": " + line));
         });
         return faults;
     }
 
     public static String address(final BrokerInfo broker)
     {
-        return broker.address().host() + ":" + broker.address().requestPort();
+        return HostPort.text(broker.address().host(), broker.address().requestPort());
+    }
+
+    /** The cell for a fault, or else for the first obstacle that is one; null without both. */
+    private static String state(final String fault, final List<Obstacle> obstacles)
+    {
+        return null != fault ? fault :
+            obstacles.stream().filter(Obstacle::isFault).map(Obstacle::label).findFirst().orElse(null);
     }
 
     /** What is wrong with a master or slave; null if nothing is. */
