@@ -213,6 +213,7 @@ public final class PerigeeServer implements AutoCloseable
 
     private void start()
     {
+        FileBudget.ofProcess().apply(context, this::warn);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
         final UdpDatagramTransport datagrams = new UdpDatagramTransport();
         final DatagramPort port = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
