@@ -154,7 +154,8 @@ public final class EmbeddedDriver implements AutoCloseable
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)
             .lowStorageWarningThreshold(0)
-            .epochClock(new GraceClock(SystemEpochClock.INSTANCE))
+            .epochClock(new GraceClock(
+                SystemEpochClock.INSTANCE, TimeUnit.NANOSECONDS.toMillis(context.get(CLIENT_LIVENESS_TIMEOUT))))
             .timerIntervalNs(context.get(TIMER_INTERVAL))
             .statusMessageTimeoutNs(STATUS_MESSAGE_TIMEOUT_NS)
             .imageLivenessTimeoutNs(context.get(IMAGE_LIVENESS_TIMEOUT))

@@ -1,37 +1,52 @@
 package io.perigee.transport.aeron.driver;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ClocksTest
 {
+    private static final long TIMEOUT_MS = 10_000;
+    private static final long HEARTBEAT_INTERVAL_MS = 500;
+
     private long realMs = 1_000_000;
     private long realNs = Long.MAX_VALUE - 10;
 
     @Test
-    void shouldStandStillForAMomentAfterAStop()
+    void shouldNotTimeOutItsOwnClientsAfterALongPause()
     {
-        final GraceClock clock = new GraceClock(() -> realMs);
-        assertEquals(1_000_000, clock.time());
-        realMs += GraceClock.STOP_MS;
-        assertEquals(realMs, clock.time());
+        final GraceClock clock = new GraceClock(() -> realMs, TIMEOUT_MS);
+        assertEquals(0, largestLagMs(clock, 5_300));
 
-        final long stoppedMs = realMs;
+        final long heartbeatMs = realMs - HEARTBEAT_INTERVAL_MS;
         realMs += 60_000;
-        assertEquals(stoppedMs, clock.time());
-        realMs += GraceClock.GRACE_MS / 3;
-        assertEquals(stoppedMs, clock.time());
-        realMs += GraceClock.GRACE_MS / 3;
-        assertEquals(stoppedMs, clock.time());
-        realMs += GraceClock.GRACE_MS / 3;
+        largestLagMs(clock, HEARTBEAT_INTERVAL_MS);
+        assertTrue(clock.time() < heartbeatMs + TIMEOUT_MS);
+
+        largestLagMs(clock, 2 * GraceClock.WINDOW_MS);
         assertEquals(realMs, clock.time());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"600, 900, 0", "600, 10, 0", "1000, 200, 0", "3000, 1000, 3000", "4000, 1000, 7000"})
+    void shouldKeepUpWithRepeatedPauses(final long pauseMs, final long runMs, final long maxLagMs)
+    {
+        final GraceClock clock = new GraceClock(() -> realMs, TIMEOUT_MS);
+        for (int i = 0; i < 100; i++)
+        {
+            realMs += pauseMs;
+            final long lagMs = largestLagMs(clock, runMs);
+            assertTrue(lagMs <= maxLagMs, lagMs + " ms after pause " + i);
+        }
     }
 
     @Test
     void shouldFollowAClockThatIsSetBack()
     {
-        final GraceClock clock = new GraceClock(() -> realMs);
+        final GraceClock clock = new GraceClock(() -> realMs, TIMEOUT_MS);
         realMs -= 5_000;
         assertEquals(realMs, clock.time());
         realMs += 1;
@@ -41,7 +56,7 @@ class ClocksTest
     @Test
     void shouldFollowAClockThatIsSetBackAfterAStop()
     {
-        final GraceClock clock = new GraceClock(() -> realMs);
+        final GraceClock clock = new GraceClock(() -> realMs, TIMEOUT_MS);
         realMs += 3_600_000;
         clock.time();
         realMs -= 3_600_000;
@@ -61,5 +76,16 @@ class ClocksTest
         assertEquals(1_000 + StepLimitClock.MAX_STEP_NS, clock.nanoTime() - startNs);
         realNs += 5;
         assertEquals(1_005 + StepLimitClock.MAX_STEP_NS, clock.nanoTime() - startNs);
+    }
+
+    private long largestLagMs(final GraceClock clock, final long runMs)
+    {
+        long lagMs = 0;
+        for (int i = 0; i < runMs; i++)
+        {
+            realMs++;
+            lagMs = Math.max(lagMs, realMs - clock.time());
+        }
+        return lagMs;
     }
 }
