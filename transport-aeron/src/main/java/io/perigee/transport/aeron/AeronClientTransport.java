@@ -4,6 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
@@ -188,7 +189,7 @@ public final class AeronClientTransport implements ClientTransport
     private boolean hasLostSharedMemory(final BrokerAddress address)
     {
         return sharedMemory(address).equals(wayByBroker.get(name(address))) &&
-            !DriverDirectories.isLive(address.driverDirectory());
+            !DriverDirectories.isPresent(address.driverDirectory());
     }
 
     private void log(final boolean isUnexpected, final BrokerAddress address, final String obstacle)
@@ -205,7 +206,7 @@ public final class AeronClientTransport implements ClientTransport
 
     private static String name(final BrokerAddress address)
     {
-        return address.host() + ":" + address.requestPort();
+        return HostPort.text(address.host(), address.requestPort());
     }
 
     private static String sharedMemory(final BrokerAddress address)
@@ -241,7 +242,7 @@ public final class AeronClientTransport implements ClientTransport
             return connection(context.driver().get(DIRECTORY), false);
         }
 
-        if (null != ownDriver && !DriverDirectories.isLive(ownDriver.directory()))
+        if (null != ownDriver && !ownDriver.isAlive())
         {
             final AeronConnection old = connectionByDirectory.remove(ownDriver.directory());
             if (null != old)

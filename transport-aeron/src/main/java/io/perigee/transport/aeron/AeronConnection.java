@@ -83,7 +83,8 @@ final class AeronConnection implements AutoCloseable
         if (!isDriverOurs && !DriverDirectories.isLive(directory))
         {
             // Aeron would wait ten seconds for a driver.
-            throw new TransportException(ErrorCode.DRIVER_LOST, "no media driver is alive in " + directory);
+            throw new TransportException(ErrorCode.DRIVER_LOST, DriverDirectories.isPresent(directory) ?
+                "the media driver in " + directory + " is suspended" : "no media driver is alive in " + directory);
         }
 
         this.directory = directory;

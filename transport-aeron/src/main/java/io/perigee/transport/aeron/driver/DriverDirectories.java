@@ -65,6 +65,12 @@ public final class DriverDirectories
         return null != header && System.currentTimeMillis() - header.heartbeatMs() <= LIVE_AGE_MS;
     }
 
+    /** Whether the driver has not ended. Its heartbeat may be old: during and after a pause, or after a clock step. */
+    public static boolean isPresent(final String directory)
+    {
+        return isLive(directory) || null != CncHeader.read(directory) && DirectoryLock.isHeld(directory);
+    }
+
     /** Distinguishes successive drivers of one directory. */
     public static long startTimestampMs(final String directory)
     {
@@ -245,7 +251,7 @@ public final class DriverDirectories
             return owner + ", who is trusted only with perigee.client.transport=ipc";
         }
 
-        return isLive(directory) ? null : "no media driver is alive in " + directory;
+        return isPresent(directory) ? null : "no media driver is alive in " + directory;
     }
 
     /** Only root can create the service account and add users to its group. A shared group alone proves nothing. */

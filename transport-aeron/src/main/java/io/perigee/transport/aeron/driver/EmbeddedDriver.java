@@ -49,9 +49,11 @@ public final class EmbeddedDriver implements AutoCloseable
 
     private final DirectoryLock lock;
     private final MediaDriver driver;
+    private final DriverThreads threads;
 
-    private EmbeddedDriver(final DirectoryLock lock, final MediaDriver driver)
+    private EmbeddedDriver(final DirectoryLock lock, final MediaDriver driver, final DriverThreads threads)
     {
+        this.threads = threads;
         this.lock = lock;
         this.driver = driver;
     }
@@ -86,7 +88,7 @@ public final class EmbeddedDriver implements AutoCloseable
                 driverContext(context, directory, sessionLimit, errorHandler), receiveEndpoints)));
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
-            return new EmbeddedDriver(lock, driver);
+            return new EmbeddedDriver(lock, driver, threads);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -98,6 +100,12 @@ public final class EmbeddedDriver implements AutoCloseable
     public String directory()
     {
         return driver.aeronDirectoryName();
+    }
+
+    /** Whether its threads run, and its directory has not been deleted. */
+    public boolean isAlive()
+    {
+        return threads.byName().values().stream().allMatch(Thread::isAlive) && null != CncHeader.read(directory());
     }
 
     public CountersManager counters()
