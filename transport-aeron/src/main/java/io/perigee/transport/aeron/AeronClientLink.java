@@ -35,6 +35,9 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private LogBufferPreallocator requestMemory;
     private LogBufferPreallocator responseMemory;
     private boolean isReleased;
+    private volatile Thread owner;
+    /** Read by other threads only to find an owner that has been blocked for seconds. */
+    private boolean isInPoll;
 
     AeronClientLink(
         final AeronConnection connection,
@@ -69,13 +72,20 @@ final class AeronClientLink extends AeronLink implements ClientLink
     @Override
     public int poll(final FrameHandler handler, final int frameLimit)
     {
+        if (Thread.currentThread() != owner)
+        {
+            owner = Thread.currentThread();
+        }
+
         final Image image = image();
         if (null == image)
         {
             return connect();
         }
 
+        isInPoll = !image.isClosed();
         final int frames = pollImage(image, handler, frameLimit);
+        isInPoll = false;
         if (0 == frames && (image.isClosed() || connection.isLost()) && !super.isClosed())
         {
             onImageClosed();
@@ -106,6 +116,31 @@ final class AeronClientLink extends AeronLink implements ClientLink
     public void close()
     {
         end("the connection was closed");
+    }
+
+    /** Whether its owner is in a frame handler or fills a claim. Any thread. */
+    boolean isInBuffer()
+    {
+        return isInPoll || hasClaim() && !super.isClosed();
+    }
+
+    /** Whether its owner is in a frame handler although the stream has ended. Any thread. */
+    boolean isInClosedImage()
+    {
+        return isInPoll && image().isClosed();
+    }
+
+    /** Whether it is open, and was last polled by a thread that may poll it again at any moment. Any thread. */
+    boolean isOwnedByOtherThread()
+    {
+        final Thread thread = owner;
+        return !super.isClosed() && null != thread && Thread.currentThread() != thread && thread.isAlive();
+    }
+
+    /** Whether it will never touch a buffer again. Any thread. */
+    boolean isFinished()
+    {
+        return super.isClosed() && !isInPoll;
     }
 
     @Override

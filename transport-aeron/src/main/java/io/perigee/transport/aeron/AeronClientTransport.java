@@ -8,6 +8,7 @@ import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
@@ -38,7 +39,7 @@ public final class AeronClientTransport implements ClientTransport
     private final AeronClientContext context;
     private final BootId bootId = BootId.current();
     private final Map<String, AeronConnection> connectionByDirectory = new HashMap<>();
-    /** Connections to replaced drivers of this process. They never time out, and links may still use their buffers. */
+    /** Lost connections that have not closed themselves. Links may still use their buffers. */
     private final ArrayList<AeronConnection> replaced = new ArrayList<>();
     private final ArrayList<AeronClientLink> links = new ArrayList<>();
     private final Map<String, String> wayByBroker = new HashMap<>();
@@ -117,16 +118,23 @@ public final class AeronClientTransport implements ClientTransport
         if (!isClosed)
         {
             isClosed = true;
+            replaced.forEach(AeronConnection::prepareClose);
+            connectionByDirectory.values().forEach(AeronConnection::prepareClose);
             links.forEach(AeronClientLink::close);
-            if (null != ownDriver && !links.isEmpty())
-            {
-                EmbeddedDriver.awaitLastFrames();
-            }
-
-            CloseHelper.closeAll(context.errorHandler(), replaced);
-            CloseHelper.closeAll(context.errorHandler(), connectionByDirectory.values());
-            CloseHelper.close(context.errorHandler(), ownDriver);
+            Uninterruptible.run(this::closeDrivers);
         }
+    }
+
+    private void closeDrivers()
+    {
+        if (null != ownDriver && !links.isEmpty())
+        {
+            EmbeddedDriver.awaitLastFrames();
+        }
+
+        CloseHelper.closeAll(context.errorHandler(), replaced);
+        CloseHelper.closeAll(context.errorHandler(), connectionByDirectory.values());
+        CloseHelper.close(context.errorHandler(), ownDriver);
     }
 
     private AeronClientLink newLink(
@@ -145,12 +153,14 @@ public final class AeronClientTransport implements ClientTransport
                 ErrorCode.SHARED_MEMORY_TOO_SMALL, AeronClientLink.noMemory(connection.directory()));
         }
 
-        return new AeronClientLink(
+        final AeronClientLink link = new AeronClientLink(
             connection,
             channels,
             context.errorHandler(),
             context.nanoClock(),
             context.get(CONNECT_TIMEOUT));
+        connection.register(link);
+        return link;
     }
 
     private boolean isIpc(final BrokerAddress address)
@@ -227,10 +237,14 @@ public final class AeronClientTransport implements ClientTransport
             known.giveUp("the media driver was restarted");
         }
 
-        // A lost connection closes itself; waiting for that would take seconds.
-        connectionByDirectory.remove(directory);
-        final AeronConnection connection = new AeronConnection(
-            directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {});
+        // Closing a lost connection now would take seconds.
+        replaced.removeIf((old) -> old.aeron().isClosed());
+        if (null != known)
+        {
+            replaced.add(connectionByDirectory.remove(directory));
+        }
+        final AeronConnection connection = Uninterruptible.call(() -> new AeronConnection(
+            directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}));
         connectionByDirectory.put(directory, connection);
         return connection;
     }
@@ -250,13 +264,14 @@ public final class AeronClientTransport implements ClientTransport
                 old.giveUp("the media driver of this process was replaced");
                 replaced.add(old);
             }
-            CloseHelper.close(context.errorHandler(), ownDriver);
+            Uninterruptible.run(() -> CloseHelper.close(context.errorHandler(), ownDriver));
             ownDriver = null;
         }
 
         if (null == ownDriver)
         {
-            ownDriver = EmbeddedDriver.launch(context.driver(), Integer.MAX_VALUE, context.errorHandler());
+            ownDriver = Uninterruptible.call(
+                () -> EmbeddedDriver.launch(context.driver(), Integer.MAX_VALUE, context.errorHandler()));
         }
 
         return connection(ownDriver.directory(), true);

@@ -51,7 +51,8 @@ final class AeronConnection implements AutoCloseable
     /** Links that can open at the same time; further ones retry in their next duty cycle. */
     private static final int MAX_ALLOCATIONS = 1024;
 
-    private static final long DIRECTORY_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Two checks fit into the second after which Aeron unmaps the buffers of a link that was closed. */
+    private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /**
      * Longer than any step of the wall clock, with which Aeron measures it. An embedded driver is suspended together
@@ -69,7 +70,9 @@ final class AeronConnection implements AutoCloseable
     private final boolean isPreTouched;
     private final ManyToOneConcurrentArrayQueue<LogBufferPreallocator> allocations =
         new ManyToOneConcurrentArrayQueue<>(MAX_ALLOCATIONS);
+    private final BufferUsers users = new BufferUsers();
     private volatile boolean isClosing;
+    private volatile boolean isKeptMapped;
     private volatile boolean isLost;
     private volatile String reason = "the media driver has stopped";
 
@@ -309,14 +312,31 @@ final class AeronConnection implements AutoCloseable
         }
     }
 
+    void register(final AeronClientLink link)
+    {
+        users.add(link);
+    }
+
+    /**
+     * Call before the links are closed. If a thread may still use a buffer, {@link #close()} unmaps nothing: the
+     * garbage collector does that later, and the driver times this client out.
+     */
+    void prepareClose()
+    {
+        isKeptMapped = users.isAnyInBuffer() || users.isAnyOwnedByOtherThread();
+    }
+
     @Override
     public void close()
     {
         isClosing = true;
-        // The agents are stopped before a close, so no reader is left. Aeron reads this setting when it closes.
-        aeron.context().closeLingerDurationNs(0);
         runner.close();
-        aeron.close();
+        if (!isKeptMapped)
+        {
+            // No reader is left. Aeron reads this setting when it closes.
+            aeron.context().closeLingerDurationNs(0);
+            aeron.close();
+        }
     }
 
     /** Aeron calls its close handler only after the linger time, so a fatal error counts as a close. */
@@ -382,10 +402,19 @@ final class AeronConnection implements AutoCloseable
         public int doWork()
         {
             final long nowNs = System.nanoTime();
-            if (nowNs - lastCheckNs > DIRECTORY_CHECK_NS)
+            if (nowNs - lastCheckNs > CHECK_NS)
             {
                 lastCheckNs = nowNs;
                 directoryCheck.run();
+                if (users.hasBlockedHandler())
+                {
+                    giveUp("a handler was blocked beyond the end of its stream");
+                }
+            }
+
+            if (isLost && users.isAnyInBuffer())
+            {
+                return 0; // Aeron unmaps buffers only in its duty cycle.
             }
 
             final AgentInvoker invoker = aeron.conductorAgentInvoker();

@@ -30,6 +30,8 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     private Image image;
     private FrameHandler frameHandler;
     private Object attachment;
+    /** Read by other threads only to find an owner that has been blocked for seconds. */
+    private boolean hasClaim;
 
     @Override
     public final long id()
@@ -92,7 +94,10 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             return TransportResult.CLOSED;
         }
 
-        return null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
+        final long result =
+            null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
+        hasClaim = result > 0;
+        return result;
     }
 
     @Override
@@ -111,12 +116,14 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     public final void commit()
     {
         claim.commit();
+        hasClaim = false;
     }
 
     @Override
     public final void abort()
     {
         claim.abort();
+        hasClaim = false;
     }
 
     @Override
@@ -183,6 +190,11 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         return image.controlledPoll(this, frameLimit);
+    }
+
+    final boolean hasClaim()
+    {
+        return hasClaim;
     }
 
     final Image image()

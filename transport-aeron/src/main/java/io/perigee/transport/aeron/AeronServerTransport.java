@@ -13,6 +13,7 @@ import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreads;
@@ -215,13 +216,16 @@ public final class AeronServerTransport implements ServerTransport
             acceptor.close();
         }
 
-        if (isAnybodyThere && null != driver)
-        {
-            EmbeddedDriver.awaitLastFrames();
-        }
-
         acceptors.clear();
-        CloseHelper.closeAll(context.errorHandler(), connection, driver);
+        final boolean hasLastFrames = isAnybodyThere && null != driver;
+        Uninterruptible.run(() ->
+        {
+            if (hasLastFrames)
+            {
+                EmbeddedDriver.awaitLastFrames();
+            }
+            CloseHelper.closeAll(context.errorHandler(), connection, driver);
+        });
     }
 
     /** Other clients of the embedded driver receive through it, too. */

@@ -2,12 +2,14 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.CncFileDescriptor;
 import io.aeron.CommonContext;
+import io.perigee.transport.Uninterruptible;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -47,6 +49,10 @@ public record CncHeader(long startMs, long heartbeatMs)
                 commandsEnd - RingBufferDescriptor.TRAILER_LENGTH + RingBufferDescriptor.CONSUMER_HEARTBEAT_OFFSET,
                 BitUtil.SIZE_OF_LONG);
             return new CncHeader(CncFileDescriptor.startTimestampMs(metaData), heartbeat.getLong(0));
+        }
+        catch (final ClosedByInterruptException ignore)
+        {
+            return Uninterruptible.call(() -> read(directory));
         }
         catch (final IOException ignore)
         {
