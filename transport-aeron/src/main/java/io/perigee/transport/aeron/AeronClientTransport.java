@@ -9,6 +9,7 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
+import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
@@ -61,6 +62,7 @@ public final class AeronClientTransport implements ClientTransport
     public static AeronClientTransport launch(final AeronClientContext context)
     {
         ModuleFlags.check();
+        AeronVersions.check();
         return new AeronClientTransport(context.conclude());
     }
 
@@ -99,10 +101,11 @@ public final class AeronClientTransport implements ClientTransport
         }
         catch (final RuntimeException ex)
         {
-            context.errorHandler().onError(ex);
-            return new AeronClientLink(
-                ex instanceof TransportException && ErrorCode.SHARED_MEMORY_TOO_SMALL == Failures.codeOf(ex) ?
-                ErrorCode.SHARED_MEMORY_TOO_SMALL : ErrorCode.BROKER_UNREACHABLE, Failures.firstLine(ex));
+            return failedLink(ex);
+        }
+        catch (final LinkageError error)
+        {
+            return failedLink(AeronVersions.unsupported(error));
         }
     }
 
@@ -123,6 +126,14 @@ public final class AeronClientTransport implements ClientTransport
             links.forEach(AeronClientLink::close);
             Uninterruptible.run(this::closeDrivers);
         }
+    }
+
+    private AeronClientLink failedLink(final RuntimeException failure)
+    {
+        context.errorHandler().onError(failure);
+        final ErrorCode code = failure instanceof TransportException ex ? ex.code() : ErrorCode.BROKER_UNREACHABLE;
+        final boolean isLocal = ErrorCode.SHARED_MEMORY_TOO_SMALL == code || ErrorCode.LIBRARY_UNSUPPORTED == code;
+        return new AeronClientLink(isLocal ? code : ErrorCode.BROKER_UNREACHABLE, Failures.firstLine(failure));
     }
 
     private void closeDrivers()

@@ -95,6 +95,11 @@ public final class EmbeddedDriver implements AutoCloseable
             CloseHelper.quietCloseAll(driver, () -> DriverDirectories.release(lock));
             throw Failures.translate("the media driver in " + directory + " did not start", ex);
         }
+        catch (final LinkageError error)
+        {
+            CloseHelper.quietCloseAll(driver, () -> DriverDirectories.release(lock));
+            throw AeronVersions.unsupported(error);
+        }
     }
 
     public String directory()
@@ -148,7 +153,7 @@ public final class EmbeddedDriver implements AutoCloseable
         final MediaDriver.Context driver = context.mediaDriverContext().get();
         final LongSupplier traffic = () -> datagramBytes(driver.systemCounters());
 
-        return driver
+        return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(false)
@@ -158,7 +163,6 @@ public final class EmbeddedDriver implements AutoCloseable
             .senderIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
             .receiverIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
             .sharedIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
-            .asyncExecutorEnabled(false)
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)
             .lowStorageWarningThreshold(0)

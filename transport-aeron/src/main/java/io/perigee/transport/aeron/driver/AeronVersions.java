@@ -1,0 +1,103 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.driver.MediaDriver;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.TransportException;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * An application may bring its own Aeron. This checks its version, and holds the calls that differ between versions.
+ */
+public final class AeronVersions
+{
+    private static final int MAJOR = 1;
+    private static final int OLDEST_MINOR = 48;
+    private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9}).*");
+    private static final String NONE = "(none)";
+
+    private AeronVersions()
+    {
+    }
+
+    /**
+     * Check the Aeron on the class path.
+     *
+     * @throws TransportException with {@link ErrorCode#LIBRARY_UNSUPPORTED}.
+     */
+    public static void check()
+    {
+        check(clientVersion(), driverVersion());
+    }
+
+    /** The exception for a class or method of Aeron or Agrona that is missing although the versions have passed. */
+    public static TransportException unsupported(final LinkageError error)
+    {
+        return new TransportException(ErrorCode.LIBRARY_UNSUPPORTED, found(clientVersion(), driverVersion()) +
+            ", which do not fit this client or their Agrona: " + error, error);
+    }
+
+    static void check(final String client, final String driver)
+    {
+        final Matcher parts = VERSION.matcher(client);
+        if (!client.equals(driver) || !parts.matches() || MAJOR != Integer.parseInt(parts.group(1)) ||
+            Integer.parseInt(parts.group(2)) < OLDEST_MINOR)
+        {
+            throw new TransportException(ErrorCode.LIBRARY_UNSUPPORTED, found(client, driver) +
+                ", but Perigee needs both in the same version, " + MAJOR + "." + OLDEST_MINOR + " or newer");
+        }
+    }
+
+    /** Let the conductor resolve addresses, without a further thread. From 1.52 on the threading mode decides that. */
+    static MediaDriver.Context withoutAsyncThread(final MediaDriver.Context driver)
+    {
+        if (!trySet(driver, "asyncExecutorEnabled", boolean.class, false))
+        {
+            trySet(driver, "asyncTaskExecutorThreads", int.class, 0);
+        }
+        return driver;
+    }
+
+    private static boolean trySet(
+        final MediaDriver.Context driver, final String setter, final Class<?> type, final Object value)
+    {
+        try
+        {
+            MediaDriver.Context.class.getMethod(setter, type).invoke(driver, value);
+            return true;
+        }
+        catch (final ReflectiveOperationException ignore)
+        {
+            return false;
+        }
+    }
+
+    private static String found(final String client, final String driver)
+    {
+        return "the class path has aeron-client " + client + " and aeron-driver " + driver;
+    }
+
+    private static String clientVersion()
+    {
+        return versionOf("io.aeron.AeronVersion");
+    }
+
+    private static String driverVersion()
+    {
+        return versionOf("io.aeron.driver.MediaDriverVersion");
+    }
+
+    /** By reflection, because the compiler would copy the constant of the version that it sees. */
+    private static String versionOf(final String className)
+    {
+        try
+        {
+            return (String)Class.forName(className).getField("VERSION").get(null);
+        }
+        catch (final ReflectiveOperationException ignore)
+        {
+            return NONE;
+        }
+    }
+}

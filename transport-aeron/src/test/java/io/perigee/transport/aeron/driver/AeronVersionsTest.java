@@ -1,0 +1,43 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.driver.MediaDriver;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.TransportException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class AeronVersionsTest
+{
+    @ParameterizedTest
+    @ValueSource(strings = {"1.48.0", "1.51.0", "1.53.0-SNAPSHOT", "1.100.2"})
+    void shouldAcceptNewerVersions(final String version)
+    {
+        assertDoesNotThrow(() -> AeronVersions.check(version, version));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.47.4, 1.47.4", "1.49.3, 1.51.0", "1.51.0, (none)", "(none), (none)", "2.48.0, 2.48.0"})
+    void shouldNameBothVersionsThatItRefuses(final String client, final String driver)
+    {
+        final TransportException ex = assertThrows(TransportException.class, () -> AeronVersions.check(client, driver));
+
+        assertEquals(ErrorCode.LIBRARY_UNSUPPORTED, ex.code());
+        assertTrue(ex.getMessage().contains("aeron-client " + client + " and aeron-driver " + driver));
+    }
+
+    @Test
+    void shouldFindTheSetterOfTheAeronThatIsBuiltWith()
+    {
+        assertDoesNotThrow(() -> AeronVersions.check());
+        assertFalse(AeronVersions.withoutAsyncThread(new MediaDriver.Context().asyncExecutorEnabled(true))
+            .asyncExecutorEnabled());
+    }
+}
