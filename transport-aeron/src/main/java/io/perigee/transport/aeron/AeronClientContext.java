@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.driver.DriverAccess;
+import io.perigee.transport.aeron.driver.IsolatedDriver;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.ErrorHandler;
@@ -35,8 +36,8 @@ public final class AeronClientContext extends Settings<AeronClientContext>
     /** Time that one attempt to connect a link may take. */
     public static final Setting<Long> CONNECT_TIMEOUT = internal(SECONDS.toNanos(3));
 
-    private MediaDriverContext driver =
-        new MediaDriverContext().set(MediaDriverContext.ACCESS, DriverAccess.OWNER);
+    private MediaDriverContext driver = new MediaDriverContext()
+        .set(MediaDriverContext.ACCESS, DriverAccess.OWNER).mediaDriverContext(IsolatedDriver::newContext);
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = (throwable) -> {};
 
