@@ -182,6 +182,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
             replaceDefault(BROKER_PORT, own.port());
             replaceDefault(AeronServerContext.BIND_HOST, own.host());
             replaceDefault(AeronServerContext.ADVERTISED_HOST, own.host());
+            set(AeronServerContext.HAS_OTHER_ADDRESS, !own.host().equals(get(AeronServerContext.ADVERTISED_HOST)));
             require(FreePorts.isLocal(get(AeronServerContext.BIND_HOST)), "member " + own + " cannot run here: " +
                 get(AeronServerContext.BIND_HOST) + " is no address of this machine; check --id and --members");
         }

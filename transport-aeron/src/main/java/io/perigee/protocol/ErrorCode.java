@@ -44,7 +44,8 @@ public enum ErrorCode
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",
         "Start a server, or correct the address of the NameServer."),
     /** The broker of a route cannot be reached. */
-    BROKER_UNREACHABLE(1002, "the broker did not answer", "Check that it runs and that its address can be reached."),
+    BROKER_UNREACHABLE(1002, "the broker did not answer",
+        "Check that it runs and that its address can be reached. It must also answer from that address."),
     /** A NameServer answered, but no broker is registered. */
     NO_BROKER(1003, "no broker is registered with the NameServer",
         "Start a broker, or wait until it has registered. If only slaves run, promote one. " +

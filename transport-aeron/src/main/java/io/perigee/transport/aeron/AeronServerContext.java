@@ -41,6 +41,8 @@ public final class AeronServerContext extends Settings<AeronServerContext>
     public static final Setting<Integer> REQUEST_PORT = internal(10_911);
     /** UDP port that clients request their responses at; 0 for the port after that of requests. */
     public static final Setting<Integer> CONTROL_PORT = internal(0);
+    /** Whether peers reach the server at another address than the advertised one. */
+    public static final Setting<Boolean> HAS_OTHER_ADDRESS = internal(false);
     /** Maximum number of links of a lane. Further clients get no reply, so the broker's session limit must be lower. */
     public static final Setting<Integer> MAX_LINKS = internal(1024);
     /** Longest time until a client has connected to its responses. */
@@ -78,6 +80,11 @@ public final class AeronServerContext extends Settings<AeronServerContext>
             require(!Hosts.isWildcard(get(BIND_HOST)), BIND_HOST,
                 "an address that clients can reach, unless " + ADVERTISED_HOST + " names one");
             set(ADVERTISED_HOST, get(BIND_HOST));
+        }
+        else if (Hosts.isWildcard(get(BIND_HOST)) && !get(HAS_OTHER_ADDRESS) && Hosts.isOwn(get(ADVERTISED_HOST)))
+        {
+            // A wildcard socket answers from the address that routing chooses, and Aeron's sender drops such answers.
+            set(BIND_HOST, get(ADVERTISED_HOST));
         }
         set(BIND_HOST, Objects.requireNonNullElse(Hosts.addressOf(get(BIND_HOST)), get(BIND_HOST)));
         final int mtuLength = Math.max(IPC_MTU_LENGTH, get(UDP_MTU_LENGTH));

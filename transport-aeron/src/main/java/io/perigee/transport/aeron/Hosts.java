@@ -48,7 +48,13 @@ final class Hosts
      */
     static boolean isLocal(final String source)
     {
-        final InetAddress address = resolve(source.substring(0, Math.max(0, source.lastIndexOf(':'))));
+        return isOwn(source.substring(0, Math.max(0, source.lastIndexOf(':'))));
+    }
+
+    /** Whether a host is an address of this machine. */
+    static boolean isOwn(final String host)
+    {
+        final InetAddress address = resolve(host);
         try
         {
             return null != address &&

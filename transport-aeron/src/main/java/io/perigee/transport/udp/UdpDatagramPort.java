@@ -12,15 +12,22 @@ import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A UDP socket that never blocks. An error of the socket counts as a lost datagram, and requests are repeated.
+ * <p>
+ * A connected socket reports refusals, but drops the answers of a server that listens on all its addresses and answers
+ * from another one. So if the remote address neither answers nor refuses, the socket is disconnected and accepts the
+ * remote port at any address, until an answer comes from the remote address itself.
  */
 final class UdpDatagramPort implements DatagramPort
 {
     /** One more than is accepted, so that a datagram that is too long can be detected. */
     private static final int RECEIVE_LENGTH = MAX_DATAGRAM_LENGTH + 1;
     private static final int CACHE_LINE_LENGTH = 64;
+    /** Shorter than the time after which a request is repeated. */
+    private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(150);
 
     private final DatagramChannel channel;
     private final InetSocketAddress localAddress;
@@ -29,6 +36,10 @@ final class UdpDatagramPort implements DatagramPort
     private final ByteBuffer sendBytes = BufferUtil.allocateDirectAligned(MAX_DATAGRAM_LENGTH, CACHE_LINE_LENGTH);
     private final UnsafeBuffer receiveBuffer = new UnsafeBuffer(receiveBytes);
     private boolean wasRefused;
+    /** Whether the remote address itself has ever answered. */
+    private boolean isConfirmed;
+    private boolean isWaiting;
+    private long waitStartNs;
 
     UdpDatagramPort(final DatagramChannel channel, final InetSocketAddress localAddress) throws IOException
     {
@@ -77,12 +88,13 @@ final class UdpDatagramPort implements DatagramPort
         sendBytes.limit(length).position(0);
         try
         {
-            final int sent = null == remoteAddress ? channel.send(sendBytes, target) : channel.write(sendBytes);
+            final int sent = null == remoteAddress ? channel.send(sendBytes, target) : sendToRemote();
             return sent == length && (length > 0 || channel.isOpen());
         }
         catch (final PortUnreachableException ignore)
         {
             wasRefused = true;
+            isWaiting = false;
             return false;
         }
         catch (final IOException | RuntimeException ignore)
@@ -118,20 +130,50 @@ final class UdpDatagramPort implements DatagramPort
         }
     }
 
+    private int sendToRemote() throws IOException
+    {
+        if (!isConfirmed && channel.isConnected())
+        {
+            final long nowNs = System.nanoTime();
+            waitStartNs = isWaiting ? waitStartNs : nowNs;
+            isWaiting = true;
+            if (nowNs - waitStartNs > SILENCE_NS)
+            {
+                channel.disconnect();
+            }
+        }
+
+        return channel.isConnected() ? channel.write(sendBytes) : channel.send(sendBytes, remoteAddress);
+    }
+
+    private InetSocketAddress receiveFromRemote() throws IOException
+    {
+        if (channel.isConnected())
+        {
+            final boolean isReceived = channel.read(receiveBytes) > 0;
+            isConfirmed |= isReceived;
+            return isReceived ? remoteAddress : null;
+        }
+
+        final InetSocketAddress sender = (InetSocketAddress)channel.receive(receiveBytes);
+        if (null == sender && isConfirmed)
+        {
+            channel.connect(remoteAddress); // Only now, because it discards the datagrams that wait.
+        }
+        isConfirmed |= remoteAddress.equals(sender);
+        return null != sender && remoteAddress.getPort() == sender.getPort() ? remoteAddress : null;
+    }
+
     private InetSocketAddress receive()
     {
         try
         {
-            if (null == remoteAddress)
-            {
-                return (InetSocketAddress)channel.receive(receiveBytes);
-            }
-
-            return channel.read(receiveBytes) >= 0 && receiveBytes.position() > 0 ? remoteAddress : null;
+            return null == remoteAddress ? (InetSocketAddress)channel.receive(receiveBytes) : receiveFromRemote();
         }
         catch (final PortUnreachableException ignore)
         {
             wasRefused = true;
+            isWaiting = false;
             return null;
         }
         catch (final IOException ignore)

@@ -25,6 +25,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ContextsTest
 {
     @Test
+    void shouldListenAtTheAdvertisedAddressIfItIsLocal()
+    {
+        assertEquals("127.0.1.1", wildcard("127.0.1.1").conclude().get(AeronServerContext.BIND_HOST));
+        assertEquals("0.0.0.0", wildcard("192.0.2.77").conclude().get(AeronServerContext.BIND_HOST));
+        assertEquals("0.0.0.0", wildcard("127.0.1.1").set(AeronServerContext.HAS_OTHER_ADDRESS, true)
+            .conclude().get(AeronServerContext.BIND_HOST));
+    }
+
+    @Test
     void shouldFillInWhatDependsOnOtherSettings()
     {
         final AeronServerContext server = new AeronServerContext().set(REQUEST_PORT, 20_000).conclude();
@@ -92,5 +101,11 @@ class ContextsTest
     {
         final String message = assertThrows(IllegalArgumentException.class, conclusion).getMessage();
         assertTrue(message.contains(part), message);
+    }
+
+    private static AeronServerContext wildcard(final String advertisedHost)
+    {
+        return new AeronServerContext()
+            .set(AeronServerContext.BIND_HOST, "0.0.0.0").set(AeronServerContext.ADVERTISED_HOST, advertisedHost);
     }
 }

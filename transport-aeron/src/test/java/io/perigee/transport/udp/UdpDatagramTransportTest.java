@@ -90,6 +90,24 @@ class UdpDatagramTransportTest
     }
 
     @Test
+    void shouldHearAServerThatAnswersFromAnotherOfItsAddresses()
+    {
+        final InetSocketAddress asked = new InetSocketAddress("127.0.1.1", server.localAddress().getPort());
+        try (DatagramPort listener = transport.bind(asked); DatagramPort client = transport.connect(asked))
+        {
+            final List<InetSocketAddress> senders = new ArrayList<>();
+            while (senders.isEmpty())
+            {
+                client.send(asked, buffer, 8, put("question"));
+                listener.poll((sender, bytes, offset, length) -> server.send(sender, bytes, offset, length), 1);
+                client.poll((sender, bytes, offset, length) -> senders.add(sender), 1);
+            }
+
+            assertEquals(List.of(asked), senders);
+        }
+    }
+
+    @Test
     void shouldNotBindTwice()
     {
         assertThrows(UncheckedIOException.class, () -> transport.bind(server.localAddress()));
