@@ -1,55 +1,46 @@
 package io.perigee.server.metrics;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.transport.HostPort;
 import org.agrona.ErrorHandler;
 
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-import static java.net.HttpURLConnection.HTTP_BAD_METHOD;
-import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
-import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
-import static java.net.HttpURLConnection.HTTP_OK;
-import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
-
 /**
  * Serves {@code /metrics} and {@code /health} on threads of its own. Thread-safe.
  */
 public final class HttpEndpoint implements AutoCloseable
 {
+    private static final String OK = "200 OK";
+    private static final String UNAVAILABLE = "503 Service Unavailable";
     private static final String STARTING = "the server is starting";
     private static final int MAX_WAITING_SCRAPES = 4;
-    private static final long SCRAPE_WAIT_S = 5;
+    private static final long SCRAPE_WAIT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SCRAPE_CHECK_MS = 50;
+    /** A scrape whose client has not read for this long gives way to one that waits. */
+    private static final long MAX_BLOCKED_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** After each chunk of a scrape, so that it takes a shared core only for moments. */
     private static final long CHUNK_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    private final HttpServer server;
+    private final HttpConnections connections;
     private final ErrorHandler errorHandler;
-    /** At most one for each connection, so that a few slow clients do not block {@code /health}. */
-    private final ExecutorService threads = Executors.newCachedThreadPool((task) -> new Thread(task, "perigee-http"));
     private final ReentrantLock scrapeLock = new ReentrantLock(true);
     private volatile Supplier<String> problem = () -> STARTING;
     private volatile Consumer<MetricsWriter> metrics;
+    private volatile HttpConnection scraping;
 
-    private HttpEndpoint(final HttpServer server, final ErrorHandler errorHandler)
+    private HttpEndpoint(final HttpConnections connections, final ErrorHandler errorHandler)
     {
-        this.server = server;
+        this.connections = connections;
         this.errorHandler = errorHandler;
-        server.createContext("/", this::onRequest);
-        server.setExecutor(threads);
     }
 
     /**
@@ -59,11 +50,17 @@ public final class HttpEndpoint implements AutoCloseable
      */
     public static HttpEndpoint start(final InetSocketAddress address, final ErrorHandler errorHandler)
     {
-        final HttpEndpoint endpoint = new HttpEndpoint(HttpListener.bind(
-            address, "/metrics and /health cannot be served on TCP",
-            "Choose another address with --http HOST:PORT, or none with --http off."), errorHandler);
-        endpoint.server.start();
-        return endpoint;
+        try
+        {
+            final HttpEndpoint endpoint = new HttpEndpoint(new HttpConnections(address), errorHandler);
+            endpoint.connections.start(endpoint::onConnection, (connection) -> connection == endpoint.scraping);
+            return endpoint;
+        }
+        catch (final IOException ex)
+        {
+            throw HttpListener.bindFailure(address, "/metrics and /health cannot be served on TCP",
+                "Choose another address with --http HOST:PORT, or none with --http off.", ex);
+        }
     }
 
     /**
@@ -81,79 +78,76 @@ public final class HttpEndpoint implements AutoCloseable
     /** HOST:PORT. */
     public String address()
     {
-        return HttpListener.text(server.getAddress().getHostString(), server.getAddress().getPort());
+        return HostPort.text(connections.address().getHostString(), connections.address().getPort());
     }
 
     /** Returns when no scrape reads the broker any more. Idempotent. */
     @Override
-    public synchronized void close()
+    public void close()
     {
-        if (!threads.isShutdown())
-        {
-            metrics = null;
-            server.stop(0);
-            // No interrupt: it would close the file of the log that a scrape reads.
-            threads.shutdown();
-            scrapeLock.lock();
-            scrapeLock.unlock();
-        }
+        metrics = null;
+        connections.close();
+        scrapeLock.lock();
+        scrapeLock.unlock();
     }
 
-    private void onRequest(final HttpExchange exchange) throws IOException
+    private void onConnection(final HttpConnection connection) throws IOException
     {
-        final String path = exchange.getRequestURI().getPath();
-        if (!"GET".equals(exchange.getRequestMethod()) && !isHead(exchange))
+        final HttpRequest request = connection.read();
+        if (null == request)
         {
-            exchange.getResponseHeaders().set("Allow", "GET, HEAD");
-            answer(exchange, HTTP_BAD_METHOD, "only GET and HEAD are served");
+            connection.answer("400 Bad Request", "this server speaks HTTP/1.1");
         }
-        else if (isRebound(HttpListener.hostName(exchange.getRequestHeaders())))
+        else if (!"GET".equals(request.method()) && !request.isHead())
         {
-            answer(exchange, HTTP_FORBIDDEN, "on loopback this server answers only to localhost and IP addresses");
+            connection.answer("405 Method Not Allowed", "only GET and HEAD are served");
         }
-        else if ("/health".equals(path))
+        else if (isRebound(HttpListener.hostName(request.host())))
+        {
+            connection.answer("403 Forbidden", "on loopback this server answers only to localhost and IP addresses");
+        }
+        else if ("/health".equals(request.path()))
         {
             final String sentence = problem.get();
-            answer(exchange, null == sentence ? HTTP_OK : HTTP_UNAVAILABLE, null == sentence ? "ok" : sentence);
+            connection.answer(null == sentence ? OK : UNAVAILABLE, null == sentence ? "ok" : sentence);
         }
-        else if ("/metrics".equals(path))
+        else if ("/metrics".equals(request.path()))
         {
-            scrape(exchange);
+            scrape(connection, request);
         }
         else
         {
-            answer(exchange, HTTP_NOT_FOUND, "this server has /metrics and /health");
+            connection.answer("404 Not Found", "this server has /metrics and /health");
         }
-        // Not after an exception: the connection is closed then, so that half a scrape does not look complete.
-        exchange.close();
     }
 
     private boolean isRebound(final String hostName)
     {
-        return server.getAddress().getAddress().isLoopbackAddress() && !hostName.isEmpty() &&
+        return connections.address().getAddress().isLoopbackAddress() && !hostName.isEmpty() &&
             !HttpListener.isDirect(hostName);
     }
 
-    private void scrape(final HttpExchange exchange) throws IOException
+    private void scrape(final HttpConnection connection, final HttpRequest request) throws IOException
     {
         if (!isScrapeLocked())
         {
-            answer(exchange, HTTP_UNAVAILABLE, "other scrapes are still running: scrape less often");
+            connection.answer(UNAVAILABLE, "other scrapes are still running: scrape less often");
             return;
         }
         try
         {
+            scraping = connection;
             final Consumer<MetricsWriter> source = metrics;
-            if (null == source || isHead(exchange))
+            if (null == source || request.isHead())
             {
-                answer(exchange, null == source ? HTTP_UNAVAILABLE : HTTP_OK, STARTING);
+                connection.answer(null == source ? UNAVAILABLE : OK, STARTING);
                 return;
             }
-            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
-            exchange.sendResponseHeaders(HTTP_OK, 0);
-            final MetricsWriter writer = new MetricsWriter(paced(exchange.getResponseBody()));
+            connection.startChunks(OK, "text/plain; version=0.0.4; charset=utf-8");
+            final MetricsWriter writer = new MetricsWriter(paced(connection));
             source.accept(writer);
             writer.flush();
+            connection.endChunks();
         }
         catch (final UncheckedIOException ex)
         {
@@ -162,54 +156,62 @@ public final class HttpEndpoint implements AutoCloseable
         catch (final RuntimeException ex)
         {
             errorHandler.onError(ex);
-            throw ex;
+            throw new IOException(ex);
         }
         finally
         {
+            scraping = null;
             scrapeLock.unlock();
         }
     }
 
     private boolean isScrapeLocked()
     {
+        if (scrapeLock.getQueueLength() >= MAX_WAITING_SCRAPES)
+        {
+            return false;
+        }
+
+        final long startNs = System.nanoTime();
         try
         {
-            return scrapeLock.getQueueLength() < MAX_WAITING_SCRAPES &&
-                scrapeLock.tryLock(SCRAPE_WAIT_S, TimeUnit.SECONDS);
+            while (System.nanoTime() - startNs < SCRAPE_WAIT_NS)
+            {
+                if (scrapeLock.tryLock(SCRAPE_CHECK_MS, TimeUnit.MILLISECONDS))
+                {
+                    return true;
+                }
+
+                final HttpConnection other = scraping;
+                if (null != other && other.blockedNs() > MAX_BLOCKED_NS)
+                {
+                    other.close();
+                }
+            }
         }
         catch (final InterruptedException ignore)
         {
             Thread.currentThread().interrupt();
-            return false;
         }
+        return false;
     }
 
-    private static OutputStream paced(final OutputStream body)
+    private static OutputStream paced(final HttpConnection connection)
     {
-        return new FilterOutputStream(body)
+        return new OutputStream()
         {
+            @Override
+            public void write(final int value) throws IOException
+            {
+                write(new byte[]{(byte)value});
+            }
+
             @Override
             public void write(final byte[] bytes, final int offset, final int length) throws IOException
             {
-                out.write(bytes, offset, length);
+                connection.writeChunk(bytes, offset, length);
                 LockSupport.parkNanos(CHUNK_PAUSE_NS);
             }
         };
-    }
-
-    private static void answer(final HttpExchange exchange, final int status, final String sentence) throws IOException
-    {
-        final byte[] body = (sentence + "\n").getBytes(StandardCharsets.UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", "text/plain; charset=utf-8");
-        exchange.sendResponseHeaders(status, isHead(exchange) ? -1 : body.length);
-        if (!isHead(exchange))
-        {
-            exchange.getResponseBody().write(body);
-        }
-    }
-
-    private static boolean isHead(final HttpExchange exchange)
-    {
-        return "HEAD".equals(exchange.getRequestMethod());
     }
 }

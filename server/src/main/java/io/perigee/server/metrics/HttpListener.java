@@ -4,6 +4,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.transport.HostPort;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,22 +45,32 @@ public final class HttpListener
         }
         catch (final IOException ex)
         {
-            final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");
-            throw new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
-                failure + " " + text(address.getHostString(), address.getPort()) + ": " + ex.getMessage(), hint, ex);
+            throw bindFailure(address, failure, hint, ex);
         }
+    }
+
+    static CommandException bindFailure(
+        final InetSocketAddress address, final String failure, final String hint, final IOException ex)
+    {
+        final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");
+        return new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
+            failure + " " + text(address.getHostString(), address.getPort()) + ": " + ex.getMessage(), hint, ex);
     }
 
     /** HOST:PORT as in a URL. */
     public static String text(final String host, final int port)
     {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return HostPort.text(host, port);
     }
 
     /** The host that a request is addressed to, in lower case; empty if it names none. */
     public static String hostName(final Headers request)
     {
-        final String host = request.getFirst("Host");
+        return hostName(request.getFirst("Host"));
+    }
+
+    static String hostName(final String host)
+    {
         return null == host ? "" : PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
     }
 

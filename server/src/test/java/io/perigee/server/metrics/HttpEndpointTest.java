@@ -131,24 +131,47 @@ class HttpEndpointTest
     }
 
     @Test
-    void shouldCloseConnectionsAboveItsLimit() throws IOException
+    void shouldCloseTheOldestConnectionAtItsLimit() throws IOException
     {
         final List<Socket> sockets = new ArrayList<>();
         try
         {
-            // The answer shows that the server has accepted a connection, which then stays open for 30 s.
             while (sockets.size() < HttpListener.MAX_CONNECTIONS)
             {
                 sockets.add(new Socket(socketAddress.getAddress(), socketAddress.getPort()));
-                final Socket last = sockets.get(sockets.size() - 1);
-                last.getOutputStream().write("HEAD /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-                assertEquals('H', last.getInputStream().read());
             }
-            assertThrows(IOException.class, () -> get(address, "/health"));
+            assertEquals(503, get(address, "/health").status());
+
+            assertEquals(-1, sockets.get(0).getInputStream().read());
+            sockets.get(1).getOutputStream().write("GET /health HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', sockets.get(1).getInputStream().read());
         }
         finally
         {
             CloseHelper.closeAll(sockets);
+        }
+    }
+
+    @Test
+    void shouldEndAScrapeThatIsNotReadWhenAnotherWaits() throws IOException
+    {
+        final AtomicBoolean isFirst = new AtomicBoolean(true);
+        endpoint.serve(() -> null, (writer) ->
+        {
+            final boolean isEndless = isFirst.getAndSet(false);
+            do
+            {
+                writer.metric("perigee_test", "A test.").value(1);
+            }
+            while (isEndless);
+        });
+
+        try (Socket deaf = new Socket(socketAddress.getAddress(), socketAddress.getPort()))
+        {
+            deaf.getOutputStream().write("GET /metrics HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('H', deaf.getInputStream().read());
+
+            assertEquals(200, get(address, "/metrics").status());
         }
     }
 
