@@ -13,8 +13,10 @@ import io.perigee.server.terminal.SimilarNames;
 import io.perigee.settings.Setting;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Loads settings from a file, in HOCON or as Java properties, into system properties, which the contexts read. Existing
@@ -65,13 +67,20 @@ public final class ConfigFile
 
         for (final Map.Entry<String, ConfigValue> entry : config.entrySet())
         {
-            final String value = String.valueOf(entry.getValue().unwrapped());
+            final String value = text(entry.getValue().unwrapped());
             check(entry.getKey(), value, " in " + file);
             if (null == System.getProperty(entry.getKey()))
             {
                 System.setProperty(entry.getKey(), value);
             }
         }
+    }
+
+    /** Each setting that takes several values reads them with commas. */
+    private static String text(final Object value)
+    {
+        return value instanceof List<?> list ?
+            list.stream().map(String::valueOf).collect(Collectors.joining(",")) : String.valueOf(value);
     }
 
     private static void checkSystemProperties()

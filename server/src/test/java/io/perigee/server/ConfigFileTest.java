@@ -38,6 +38,15 @@ class ConfigFileTest
     }
 
     @Test
+    void shouldJoinAList() throws IOException
+    {
+        final String nameServers = PerigeeServerContext.NAMESERVERS.name();
+        load("server.conf", nameServers + " = [\"127.0.0.1:1\", \"127.0.0.1:2\"]");
+
+        assertEquals("127.0.0.1:1,127.0.0.1:2", System.clearProperty(nameServers));
+    }
+
+    @Test
     void shouldReadProperties() throws IOException
     {
         load("server.properties", TOPICS + "=8\n" + INTERVAL + "=30ms\n");

@@ -87,7 +87,7 @@ public final class Setting<T>
     {
         final Setting<Long> one = duration(name, min, min, max, meaning);
         final Function<String, List<Long>> parser =
-            (text) -> Arrays.stream(text.trim().split(" +")).map(one.parser).toList();
+            (text) -> Arrays.stream(text.trim().split("[ ,]+(?=\\d)")).map(one.parser).toList();
         return new Setting<>(name, parser.apply(defaultText), meaning,
             "durations from " + min + " to " + max + ", separated by blanks",
             (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid), parser,
