@@ -19,6 +19,7 @@ import java.io.PrintWriter;
 @Command(
     name = "perigee perf",
     mixinStandardHelpOptions = true,
+    exitCodeOnInvalidInput = GateOptions.USAGE,
     subcommands = {
         RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
         GateCommand.class, CalibrateCommand.class},
@@ -26,7 +27,7 @@ import java.io.PrintWriter;
     footer = {
         "",
         "Exit codes: 0 all runs counted, 1 a run failed (rate missed by more than 0.1 %%, or messages lost), 2 usage,",
-        "            130 interrupted. gate and calibrate have their own."})
+        "            64 no such command, 130 interrupted. gate and calibrate have their own."})
 public final class PerfCommand implements Runnable
 {
     private static final int HELP_WIDTH = 110;

@@ -53,13 +53,19 @@ class PerfCommandTest
         "soak --api classic",
         "run ack --api fast",
         "throughput --api classic --transport udp",
-        "measure",
     })
     void shouldRejectInvalidOptions(final String line)
     {
         assertEquals(2, commandLine.execute(line.split(" ")), err.toString());
         assertTrue(err.toString().startsWith("error PG-"), err.toString());
         assertTrue(err.toString().contains("--help'"), err.toString());
+    }
+
+    @Test
+    void shouldNotEndLikeAVerdictOfTheGateIfItsNameIsMistyped()
+    {
+        assertEquals(GateOptions.USAGE, commandLine.execute("gtae", "--baseline", "."), err.toString());
+        assertTrue(err.toString().startsWith("error PG-"), err.toString());
     }
 
     @Test
