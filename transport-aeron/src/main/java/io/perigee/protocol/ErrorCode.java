@@ -184,7 +184,8 @@ public enum ErrorCode
     /** A port or directory is taken. */
     ADDRESS_IN_USE(4002, "the port is in use", "Stop what uses it, or choose another port."),
     /** The media driver has stopped. */
-    DRIVER_LOST(4003, "the media driver has stopped", "Start the server again."),
+    DRIVER_LOST(4003, "the media driver has stopped",
+        "Start the server again. If a logout has deleted its directory, run it as a system user: see 'doctor'."),
 
     /** The broker is shutting down. */
     SHUTTING_DOWN(5001, "the broker is shutting down", "Connect again in a moment."),

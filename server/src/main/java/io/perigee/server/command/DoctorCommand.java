@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.machine.DiskChecks;
 import io.perigee.server.command.machine.Finding;
+import io.perigee.server.command.machine.LogoutCheck;
 import io.perigee.server.command.machine.MachineChecks;
 import io.perigee.server.command.machine.NetworkChecks;
 import io.perigee.server.terminal.ExitCode;
@@ -53,6 +54,7 @@ final class DoctorCommand implements Callable<Integer>
             final PerigeeServerContext context = new PerigeeServerContext();
             ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
             findings.addAll(new MachineChecks(context).run());
+            findings.add(LogoutCheck.run());
             findings.addAll(new DiskChecks(context).run());
             findings.addAll(new NetworkChecks(perigee, client.areNameServersGiven()).run());
         }
