@@ -35,6 +35,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Named here, so that the distribution puts it into lib/: the rig reaches it on a shorter path otherwise. -->
+    <dependency>
+      <groupId>io.aeron</groupId>
+      <artifactId>aeron-driver</artifactId>
+    </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>

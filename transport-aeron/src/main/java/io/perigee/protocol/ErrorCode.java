@@ -10,7 +10,7 @@ public enum ErrorCode
     OK(0, "ok", ""),
 
     /** The JVM lacks the flag that off-heap buffers need. */
-    MODULE_NOT_OPEN(1, "this JVM was started without --add-opens java.base/jdk.internal.misc=ALL-UNNAMED",
+    MODULE_NOT_OPEN(1, "this JVM was started without --add-opens java.base/jdk.internal.misc",
         "Add that flag to the command line, or set JDK_JAVA_OPTIONS to it."),
     /** A setting has no valid value. */
     CONFIGURATION_INVALID(2, "a setting is not valid", "Correct the setting that the message names."),
