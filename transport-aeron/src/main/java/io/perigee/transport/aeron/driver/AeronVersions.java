@@ -1,5 +1,6 @@
 package io.perigee.transport.aeron.driver;
 
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
@@ -57,6 +58,12 @@ public final class AeronVersions
             trySet(driver, "asyncTaskExecutorThreads", int.class, 0);
         }
         return driver;
+    }
+
+    /** Length of the counters' values: 1.48 accepts no less than its default, which takes 40 MiB with the labels. */
+    static int countersLength(final int wantedLength)
+    {
+        return driverVersion().startsWith("1.48.") ? Configuration.COUNTERS_VALUES_BUFFER_LENGTH_DEFAULT : wantedLength;
     }
 
     private static boolean trySet(

@@ -178,7 +178,7 @@ public final class EmbeddedDriver implements AutoCloseable
             .initialWindowLength(windowLength)
             .rejoinStream(false)
             .streamSessionLimit(sessionLimit)
-            .counterValuesBufferLength(COUNTERS_LENGTH)
+            .counterValuesBufferLength(AeronVersions.countersLength(COUNTERS_LENGTH))
             .useConcurrentCountersManager(true)
             .errorHandler((throwable) -> onError(throwable, errorHandler));
     }
