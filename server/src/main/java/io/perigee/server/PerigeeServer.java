@@ -33,11 +33,13 @@ import io.perigee.transport.aeron.AeronServerTransport;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.mux.MuxServerTransport;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -362,7 +364,7 @@ public final class PerigeeServer implements AutoCloseable
             .journal(new JournalContext()
                 .setAll(context)
                 .set(JournalContext.NEW_LOG_ID, new SecureRandom().nextLong(1, Long.MAX_VALUE)))
-            .transport(transport)
+            .transport(new MuxServerTransport(transport, SystemNanoClock.INSTANCE, log))
             .errorHandler(log)
             .terminationHook((code) -> onFault(code, code.sentence()));
         context.topics().forEach(brokerContext::initialTopic);
