@@ -546,6 +546,7 @@
     <field name="topicsHeld" id="3" type="int32" description="Topics of this version that the NameServer holds so far"/>
     <field name="brokerCount" id="4" type="int32" sinceVersion="12" description="Brokers that the NameServer has or awaits"/>
     <field name="beatIntervalMs" id="5" type="int32" sinceVersion="12" description="The longest of these brokers"/>
+    <field name="reachedLimit" id="6" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="IdentityQuery" id="65" sinceVersion="4" description="A NameServer asks a registered broker whether it is still there">
