@@ -66,6 +66,27 @@ class ManyBrokersCommandSystemTest
         shouldCompleteTheDeletion();
     }
 
+    @Test
+    void shouldMapKeysAndReplayedQueuesOverAllBrokers() throws Exception
+    {
+        run(ExitCode.OK, "topics", "create", "keyed", "--queues", "2");
+        run(ExitCode.OK, "topics", "create", "copy", "--queues", "2");
+        // The hashes of these keys are 0 to 3 modulo 4.
+        final String file = Files.writeString(directory.resolve("lines"), "d:x\na:x\nb:x\nc:x\nc:x\n").toString();
+
+        assertEquals(List.of("published 5 messages, 0 failed", "stored b1 keyed/0 offset 0",
+            "stored b1 keyed/1 offset 0", "stored b2 keyed/0 offset 0", "stored b2 keyed/1 offset 0",
+            "stored b2 keyed/1 offset 1"),
+            run(ExitCode.OK, "pub", "keyed", "--lines", file, "--key-separator", ":").lines().stream().sorted()
+            .toList());
+        run(ExitCode.OK, "replay", "keyed", "--to", "copy", "--speed", "max");
+        assertEquals(run(ExitCode.OK, "topics", "describe", "keyed").lines(),
+            run(ExitCode.OK, "topics", "describe", "copy").lines());
+
+        first.signal("KILL");
+        assertEquals("stored b2 keyed/1 offset 2", run(ExitCode.OK, "pub", "keyed", "x", "--key", "c").lines().get(0));
+    }
+
     private void shouldCreateTopics()
     {
         assertEquals(List.of("created orders with 2 queues at each of b1, b2"),
