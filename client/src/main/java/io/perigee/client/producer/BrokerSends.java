@@ -26,6 +26,7 @@ final class BrokerSends implements AckHandler
     /** The lists with sends, the one whose turn is next first. */
     private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
     private final Long2ObjectHashMap<SendOperation> inFlight = new Long2ObjectHashMap<>();
+    private final long openedNs;
     /** Routes that contain the broker. */
     private int topicCount;
     private long avoidedUntilNs;
@@ -38,6 +39,7 @@ final class BrokerSends implements AckHandler
         this.name = name;
         this.publisher = publisher.ackHandler(this);
         this.agent = agent;
+        this.openedNs = agent.nowNs();
         this.avoidedUntilNs = agent.nowNs();
     }
 
@@ -106,6 +108,12 @@ final class BrokerSends implements AckHandler
     boolean isConnected()
     {
         return publisher.isConnected();
+    }
+
+    /** Whether the first attempt to connect has just begun. */
+    boolean isNew()
+    {
+        return agent.nowNs() - openedNs < WarmUp.LIMIT_NS;
     }
 
     /** Why there is no connection; OK if there is one, or no error is known. */

@@ -70,6 +70,12 @@ final class BrokerTopic
         return topic.isResolved() && broker.isConnected();
     }
 
+    /** Whether the first answer of the broker for this topic is expected soon. */
+    boolean isConnecting()
+    {
+        return !isReady() && ErrorCode.OK == topic.fault() && (broker.isConnected() || broker.isNew());
+    }
+
     /** Whether a message that is added now can be sent soon, and stored. */
     boolean isAccepting()
     {

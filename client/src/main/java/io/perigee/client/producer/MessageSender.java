@@ -97,8 +97,15 @@ final class MessageSender implements AutoCloseable
             {
                 instance.submit(route);
             }
-            return KnownQueues.copy(
-                await(route, Destination.ALL, TimeUnit.MILLISECONDS.toNanos(timeoutMs), endsWithFault).list());
+            final long deadlineNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            final KnownQueues known = await(route, Destination.ALL, deadlineNs - clock.nanoTime(), endsWithFault);
+            if (route.startWarmUp())
+            {
+                final WarmUp warmUp = new WarmUp(route);
+                instance.submit(warmUp);
+                warmUp.await(deadlineNs - clock.nanoTime());
+            }
+            return KnownQueues.copy(known.list());
         }
         catch (final InterruptedException ex)
         {

@@ -42,6 +42,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private final Map<String, BrokerSends> brokersByName = new HashMap<>();
     private final List<BrokerSends> brokers = new ArrayList<>();
     private final Set<HeldSends> held = new LinkedHashSet<>();
+    private final List<WarmUp> warmUps = new ArrayList<>();
     /** Topics whose first query is not answered yet. */
     private final Set<String> unanswered = new HashSet<>();
     private long nowNs;
@@ -78,6 +79,10 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         {
             nowNs = clock.nanoTime();
             final int workCount = executeCommands(COMMAND_LIMIT) + topicRoutes.poll() + pollBrokers(false);
+            if (!warmUps.isEmpty())
+            {
+                warmUps.removeIf((warmUp) -> warmUp.poll(nowNs));
+            }
             if (nowNs - nextTickNs >= 0)
             {
                 onTick();
@@ -122,7 +127,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private int pollBrokers(final boolean areConnectedOnly)
     {
         int workCount = 0;
-        boolean isAnyExpecting = !held.isEmpty() || !unanswered.isEmpty();
+        boolean isAnyExpecting = !held.isEmpty() || !unanswered.isEmpty() || !warmUps.isEmpty();
         for (int i = 0; i < brokers.size(); i++)
         {
             final BrokerSends broker = brokers.get(i);
@@ -142,6 +147,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             Thread.onSpinWait();
         }
         executeCommands(Integer.MAX_VALUE);
+        warmUps.forEach((warmUp) -> warmUp.abandon(nowNs));
         held.forEach((sends) -> sends.close(nowNs));
         routes.values().forEach((route) -> route.abandon(nowNs));
         brokers.forEach((broker) -> broker.close(nowNs));
@@ -236,6 +242,11 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             held.add(sends);
         }
         sends.add(send, this);
+    }
+
+    void onWarmUp(final WarmUp warmUp)
+    {
+        warmUps.add(warmUp);
     }
 
     void onReleased(final HeldSends sends)

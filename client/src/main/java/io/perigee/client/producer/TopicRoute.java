@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -18,6 +19,7 @@ final class TopicRoute implements ProducerCommand
 {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
+    private final AtomicBoolean isCold = new AtomicBoolean(true);
     private final String topic;
     /** The target of each known queue. */
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
@@ -125,6 +127,18 @@ final class TopicRoute implements ProducerCommand
     int queueIdOf(final int queueIndex)
     {
         return known.list().get(queueIndex).getQueueId();
+    }
+
+    /** Whether a broker is not ready yet, and is expected to be soon. */
+    boolean isConnecting()
+    {
+        return targets.stream().anyMatch(BrokerTopic::isConnecting);
+    }
+
+    /** Returns true for the first caller only. Called by any thread. */
+    boolean startWarmUp()
+    {
+        return isCold.getAndSet(false);
     }
 
     /** Whether another broker would get a message soon. */
