@@ -53,10 +53,11 @@ class RaftSystemTest
         succeed("cluster", "health", "--wait", "90s");
         succeed("topics", "create", "orders", "--queues", "1");
         succeed("cluster", "transfer-leader", "b1", "--to", "1");
-        succeed("pub", "orders", "one");
+        final String one = succeed("pub", "orders", "one", "-o", "json").out().split("\"id\":\"|\"}")[1];
 
         members.get(1).close();
         succeed("pub", "orders", "two");
+        assertTrue(succeed("query", "--id", one).out().matches("(?s).* " + one + " .* one\\s*"));
         assertTrue(run("cluster", "health").out().contains(member(1) + ": silent"));
         succeed("cluster", "remove-member", "b1", "1");
         succeed("cluster", "add-member", "b1", member(4));

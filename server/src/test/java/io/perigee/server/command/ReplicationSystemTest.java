@@ -51,7 +51,7 @@ class ReplicationSystemTest
     {
         final ChildCommand master = startMaster();
         final ChildCommand slave = startSlave();
-        assertEquals(ExitCode.OK, run("pub", "orders", "in both").exitCode());
+        final String id = publish("in both");
         assertTrue(run("broker", "promote", "b1").err().contains(ErrorCode.MASTER_ALIVE.label()));
         slave.close();
         assertTrue(run("pub", "orders", "in one").err().contains(ErrorCode.SLAVE_NOT_AVAILABLE.label()));
@@ -63,6 +63,7 @@ class ReplicationSystemTest
         assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
         assertEquals(ExitCode.OK, run("pub", "orders", "later").exitCode());
         assertEquals(List.of("in both", "later"), messages());
+        assertFound(id, "in both");
 
         final ChildCommand old = start("first", "--name", "b1");
         await(() -> old.errors().contains("following"));
@@ -115,9 +116,10 @@ class ReplicationSystemTest
         final ChildCommand master = startMaster();
         stop(startSlave());
         startSlave();
-        assertEquals(ExitCode.OK, run("pub", "orders", "one").exitCode());
+        final String id = publish("one");
         stop(master);
         assertEquals(List.of("one"), messages());
+        assertFound(id, "one");
 
         start("first", "--name", "b1", "--required-slaves", "1");
         awaitFollowing();
@@ -163,6 +165,20 @@ class ReplicationSystemTest
     {
         broker.signal("TERM");
         await(() -> !broker.isAlive());
+    }
+
+    /** Returns the offset message id. */
+    private String publish(final String body)
+    {
+        final Commands.Result result = run("pub", "orders", body, "-o", "json");
+        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        return result.out().split("\"id\":\"|\"}")[1];
+    }
+
+    private void assertFound(final String id, final String body)
+    {
+        final Commands.Result result = run("query", "--id", id);
+        assertTrue(result.out().contains(id) && result.out().contains(body), result.out() + result.err());
     }
 
     private List<String> messages()

@@ -103,6 +103,8 @@ class RetrySystemTest
             dead.addAll(ExitCode.OK == read.exitCode() ? read.lines() : List.of());
             Thread.sleep(50);
         }
+        final String description = Commands.run("groups", "describe", "desk", "-n", nameServer.address()).out();
+        assertTrue(description.matches("(?s).*WAITING RETRIES +DEAD LETTERS\\s+\\d+ +[1-9]\\d*\\s*"), description);
         final List<String> repeated = new ArrayList<>();
         calls.forEach((body, count) ->
         {
