@@ -74,7 +74,7 @@ class AdminTest
     void shouldNotSendAChangeAfterItsCallHasFailed()
     {
         Thread.currentThread().interrupt();
-        assertThrows(PerigeeException.class, () -> admin.deleteTopic("orders"));
+        assertCode(ErrorCode.INTERRUPTED, () -> admin.deleteTopic("orders"));
         assertTrue(Thread.interrupted());
 
         admin.createTopic("refunds", 1);

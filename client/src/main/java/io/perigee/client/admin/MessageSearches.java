@@ -67,6 +67,7 @@ final class MessageSearches
             final Deadline pause = new Deadline(context, SEARCH_PAUSE);
             while (!pause.isOver())
             {
+                pause.checkInterrupt();
                 pause.idle(admin.poll());
             }
             request = admin.send(writer);

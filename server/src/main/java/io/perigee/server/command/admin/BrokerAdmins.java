@@ -264,12 +264,9 @@ public final class BrokerAdmins implements AutoCloseable
 
     private void onFailure(final String name, final PerigeeException failure)
     {
-        if (Thread.currentThread().isInterrupted())
-        {
-            throw failure;
-        }
         switch (failure.code())
         {
+            case INTERRUPTED -> throw failure;
             case BROKER_UNREACHABLE, NO_BROKER, NOT_MASTER, NOT_LEADER -> silent.add(name);
             case GROUP_NOT_FOUND, MESSAGE_NOT_FOUND ->
             {

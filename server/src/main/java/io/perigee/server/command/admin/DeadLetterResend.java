@@ -118,6 +118,7 @@ public final class DeadLetterResend
             final Queue<StoredMessage> read = new ArrayDeque<>();
             while (nextOffset < endOffset && !end.isOver())
             {
+                end.checkInterrupt();
                 end.idle(publisher.poll() + subscriber.poll(
                     (message) -> read.add(new StoredMessage(deadLetterTopic, subscriber.broker(), message)), 1));
                 while (!read.isEmpty())

@@ -78,6 +78,10 @@ public record TopicSum(int queues, int permission, long messages)
         {
             while (!request.isDone())
             {
+                if (Thread.currentThread().isInterrupted())
+                {
+                    throw new PerigeeException(ErrorCode.INTERRUPTED, "");
+                }
                 if (System.nanoTime() - startNs > TIMEOUT_NS)
                 {
                     throw new PerigeeException(ErrorCode.BROKER_UNREACHABLE, "no report of the ends of its queues");

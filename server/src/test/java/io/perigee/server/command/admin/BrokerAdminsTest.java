@@ -120,12 +120,10 @@ class BrokerAdminsTest
     @Test
     void shouldStopAtAnInterrupt()
     {
-        results.put("b1", ErrorCode.BROKER_UNREACHABLE);
+        results.put("b1", ErrorCode.INTERRUPTED);
         results.put("b2", ErrorCode.OK);
-        Thread.currentThread().interrupt();
 
         assertThrows(PerigeeException.class, () -> describe(brokers()));
-        assertTrue(Thread.interrupted());
         assertEquals(List.of("b1"), requests);
     }
 
