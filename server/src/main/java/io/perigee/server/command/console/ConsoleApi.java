@@ -28,6 +28,7 @@ final class ConsoleApi implements AutoCloseable
 
     private static final long MIN_PARK_NS = 200_000;
     private static final long MAX_PARK_NS = 1_000_000;
+    private static final long LONG_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int MAX_REQUESTS = 4;
     private static final long REQUEST_WAIT_S = 2;
     private static final long MAX_FOUND_BYTES = 16 * 1024 * 1024;
@@ -43,6 +44,8 @@ final class ConsoleApi implements AutoCloseable
         this.schemas = schemas;
         // Waiting for an answer must not take a core from a broker of this host.
         context.idleStrategy(() -> new BackoffIdleStrategy(0, 0, MIN_PARK_NS, MAX_PARK_NS));
+        // A broker reports that the last messages of a queue lack a tag only at the end of a long poll.
+        context.set(ClientContext.LONG_POLL, LONG_POLL_NS);
         this.client = PerigeeClient.connect(context.set(ClientContext.MAX_FOUND_BYTES, MAX_FOUND_BYTES));
         try
         {

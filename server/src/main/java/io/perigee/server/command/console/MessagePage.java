@@ -7,6 +7,7 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.TagFilter;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
@@ -127,10 +128,9 @@ final class MessagePage
         return offset >= 0 || query.has("time");
     }
 
-    /** Brokers compare only the hashes of tags. */
     private boolean hasTag(final StoredMessage message)
     {
-        return null == tag || tag.equals(message.record().property(MessageText.TAGS_PROPERTY));
+        return null == tag || new TagFilter(List.of(tag)).accepts(message.record());
     }
 
     private void browse(final BrokerAdmins brokers)
@@ -308,12 +308,8 @@ final class MessagePage
             if (record.queueOffset() < partEnd && !(hasStart() && found >= count))
             {
                 subscriber.returnCredit(topicId, range.queueId, record.length());
-                final StoredMessage message = new StoredMessage(topic, subscriber.broker(), record);
-                if (hasTag(message))
-                {
-                    found++;
-                    add(message);
-                }
+                found++;
+                add(new StoredMessage(topic, subscriber.broker(), record));
             }
         }
 

@@ -107,12 +107,13 @@ export async function group({name, seconds = 300}) {
     api('group', {name}), api('groups', {name}), api('history', {group: name, seconds}),
   ]);
   const {lag, lagBytes, ageMs, perSecond, members, queues, rebalances} = answer.result;
+  const consumed = queues.find((queue) => !queue.topic.startsWith('%')) ?? queues[0];
   const age = (value, row) => format.millis(row.lagBytes > 0 ? value : null);
   const lagColumns = [numbers('Lag', 'lag'), wide(numbers('Bytes', 'lagBytes', format.bytes)),
     numbers('Age', 'ageMs', age), wide(numbers('Consumed/s', 'perSecond'))];
   return [
     heading([link(href('groups'), 'Groups'), ' / ', name, ' ', sum && groupState(sum.state, sum)],
-      h('a.button', {href: href('reset', {group: name, topic: queues[0]?.topic})}, 'Reset offsets')),
+      h('a.button', {href: href('reset', {group: name, topic: consumed?.topic})}, 'Reset offsets')),
     silence(answer),
     h('div.grid.figures', figure('Lag', format.count(lag)), figure('Lag in bytes', format.bytes(lagBytes)),
       figure('Age of the lag', age(ageMs, answer.result)),

@@ -1,6 +1,9 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.client.MessageBatch;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Publisher;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.server.PerigeeServerContext;
@@ -42,7 +45,7 @@ class ConsoleSystemTest
     static void launch(@TempDir final Path directory) throws Exception
     {
         fixture = new ConsoleFixture(directory, new PerigeeServerContext()
-            .topic("orders", 2).topic("large", 1).topic("headers", 1).topic("tagged", 2)
+            .topic("orders", 2).topic("large", 1).topic("headers", 1).topic("tagged", 2).topic("long", 1)
             .topic("wide", MessagePage.MAX_QUEUES + 1));
         for (int i = 0; i < 10; i++)
         {
@@ -94,6 +97,29 @@ class ConsoleSystemTest
         assertEquals("t2", tagged("tag=Aa&queue=0&before=15&count=1"));
         assertEquals("t30 t2 t1 t0", tagged("tag=Aa&key=k"));
         assertEquals("", tagged("tag=aa"));
+        assertEquals("[]", bounds("topic=tagged&tag=Aa"));
+    }
+
+    @Test
+    void shouldReportWhereTheSearchForATagHasEnded() throws Exception
+    {
+        fixture.send(0, new Message("long", "rare", "first".getBytes(UTF_8)));
+        final MessageBatch batch = new MessageBatch(64 * 1024);
+        IntStream.range(0, 500).forEach((i) -> batch.add(new OutgoingMessage()));
+        try (Publisher publisher = fixture.client.addPublisher("long", 0))
+        {
+            publisher.awaitConnected(ConsoleFixture.TIMEOUT);
+            for (int sent = 0; sent < MessagePage.MAX_SCANNED; publisher.poll())
+            {
+                sent += publisher.offerBatch(publisher.topic(), 0, batch) > 0 ? batch.messageCount() : 0;
+            }
+            assertTrue(publisher.awaitAnswers(ConsoleFixture.TIMEOUT));
+        }
+
+        assertEquals("", bodies("long", "tag=rare"));
+        assertTrue(bounds("topic=long&tag=rare").contains("Only 100000 messages"));
+        assertEquals("first", bodies("long", "tag=rare&before=" + MessagePage.MAX_SCANNED));
+        assertEquals("[]", bounds("topic=long&tag=rare&before=" + MessagePage.MAX_SCANNED));
     }
 
     @Test
