@@ -48,7 +48,8 @@ final class ProductionCode
      * RunningConsumer, TaskThreads;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PollDispatcher, QueueWindow,
      * SendOperation, TopicRoute;</li>
-     * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAgent, SharedTransport;</li>
+     * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
+     * SharedTransport;</li>
      * <li>it lets a thread rest: PacedIdleStrategy;</li>
      * <li>static methods and settings without a Context, which look as RocketMQ's do: ClientConfig, ConsumerSettings,
      * MessageClientIDSetter, SelectMessageQueueByRandom.</li>
@@ -59,6 +60,7 @@ final class ProductionCode
         "io.perigee.client.common.ClientThreads",
         "io.perigee.client.common.IoThreads",
         "io.perigee.client.common.PacedIdleStrategy",
+        "io.perigee.client.common.SharedAdmins",
         "io.perigee.client.common.SharedAgent",
         "io.perigee.client.common.SharedTransport",
         "io.perigee.client.common.TaskThreads",

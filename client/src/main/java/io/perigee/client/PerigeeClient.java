@@ -9,6 +9,9 @@ import io.perigee.client.subscribe.BrokerSubscriber;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
 /**
  * Opens publishers, subscribers and admins on one transport. They connect when they are polled.
  * <pre>{@code
@@ -24,6 +27,8 @@ import io.perigee.transport.TransportException;
 public final class PerigeeClient implements AutoCloseable
 {
     private final ClientContext context;
+    private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
 
     private PerigeeClient(final ClientContext context)
     {
@@ -172,12 +177,38 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
+     * Run an action when the client closes, before the transport is released; at once if it is closed.
+     *
+     * @param action that closes something which was opened with this client.
+     */
+    public void onClose(final Runnable action)
+    {
+        closeActions.add(action);
+        if (isClosed && closeActions.remove(action))
+        {
+            action.run();
+        }
+    }
+
+    /**
      * Release the transport, with the memory that messages are written to and read from: no publisher or subscriber of
      * this client may be in use, and no claim may be open. Idempotent.
      */
     @Override
     public void close()
     {
-        context.release();
+        isClosed = true;
+        try
+        {
+            Runnable action;
+            while (null != (action = closeActions.poll()))
+            {
+                action.run();
+            }
+        }
+        finally
+        {
+            context.release();
+        }
     }
 }

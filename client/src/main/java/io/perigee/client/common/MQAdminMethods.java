@@ -27,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -37,6 +38,10 @@ import java.util.function.UnaryOperator;
  */
 public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
 {
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    private static final long MIN_ROUTE_INTERVAL_MS = 10;
+    private static final long MAX_ROUTE_INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
+
     private Supplier<ClientContext> contextSource = () -> new ClientContext().transportLauncher(SharedTransport::lease);
 
     /**
@@ -72,6 +77,10 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
             }
             catch (final MQClientException ex)
             {
+                if (hasCode(ex, ErrorCode.INTERRUPTED))
+                {
+                    throw ex;
+                }
                 failure = ex;
                 failed.add(broker);
             }
@@ -112,19 +121,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     @Override
     public MessageExt viewMessage(final String offsetMsgId) throws MQClientException
     {
-        MQClientException failure = null;
-        for (final String broker : brokerNames(""))
-        {
-            try
-            {
-                return ask(broker, (admin) -> messages(List.of(storedMessage(admin, offsetMsgId)))).get(0);
-            }
-            catch (final MQClientException ex)
-            {
-                failure = ex;
-            }
-        }
-        throw failure;
+        return search("", 1, (admin) -> List.of(storedMessage(admin, offsetMsgId))).get(0);
     }
 
     @Override
@@ -132,14 +129,9 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         final String topic, final String key, final int maxNum, final long begin, final long end)
         throws MQClientException
     {
-        final List<MessageExt> found = new ArrayList<>();
-        for (final String broker : brokerNames(topic))
-        {
-            found.addAll(ask(broker, (admin) ->
-                messages(admin.queryMessage(topic, key, maxNum, begin, end).messages())));
-        }
-        final List<MessageExt> messages = found.stream()
-            .sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp).reversed()).limit(maxNum).toList();
+        final List<MessageExt> messages =
+            search(topic, Integer.MAX_VALUE, (admin) -> admin.queryMessage(topic, key, maxNum, begin, end).messages())
+            .stream().sorted(Comparator.comparingLong(MessageExt::getStoreTimestamp).reversed()).limit(maxNum).toList();
         if (messages.isEmpty())
         {
             throw new MQClientException(
@@ -151,21 +143,17 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     @Override
     public MessageExt viewMessage(final String topic, final String msgId) throws MQClientException
     {
-        for (final String broker : brokerNames(topic))
+        final List<MessageExt> messages = search(topic, 1, (admin) ->
         {
-            final List<MessageExt> messages = ask(broker, (admin) ->
-            {
-                final StoredMessage stored = byOffsetMsgId(admin, topic, msgId);
-                return messages(
-                    null == stored ? admin.queryByUniqueId(topic, msgId).messages() : List.of(stored));
-            });
-            if (!messages.isEmpty())
-            {
-                return messages.get(0);
-            }
+            final StoredMessage stored = byOffsetMsgId(admin, topic, msgId);
+            return null == stored ? admin.queryByUniqueId(topic, msgId).messages() : List.of(stored);
+        });
+        if (messages.isEmpty())
+        {
+            throw new MQClientException(
+                ResponseCode.NO_MESSAGE, "query message by id finished, but no message: " + topic + ", " + msgId);
         }
-        throw new MQClientException(
-            ResponseCode.NO_MESSAGE, "query message by id finished, but no message: " + topic + ", " + msgId);
+        return messages.get(0);
     }
 
     /**
@@ -196,7 +184,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         final ErrorCode code = ex.code();
         final int responseCode = switch (code)
         {
-            case NAMESERVER_UNREACHABLE, NO_BROKER -> ClientErrorCode.NO_NAME_SERVER_EXCEPTION;
+            case NAMESERVER_UNREACHABLE, NO_BROKER, ROUTE_INCOMPLETE -> ClientErrorCode.NO_NAME_SERVER_EXCEPTION;
             case TOPIC_NOT_FOUND -> ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION;
             case BROKER_UNREACHABLE -> ClientErrorCode.CONNECT_BROKER_EXCEPTION;
             default -> ResponseCode.forError(code);
@@ -231,8 +219,14 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
-            return PerigeeClient.connect(settings.apply(contextSource.get())
-                .nameServers(nameServers).clientId(buildMQClientId()));
+            final ClientContext context = settings.apply(contextSource.get());
+            final int intervalMs = getPollNameServerInterval();
+            if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())
+            {
+                context.set(ClientContext.ROUTE_INTERVAL, TimeUnit.MILLISECONDS.toNanos(
+                    Math.max(MIN_ROUTE_INTERVAL_MS, Math.min(MAX_ROUTE_INTERVAL_MS, intervalMs))));
+            }
+            return PerigeeClient.connect(context.nameServers(nameServers).clientId(buildMQClientId()));
         }
         catch (final PerigeeException ex)
         {
@@ -247,7 +241,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
      */
     protected final List<String> brokerNames(final String topic) throws MQClientException
     {
-        return ask("", (admin) -> admin.brokers(topic).stream().map(BrokerInfo::name).distinct().toList());
+        return brokers(topic).stream().map(BrokerInfo::name).distinct().toList();
     }
 
     /**
@@ -257,7 +251,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     {
         Validators.checkTopic(topic);
         final Set<MessageQueue> queues = new LinkedHashSet<>();
-        for (final BrokerInfo broker : ask("", (admin) -> admin.brokers(topic)))
+        for (final BrokerInfo broker : brokers(topic))
         {
             for (int i = 0; i < broker.readQueueCount(); i++)
             {
@@ -274,13 +268,17 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
      */
     protected final <T> T ask(final String brokerName, final Function<Admin, T> question) throws MQClientException
     {
-        try (Admin admin = client().admin(null == brokerName ? "" : brokerName))
+        final String name = null == brokerName ? "" : brokerName;
+        final int timeoutMs = getMqClientApiTimeout();
+        try
         {
-            return question.apply(admin.timeout(Duration.ofMillis(getMqClientApiTimeout())));
+            return SharedAdmins.of(client()).ask(name, TimeUnit.MILLISECONDS.toNanos(timeoutMs), question);
         }
         catch (final PerigeeException ex)
         {
-            throw failure(ex);
+            throw failure(ErrorCode.BROKER_UNREACHABLE != ex.code() ? ex : new PerigeeException(ex.code(),
+                ex.getMessage() + "; asked " + (name.isEmpty() ? "any broker" : name) +
+                " with an mqClientApiTimeout of " + timeoutMs + " ms", ex));
         }
     }
 
@@ -296,6 +294,62 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         {
             throw new MQClientException(name + " is " + value + " but must be " + min + " to " + max, null);
         }
+    }
+
+    /** Asks the NameServers only, so it needs no session. */
+    private List<BrokerInfo> brokers(final String topic) throws MQClientException
+    {
+        try (Admin admin = client().admin())
+        {
+            return admin.timeout(Duration.ofMillis(getMqClientApiTimeout())).brokers(topic);
+        }
+        catch (final PerigeeException ex)
+        {
+            throw failure(ex);
+        }
+    }
+
+    /**
+     * Ask the brokers of a topic in turn, until enough messages are found.
+     *
+     * @throws MQClientException if nothing was found and a broker has failed; "no such message" only if all said that.
+     */
+    private List<MessageExt> search(
+        final String topic, final int enough, final Function<Admin, List<StoredMessage>> question)
+        throws MQClientException
+    {
+        final List<MessageExt> found = new ArrayList<>();
+        MQClientException failure = null;
+        for (final String broker : brokerNames(topic))
+        {
+            try
+            {
+                found.addAll(found.size() < enough ? messages(ask(broker, question)) : List.of());
+            }
+            catch (final MQClientException ex)
+            {
+                if (hasCode(ex, ErrorCode.INTERRUPTED))
+                {
+                    throw ex;
+                }
+                failure = null == failure || hasCode(failure, ErrorCode.MESSAGE_NOT_FOUND) ? ex : failure;
+            }
+        }
+        if (null != failure && found.isEmpty())
+        {
+            throw failure;
+        }
+        if (null != failure && found.size() < enough)
+        {
+            LOGGER.log(System.Logger.Level.WARNING,
+                "the search in " + topic + " may have missed messages: " + failure.getErrorMessage());
+        }
+        return found;
+    }
+
+    private static boolean hasCode(final MQClientException failure, final ErrorCode code)
+    {
+        return failure.getCause() instanceof PerigeeException cause && code == cause.code();
     }
 
     /** An id of 32 digits can be of either kind: returns null if there is no message with this offset message id. */

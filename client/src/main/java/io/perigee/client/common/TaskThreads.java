@@ -14,12 +14,17 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Threads that run tasks of I/O threads, such as callbacks. While tasks come often, one idle thread polls for them:
  * waking a thread takes longer than a message through the broker. Other idle threads sleep, and the last one that went
- * to sleep wakes first. Threads start on demand and end after a minute without tasks.
+ * to sleep wakes first. Threads start on demand and end after a minute without tasks; after a second if many
+ * threads of the process sleep.
  */
 public final class TaskThreads implements Executor
 {
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_KEPT_THREADS = 32;
+    /** Sleeping threads of all clients that stay for the whole minute. */
+    private static final AtomicInteger KEPT_COUNT = new AtomicInteger();
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
@@ -170,12 +175,15 @@ public final class TaskThreads implements Executor
     {
         final Thread thread = Thread.currentThread();
         final long startNs = clock.nanoTime();
+        final boolean isKept = KEPT_COUNT.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
+        final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
         sleeping.addLast(thread);
         if (!isClosed && tasks.isEmpty())
         {
-            LockSupport.parkNanos(KEEP_ALIVE_NS);
+            LockSupport.parkNanos(keepAliveNs);
         }
+        KEPT_COUNT.addAndGet(isKept ? -1 : 0);
         final boolean isWoken = !sleeping.remove(thread);
-        return isWoken || !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < KEEP_ALIVE_NS;
+        return isWoken || !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < keepAliveNs;
     }
 }

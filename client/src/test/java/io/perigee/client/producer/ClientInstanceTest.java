@@ -46,16 +46,22 @@ class ClientInstanceTest
     }
 
     @Test
-    void shouldNotBeSharedWithOtherSettings() throws Exception
+    void shouldBeSharedWhateverTheNameButNotWithOtherSettings() throws Exception
     {
         final DefaultMQProducer first = start(new DefaultMQProducer("group"));
         final DefaultMQProducer named = new DefaultMQProducer("group");
         named.setInstanceName("other");
         final DefaultMQProducer unit = new DefaultMQProducer("group");
         unit.setUnitName("other");
+        final DefaultMQProducer large = new DefaultMQProducer("group");
+        large.setMaxMessageSize(8 * 1024 * 1024);
         final DefaultMQProducer avoiding = new DefaultMQProducer("group");
         avoiding.setSendLatencyFaultEnable(true);
-        for (final DefaultMQProducer other : List.of(named, unit, avoiding))
+        for (final DefaultMQProducer other : List.of(named, unit))
+        {
+            assertSame(first.client(), start(other).client());
+        }
+        for (final DefaultMQProducer other : List.of(large, avoiding))
         {
             assertNotSame(first.client(), start(other).client());
         }
