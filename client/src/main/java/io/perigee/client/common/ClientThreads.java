@@ -3,19 +3,10 @@ package io.perigee.client.common;
 /**
  * Starts and awaits the threads of producers and consumers.
  */
-public final class ClientThreads
+final class ClientThreads
 {
     private ClientThreads()
     {
-    }
-
-    /**
-     * Run a task to its end in a thread that no interrupt reaches, and wait for it. The caller's interrupt flag is
-     * kept. For the work of closing: an interrupt would end its waits, and close the channels that it uses.
-     */
-    public static void runUninterruptibly(final String name, final Runnable task)
-    {
-        join(start(name, task));
     }
 
     /** Start a thread that keeps the JVM alive. It may outlive its creator's application, so it inherits nothing. */

@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  */
 final class SharedTransport
 {
+    /** For the own media driver and the first links; each link checks for its own memory. */
+    private static final long MIN_SHARED_MEMORY_BYTES = 24L * 1024 * 1024;
     /** The open transports by their settings, which system properties may change; guarded by the class. */
     private static final Map<List<Object>, SharedTransport> TRANSPORTS = new HashMap<>();
     private static volatile SharedTransport[] open = {};
@@ -33,6 +35,7 @@ final class SharedTransport
 
     private SharedTransport(final AeronClientContext context)
     {
+        context.driver().set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES);
         this.transport = new MuxClientTransport(AeronClientTransport.launch(context), context.nanoClock());
     }
 
@@ -88,7 +91,7 @@ final class SharedTransport
             TRANSPORTS.values().remove(this);
             open = TRANSPORTS.values().toArray(SharedTransport[]::new);
         }
-        ClientThreads.runUninterruptibly("perigee-transport-close", transport::close);
+        transport.close();
     }
 
     /** The transport as one client has it. Closing it ends the links of that client. */
