@@ -72,6 +72,23 @@ class LogRetentionTest
     }
 
     @Test
+    void shouldNotDeleteEarlyBecauseTheClockWasBehind()
+    {
+        number += 50 * TIME_MS;
+        fill(2);
+        number -= 40 * TIME_MS;
+        fill(4);
+        number += 40 * TIME_MS;
+        fill(6);
+        restart(keepingTimeMs(TIME_MS));
+
+        run(TIME_MS / 2);
+        assertEquals(List.of(), removals);
+        run(TIME_MS);
+        assertEquals(6 * SEGMENT_LENGTH, fixture.log.minPosition());
+    }
+
+    @Test
     void shouldDeriveAgeFromLogAtStart()
     {
         fill(2);
