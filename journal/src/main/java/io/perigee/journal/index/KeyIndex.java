@@ -125,7 +125,7 @@ public final class KeyIndex implements AutoCloseable
         {
             workCount += follow(limitPosition, plainPosition);
         }
-        indexedPosition = gapAfter(segments.minPosition());
+        indexedPosition = firstGap();
         reader.release();
         return workCount;
     }
@@ -172,14 +172,8 @@ public final class KeyIndex implements AutoCloseable
     /** The last run that starts before a position, or null. */
     KeyIndexRun runBefore(final long position)
     {
-        for (int i = runs.size() - 1; i >= 0; i--)
-        {
-            if (runs.get(i).beginPosition < position)
-            {
-                return runs.get(i);
-            }
-        }
-        return null;
+        final int count = runsUpTo(position - 1);
+        return 0 == count ? null : runs.get(count - 1);
     }
 
     long segmentStart(final KeyIndexRun run)
@@ -282,11 +276,31 @@ public final class KeyIndex implements AutoCloseable
         return 1;
     }
 
-    /** End of the runs that follow each other from a position on. */
-    private long gapAfter(final long position)
+    /** Number of runs that start at or before a position. */
+    private int runsUpTo(final long position)
     {
-        long end = position;
-        for (int i = 0; i < runs.size() && runs.get(i).beginPosition <= end; i++)
+        int low = 0;
+        int high = runs.size();
+        while (low < high)
+        {
+            final int middle = low + high >>> 1;
+            if (runs.get(middle).beginPosition <= position)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** End of the runs that follow each other from the start of the log on. */
+    private long firstGap()
+    {
+        long end = Math.max(segments.minPosition(), indexedPosition);
+        for (int i = Math.max(0, runsUpTo(end) - 1); i < runs.size() && runs.get(i).beginPosition <= end; i++)
         {
             end = Math.max(end, runs.get(i).endPosition);
         }
@@ -296,7 +310,7 @@ public final class KeyIndex implements AutoCloseable
     /** Index the log after the first gap between files. */
     private int follow(final long limitPosition, final long plainPosition)
     {
-        final long position = gapAfter(segments.minPosition());
+        final long position = firstGap();
         final LogSegment segment = position < limitPosition ? segments.segmentAt(position) : null;
         if (null == segment)
         {
@@ -307,11 +321,7 @@ public final class KeyIndex implements AutoCloseable
             // A file before it was damaged: first things first, the log has the rest.
             remove(memory);
         }
-        int index = 0;
-        while (index < runs.size() && runs.get(index).beginPosition <= position)
-        {
-            index++;
-        }
+        int index = runsUpTo(position);
         if (null == memory)
         {
             memory = new MemoryRun(position, spareEntries, maxEntries);
