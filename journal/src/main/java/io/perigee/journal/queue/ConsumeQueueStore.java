@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
-import java.util.stream.Stream;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
@@ -391,7 +390,12 @@ public final class ConsumeQueueStore implements AutoCloseable
             });
         }
         // At once, as each change copies the queues of all topics.
-        list.updateAndGet((all) -> Stream.concat(Arrays.stream(all), added.stream()).toArray(ConsumeQueue[]::new));
+        list.updateAndGet((all) ->
+        {
+            final ConsumeQueue[] longer = Arrays.copyOf(all, all.length + added.size());
+            System.arraycopy(added.toArray(new ConsumeQueue[0]), 0, longer, all.length, added.size());
+            return longer;
+        });
         return found;
     }
 
