@@ -188,13 +188,27 @@ public final class LogPreparer
         return (long)SEGMENTS_AHEAD * segmentLength;
     }
 
-    /** Fill, force and hand out up to a position, however far it is. For the start only. */
+    /**
+     * Fill, force and hand out up to a position, however far it is. For the start only. A replica may have used all
+     * that was prepared, and needs no record of its own to start: it goes on with a full file system.
+     */
     void prepare(final long position)
     {
-        while (usablePosition.get() < position)
+        try
         {
-            prepareNext();
-            handOut();
+            while (usablePosition.get() < position)
+            {
+                prepareNext();
+                handOut();
+            }
+        }
+        catch (final JournalException ex)
+        {
+            final boolean isEmpty = null == segments.segmentAt(appendPosition.get() - 1);
+            if (JournalException.Kind.FULL != ex.kind() || !context.get(JournalContext.IS_SLAVE) || isEmpty)
+            {
+                throw ex;
+            }
         }
         forceFilled();
     }
