@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.subscribe.TopicStart;
+import io.perigee.client.start.TopicStart;
 
 import java.util.ArrayList;
 import java.util.Arrays;

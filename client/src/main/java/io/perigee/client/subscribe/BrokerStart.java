@@ -3,6 +3,8 @@ package io.perigee.client.subscribe;
 import io.perigee.client.ClientContext;
 import io.perigee.client.session.Connection;
 import io.perigee.client.session.RequestProxy;
+import io.perigee.client.start.StartPoint;
+import io.perigee.client.start.TopicStart;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartReplyDecoder;

@@ -2,6 +2,7 @@ package io.perigee.client.subscribe;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Sends the offsets that a subscriber commits: changes from time to time, without waiting for the disk; and during a
@@ -12,6 +13,7 @@ final class OffsetCommits
     private final SubscriberProxy requests;
     private final GroupMembership membership;
     private final SubscriberTopics topics;
+    private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
     private final long intervalNs;
     private boolean hasChanges;
     private boolean isUrgent;
@@ -37,6 +39,7 @@ final class OffsetCommits
     /** A slave stores no offsets: they are kept until the master has them. */
     void onSessionOpen(final boolean isMaster)
     {
+        pending.clear();
         canStore = isMaster;
         hasChanges = true;
     }
@@ -107,7 +110,8 @@ final class OffsetCommits
 
     void onAccepted(final long requestSequence)
     {
-        for (final QueueSubscription queue : topics.queues())
+        final QueueSubscription queue = pending.remove(requestSequence);
+        if (null != queue)
         {
             queue.commit().onAccepted(requestSequence);
         }
@@ -116,14 +120,12 @@ final class OffsetCommits
     /** The application has committed an offset past the end of a queue: report it and keep the session. */
     void onRefused(final long requestSequence, final ErrorCode code, final String limit)
     {
-        for (final QueueSubscription queue : topics.queues())
+        final QueueSubscription queue = pending.remove(requestSequence);
+        final long queueOffset = null == queue ? QueuePosition.UNKNOWN : queue.commit().onRefused(requestSequence);
+        if (QueuePosition.UNKNOWN != queueOffset)
         {
-            final long queueOffset = queue.commit().onRefused(requestSequence);
-            if (QueuePosition.UNKNOWN != queueOffset)
-            {
-                refusal = new PerigeeException(
-                    code, "commit of offset " + queueOffset + " in " + queue + (limit.isEmpty() ? "" : ": " + limit));
-            }
+            refusal = new PerigeeException(
+                code, "commit of offset " + queueOffset + " in " + queue + (limit.isEmpty() ? "" : ": " + limit));
         }
     }
 
@@ -157,6 +159,7 @@ final class OffsetCommits
         if (sequence > 0)
         {
             queue.commit().onSent(sequence, isFlushing && canStore);
+            pending.put(sequence, queue);
         }
 
         return sequence > 0;

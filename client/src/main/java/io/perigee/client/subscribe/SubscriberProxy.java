@@ -3,6 +3,7 @@ package io.perigee.client.subscribe;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.RequestProxy;
+import io.perigee.client.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupPollEncoder;

@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartReplyDecoder;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -15,8 +16,13 @@ import java.util.stream.Stream;
  */
 final class SubscriberStarts
 {
+    /** How often settled starts are compared with those that the member has found at other brokers. */
+    private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final TopicSubscription[] topics;
     private boolean areOwnStartsSet;
+    private boolean areSettled;
+    private long nextCheckNs;
 
     SubscriberStarts(
         final ClientContext context,
@@ -62,6 +68,7 @@ final class SubscriberStarts
 
     void begin(final long nowNs)
     {
+        areSettled = false;
         for (final TopicSubscription topic : topics)
         {
             if (topic.isDescribed())
@@ -74,7 +81,13 @@ final class SubscriberStarts
     /** Returns whether the queues can be located. */
     boolean poll(final long nowNs)
     {
-        boolean areSettled = true;
+        if (areSettled && nowNs - nextCheckNs < 0)
+        {
+            return true;
+        }
+
+        nextCheckNs = nowNs + CHECK_INTERVAL_NS;
+        areSettled = true;
         for (final TopicSubscription topic : topics)
         {
             topic.start().poll(nowNs);
@@ -95,9 +108,9 @@ final class SubscriberStarts
     /** Returns false if none of them did ask. */
     boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final long nowNs)
     {
-        for (final TopicSubscription topic : topics)
+        for (int i = 0; i < topics.length && !areSettled; i++)
         {
-            if (topic.start().onOffset(requestSequence, status, queueOffset, nowNs))
+            if (topics[i].start().onOffset(requestSequence, status, queueOffset, nowNs))
             {
                 return true;
             }

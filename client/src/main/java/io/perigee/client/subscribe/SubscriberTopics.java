@@ -1,8 +1,11 @@
 package io.perigee.client.subscribe;
 
 import io.perigee.client.TopicFilter;
+import org.agrona.collections.Int2ObjectHashMap;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -11,11 +14,14 @@ import java.util.stream.Stream;
 final class SubscriberTopics
 {
     private final TopicSubscription[] topics;
+    private final Map<String, TopicSubscription> byName = new HashMap<>();
+    private final Int2ObjectHashMap<TopicSubscription> byId = new Int2ObjectHashMap<>();
     private QueueSubscription[] queues = {};
 
     SubscriberTopics(final List<TopicFilter> filters)
     {
         topics = filters.stream().map(TopicSubscription::new).toArray(TopicSubscription[]::new);
+        Stream.of(topics).forEach((topic) -> byName.put(topic.name(), topic));
     }
 
     TopicSubscription[] topics()
@@ -41,29 +47,20 @@ final class SubscriberTopics
         return queue.topic().isDescribed() && queue == queue.topic().queue(queue.queueId());
     }
 
+    /** The broker has described a topic, which may have another id now. */
+    void onDescribed(final TopicSubscription topic)
+    {
+        byId.put(topic.topicId(), topic);
+    }
+
     TopicSubscription topic(final int topicId)
     {
-        for (final TopicSubscription topic : topics)
-        {
-            if (topic.topicId() == topicId)
-            {
-                return topic;
-            }
-        }
-
-        return null;
+        final TopicSubscription topic = byId.get(topicId);
+        return null != topic && topic.topicId() == topicId ? topic : null;
     }
 
     TopicSubscription topic(final String name)
     {
-        for (final TopicSubscription topic : topics)
-        {
-            if (topic.name().equals(name))
-            {
-                return topic;
-            }
-        }
-
-        return null;
+        return byName.get(name);
     }
 }

@@ -9,6 +9,7 @@ import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.TopicReplyDecoder;
+import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  */
 final class SubscriptionSetup
 {
+    private static final int MAX_CHECKS = 64;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private enum Step
@@ -34,9 +36,11 @@ final class SubscriptionSetup
     private final SubscriberStarts starts;
     private final QueueLocator locator;
     private final OffsetScan minOffsets;
+    private final Long2ObjectHashMap<TopicSubscription> describing = new Long2ObjectHashMap<>();
     private final long checkIntervalNs;
     private Step step = Step.DESCRIBE;
     private long joinSequence;
+    private int uncheckedCount;
     private long pollTimeNs;
     private long pauseEndNs;
     private long nextCheckNs;
@@ -67,6 +71,8 @@ final class SubscriptionSetup
     {
         step = Step.DESCRIBE;
         joinSequence = 0;
+        uncheckedCount = 0;
+        describing.clear();
         starts.onSessionOpen();
         locator.onSessionOpen(nowNs);
         minOffsets.onSessionOpen();
@@ -134,12 +140,10 @@ final class SubscriptionSetup
 
     void onTopicReply(final TopicReplyDecoder reply)
     {
-        for (final TopicSubscription topic : topics.topics())
+        final TopicSubscription topic = describing.remove(reply.requestSequence());
+        if (null != topic && topic.isAnsweredBy(reply.requestSequence()))
         {
-            if (topic.isAnsweredBy(reply.requestSequence()))
-            {
-                onTopicReply(topic, reply);
-            }
+            onTopicReply(topic, reply);
         }
     }
 
@@ -148,6 +152,10 @@ final class SubscriptionSetup
         if (Step.DONE != step)
         {
             pauseAfter(topic.onReply(reply, connection.session().handshake().logId()), topic.name());
+            if (0 != topic.topicId())
+            {
+                topics.onDescribed(topic);
+            }
             if (topic.isAbsent() && null != topic.start())
             {
                 topic.start().onAbsent(pollTimeNs);
@@ -167,16 +175,32 @@ final class SubscriptionSetup
         }
     }
 
+    /** A few at a time, so that many topics do not hold up the renewals of leases. */
     private void checkTopics()
     {
-        if (pollTimeNs - nextCheckNs >= 0)
+        final TopicSubscription[] all = topics.topics();
+        if (0 == uncheckedCount && pollTimeNs - nextCheckNs >= 0)
         {
             nextCheckNs = pollTimeNs + checkIntervalNs;
-            for (final TopicSubscription topic : topics.topics())
-            {
-                topic.onRequested(Math.max(0, requests.topicDescribe(topic.name(), 0)));
-            }
+            uncheckedCount = all.length;
         }
+        while (uncheckedCount > 0 && describing.size() < MAX_CHECKS && describe(all[all.length - uncheckedCount]))
+        {
+            uncheckedCount--;
+        }
+    }
+
+    /** Returns false if there was no room for the request. */
+    private boolean describe(final TopicSubscription topic)
+    {
+        final long sequence = requests.topicDescribe(topic.name(), 0);
+        if (sequence > 0)
+        {
+            topic.onRequested(sequence);
+            describing.put(sequence, topic);
+        }
+
+        return sequence > 0;
     }
 
     void onGroupReply(final GroupReplyDecoder reply)
@@ -221,12 +245,10 @@ final class SubscriptionSetup
     void onError(final long requestSequence, final ErrorCode code, final String explanation)
     {
         joinSequence = requestSequence == joinSequence ? 0 : joinSequence;
-        for (final TopicSubscription topic : topics.topics())
+        final TopicSubscription topic = describing.remove(requestSequence);
+        if (null != topic)
         {
-            if (topic.isAnsweredBy(requestSequence))
-            {
-                topic.onError(code);
-            }
+            topic.onError(code);
         }
         pauseAfter(code, explanation);
     }
@@ -246,7 +268,7 @@ final class SubscriptionSetup
             {
                 if (topic.isRequestDue())
                 {
-                    topic.onRequested(Math.max(0, requests.topicDescribe(topic.name(), 0)));
+                    describe(topic);
                 }
             }
         }

@@ -1,4 +1,4 @@
-package io.perigee.client.subscribe;
+package io.perigee.client.start;
 
 /**
  * The moment from which a group gets the messages of a topic, on the monotonic clock of this process. A start that was
@@ -8,12 +8,12 @@ package io.perigee.client.subscribe;
  * @param earliestNs used to find messages, so that an error never skips one.
  * @param latestNs   used to compare starts.
  */
-record StartPoint(int id, long earliestNs, long latestNs)
+public record StartPoint(int id, long earliestNs, long latestNs)
 {
     /** In the place of an id: a broker has no start. */
-    static final int NONE = 0;
+    public static final int NONE = 0;
     /** Of a group that has offsets and no start: it may be older than any message. Its times mean nothing. */
-    static final StartPoint UNKNOWN = new StartPoint(1, 0, 0);
+    public static final StartPoint UNKNOWN = new StartPoint(1, 0, 0);
 
     /** The id of the starts of a member. */
     static int idOf(final long memberId)
@@ -22,13 +22,13 @@ record StartPoint(int id, long earliestNs, long latestNs)
     }
 
     /** Whether it is another start, and certainly the earlier one. */
-    boolean isBefore(final StartPoint other)
+    public boolean isBefore(final StartPoint other)
     {
         return id != other.id && latestNs - other.earliestNs < 0;
     }
 
     /** Whether all members are to use it instead of the other one. The id decides if the times do not. */
-    boolean supersedes(final StartPoint other)
+    public boolean supersedes(final StartPoint other)
     {
         return isBefore(other) || id < other.id && !other.isBefore(this);
     }

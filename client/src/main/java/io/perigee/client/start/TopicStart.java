@@ -1,4 +1,4 @@
-package io.perigee.client.subscribe;
+package io.perigee.client.start;
 
 import java.util.Collection;
 import java.util.HashSet;
@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * What one member of a group has learned about the start of the group in a topic, at all brokers. The earliest start
- * counts. Shared by the subscribers of the member, and not part of the API.
+ * counts. Shared by the subscribers of the member.
  */
 public final class TopicStart
 {
@@ -46,44 +46,44 @@ public final class TopicStart
     }
 
     /** The start of this member; null as long as it has none. */
-    StartPoint own()
+    public StartPoint own()
     {
         return own;
     }
 
     /** A broker has a start. Its first reading counts, so that a later step of the broker's clock has no effect. */
-    void onStored(final StartPoint start)
+    public void onStored(final StartPoint start)
     {
         stored = null == stored || start.supersedes(stored) ? start : stored;
     }
 
     /** A broker has offsets of the group, and no start. */
-    void onOlderGroup()
+    public void onOlderGroup()
     {
         isGroupOlder = true;
     }
 
     /** A broker has reported all that it has. */
-    void onAnswered(final String broker, final long nowNs)
+    public void onAnswered(final String broker, final long nowNs)
     {
         waitEndNs = answeredBrokers.isEmpty() ? nowNs + WAIT_NS : waitEndNs;
         answeredBrokers.add(broker);
     }
 
     /** Whether to choose now; only after an answer. */
-    boolean isDecided(final long nowNs)
+    public boolean isDecided(final long nowNs)
     {
         return null != stored || nowNs - waitEndNs >= 0 || answeredBrokers.containsAll(expectedBrokers);
     }
 
     /** Whether a broker has shown that the group is not new. */
-    boolean isKnown()
+    public boolean isKnown()
     {
         return null != stored || isGroupOlder;
     }
 
     /** The start of the group; null as long as neither the group nor this member has one. */
-    StartPoint chosen()
+    public StartPoint chosen()
     {
         if (null == stored)
         {
