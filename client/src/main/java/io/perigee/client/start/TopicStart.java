@@ -13,6 +13,11 @@ public final class TopicStart
 {
     /** How long a new group waits for a broker that may have its start. If that one is late, messages come twice. */
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * How long it waits at least. A time that is carried to another broker becomes a few milliseconds earlier, and is
+     * still to lie within the member's connect.
+     */
+    private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final int ownId;
     private final Set<String> expectedBrokers = new HashSet<>();
@@ -20,8 +25,9 @@ public final class TopicStart
     private StartPoint own;
     private StartPoint stored;
     private boolean isGroupOlder;
-    private long waitEndNs;
+    private long firstAnswerNs;
 
+    /** For a member that has not expected messages yet. */
     public TopicStart(final long memberId)
     {
         ownId = StartPoint.idOf(memberId);
@@ -66,14 +72,15 @@ public final class TopicStart
     /** A broker has reported all that it has. */
     public void onAnswered(final String broker, final long nowNs)
     {
-        waitEndNs = answeredBrokers.isEmpty() ? nowNs + WAIT_NS : waitEndNs;
+        firstAnswerNs = answeredBrokers.isEmpty() ? nowNs : firstAnswerNs;
         answeredBrokers.add(broker);
     }
 
     /** Whether to choose now; only after an answer. */
     public boolean isDecided(final long nowNs)
     {
-        return null != stored || nowNs - waitEndNs >= 0 || answeredBrokers.containsAll(expectedBrokers);
+        return null != stored ||
+            nowNs - firstAnswerNs >= (answeredBrokers.containsAll(expectedBrokers) ? MARGIN_NS : WAIT_NS);
     }
 
     /** Whether a broker has shown that the group is not new. */
