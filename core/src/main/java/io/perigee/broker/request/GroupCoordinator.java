@@ -4,6 +4,7 @@ import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.CommittedOffset;
+import io.perigee.broker.metadata.FailedMessages;
 import io.perigee.broker.metadata.Group;
 import io.perigee.broker.metadata.GroupTable;
 import io.perigee.broker.metadata.Lease;
@@ -181,7 +182,7 @@ final class GroupCoordinator
      */
     boolean delete(final BrokerEvent event)
     {
-        final String retryTopic = RetryCoordinator.RETRY_TOPIC_PREFIX + event.name;
+        final String retryTopic = FailedMessages.RETRY_TOPIC_PREFIX + event.name;
         if (uncommitted.isChanging() || null != uncommitted.group(event.name) || null != uncommitted.topic(retryTopic))
         {
             return false;
