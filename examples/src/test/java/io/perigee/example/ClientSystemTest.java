@@ -321,7 +321,10 @@ class ClientSystemTest
         consumer.subscribe(TOPIC, "*");
         consumer.registerMessageListener((MessageListenerConcurrently)(msgs, context) ->
             ConsumeConcurrentlyStatus.CONSUME_SUCCESS);
-        final MQClientException ex = assertThrows(MQClientException.class, consumer::start);
+        consumer.start();
+        final MQClientException ex =
+            assertThrows(MQClientException.class, () -> consumer.fetchSubscribeMessageQueues(TOPIC));
+        consumer.shutdown();
         assertEquals(ClientErrorCode.NO_NAME_SERVER_EXCEPTION, ex.getResponseCode());
         assertTrue(ex.getMessage().contains("127.0.0.1:1"), ex.getMessage());
 

@@ -6,7 +6,6 @@ import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
-import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 
 import java.net.InetAddress;
@@ -95,7 +94,8 @@ public final class MessageReader
         {
             isCompressionFaultLogged = true;
             LOGGER.log(System.Logger.Level.WARNING, "the body of message " + message.getOffsetMsgId() + " in topic " +
-                message.getTopic() + " cannot be decompressed. It is passed on as it is stored, like further ones.");
+                message.getTopic() + " cannot be decompressed. It is passed on as it is stored, like further ones. " +
+                BodyCompression.explainFailure(mark));
         }
         return storedBody;
     }
@@ -103,11 +103,7 @@ public final class MessageReader
     private static Map<String, String> properties(final RecordView view)
     {
         final Map<String, String> properties = new HashMap<>();
-        // a low-latency publisher may write other properties: they are left out
-        if (PropertiesCodec.isValid(view.buffer(), view.propertiesOffset(), view.propertiesLength()))
-        {
-            PropertiesCodec.decode(view.buffer(), view.propertiesOffset(), view.propertiesLength(), properties);
-        }
+        view.properties(properties);
         if (view.keysLength() > 0)
         {
             properties.put(MessageConst.PROPERTY_KEYS,

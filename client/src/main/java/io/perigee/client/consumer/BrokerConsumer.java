@@ -3,62 +3,59 @@ package io.perigee.client.consumer;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
-import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
-import io.perigee.client.common.MessageReader;
-import io.perigee.common.message.MessageAccessor;
-import io.perigee.common.message.MessageClientExt;
-import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Consumes from one broker: owns the subscriber, copies messages for the listener, returns credit for consumed
- * messages, and commits offsets from time to time. It never waits, except for the last commits when it closes. Belongs
- * to the I/O thread.
+ * Consumes from one broker: owns the subscriber, follows which queues it reads, and commits their offsets from time to
+ * time. It never waits, so it closes in steps. Belongs to the I/O thread.
  */
-final class BrokerConsumer implements MessageHandler, SubscriptionListener
+final class BrokerConsumer implements SubscriptionListener
 {
     /** An offset that is not known. */
     static final long UNKNOWN = -1;
+
+    private static final MessageHandler DISCARD = (message) -> {};
+    private static final int DISCARD_LIMIT = 1024;
+
+    private enum State
+    {
+        CONSUMING,
+        /** Running calls of the listener are awaited. */
+        DRAINING,
+        /** Failed messages are on their way back; otherwise they would come once more than they should. */
+        SENDING_BACK,
+        /** The last commits are on their way. */
+        STORING,
+        CLOSED
+    }
 
     private final Subscriber subscriber;
     private final MessageDispatcher dispatcher;
     private final NanoClock clock;
     private final ConsumerLog log;
-    private final int batchMaxSize;
     private final int pollLimit;
-    private final int maxCached;
-    private final int maxSpan;
-    private final int commitBatchSize;
     private final long commitIntervalNs;
     private final long handOverTimeoutNs;
     private final Map<String, SubscriptionExpression> subscription;
-    private final MessageReader reader = new MessageReader();
-    private final Long2ObjectHashMap<QueueWindow> windows = new Long2ObjectHashMap<>();
-    /** Their messages take credit until the dispatcher has abandoned them. */
-    private final List<QueueWindow> droppedWindows = new ArrayList<>();
+    private final BrokerQueues queues;
+    private final Consumer<QueueIntake> commitBatch;
     private final FailedMessages failedMessages;
     /** Where a broadcasting consumer stores its offsets; null if the broker does it for the group. */
     private final LocalOffsets localOffsets;
-    private List<CachedMessage> batch = new ArrayList<>();
-    private QueueWindow batchWindow;
+    private State state = State.CONSUMING;
+    private long stateSinceNs;
     private long nextCommitNs;
     private boolean isSuspended;
-    private boolean isLeaving;
     private boolean isResumed;
 
     BrokerConsumer(
@@ -66,18 +63,17 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         final Map<String, SubscriptionExpression> subscription,
         final Function<SubscriptionListener, Subscriber> subscribers,
         final MessageDispatcher dispatcher,
+        final CacheLimits limits,
         final LocalOffsets localOffsets,
         final NanoClock clock)
     {
+        final int commitBatchSize = settings.commitBatchSize();
         this.subscription = new HashMap<>(subscription);
         this.dispatcher = dispatcher;
         this.clock = clock;
         this.log = new ConsumerLog(settings.getConsumerGroup());
-        this.batchMaxSize = settings.dispatchLimit();
         this.pollLimit = settings.getPullBatchSize();
-        this.maxCached = settings.getPullThresholdForQueue();
-        this.maxSpan = settings.maxSpan();
-        this.commitBatchSize = settings.commitBatchSize();
+        this.commitBatch = (intake) -> commit(intake, commitBatchSize);
         this.commitIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.getPersistConsumerOffsetInterval());
         this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
         this.failedMessages = new FailedMessages(log, settings.maxReconsumeCount(), settings.isBroadcasting());
@@ -85,22 +81,34 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         this.isResumed = null == localOffsets;
         this.nextCommitNs = clock.nanoTime();
         this.subscriber = subscribers.apply(this);
+        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
     }
 
     int doWork()
     {
-        int workCount;
+        if (isOver())
+        {
+            // Frames after these messages may confirm positions, without which commits are held back.
+            return subscriber.poll(DISCARD, DISCARD_LIMIT);
+        }
+        final long nowNs = clock.nanoTime();
+        final boolean isReady = isResumed && !isSuspended && State.CONSUMING == state;
+        int workCount = 0;
         try
         {
-            final boolean isReady = isResumed && !isSuspended && !isLeaving && !dispatcher.isFull();
-            workCount = subscriber.poll(this, isReady ? pollLimit : 0);
+            workCount += queues.poll(isReady ? pollLimit : 0, nowNs);
         }
         finally
         {
-            submitBatch();
+            // A poll can throw for one queue in every cycle.
+            workCount += serveQueues(isReady, nowNs);
         }
-        workCount += failedMessages.send(subscriber) + returnRoom();
-        final long nowNs = clock.nanoTime();
+        return workCount;
+    }
+
+    private int serveQueues(final boolean isReady, final long nowNs)
+    {
+        final int workCount = failedMessages.send(subscriber) + queues.returnRoom(isReady, commitBatch);
         if (nowNs - nextCommitNs >= 0)
         {
             nextCommitNs = nowNs + commitIntervalNs;
@@ -111,18 +119,27 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         return workCount;
     }
 
+    /** Whether another thread may give it work at any moment, by ending a message. */
+    boolean hasMessages()
+    {
+        return queues.hasMessages();
+    }
+
     /**
      * Begin no more calls of the listener.
      *
-     * @return whether those that run have ended, or take too long: {@link #close()} commits what they have done.
+     * @return whether those that run have ended, or take too long: {@link #tryClose} commits what they have done.
      */
     boolean tryDrain()
     {
-        isLeaving = true;
-        boolean isDrained = true;
-        for (final QueueWindow window : windows.values())
+        if (State.CONSUMING == state)
         {
-            isDrained &= tryDrain(window);
+            transition(State.DRAINING);
+        }
+        boolean isDrained = true;
+        for (final QueueIntake intake : queues.all())
+        {
+            isDrained &= tryDrain(intake.window());
         }
         return isDrained;
     }
@@ -135,19 +152,43 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         return !window.isConsuming() || nowNs - window.droppedNs() >= handOverTimeoutNs;
     }
 
-    /** Commit, and end. What the listener has not got yet is not consumed any more. */
+    /**
+     * Commit, and end. What the listener has not got yet is not consumed any more.
+     *
+     * @param timeoutNs longest wait for the broker to store the commits.
+     * @return false to be called again after {@link #doWork()}.
+     */
+    boolean tryClose(final long timeoutNs)
+    {
+        if (State.CONSUMING == state || State.DRAINING == state)
+        {
+            transition(State.SENDING_BACK);
+            failedMessages.send(subscriber);
+        }
+        if (State.SENDING_BACK == state &&
+            (!failedMessages.areSent() || clock.nanoTime() - stateSinceNs >= handOverTimeoutNs))
+        {
+            flush();
+            queues.close();
+            transition(State.STORING);
+        }
+        if (State.STORING == state && (subscriber.areCommitsStored() || clock.nanoTime() - stateSinceNs >= timeoutNs))
+        {
+            close();
+        }
+        return State.CLOSED == state;
+    }
+
+    /** End at once: commits that are not stored yet are lost, and their messages come again. */
     void close()
     {
-        final long startNs = clock.nanoTime();
-        while ((failedMessages.send(subscriber) > 0 || failedMessages.areSent()) &&
-            clock.nanoTime() - startNs < handOverTimeoutNs)
+        if (!subscriber.areCommitsStored())
         {
-            // Otherwise the failed messages would come once more than they should.
-            subscriber.poll(this, 0);
+            log.onCommitsLost(subscriber.broker());
         }
-        commit();
-        dropWindows((window) -> true);
-        subscriber.close();
+        queues.close();
+        transition(State.CLOSED);
+        subscriber.closeNow();
     }
 
     /**
@@ -168,6 +209,21 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         return true;
     }
 
+    /**
+     * Send a message back for the application.
+     *
+     * @return false if the queue is not read.
+     */
+    boolean sendBack(final String topic, final int queueId, final SendBackRequest request)
+    {
+        final QueueIntake intake = queues.find(topic, queueId);
+        if (null != intake)
+        {
+            failedMessages.add(intake.window(), request);
+        }
+        return null != intake;
+    }
+
     /** Commit, and have the broker store that at once. */
     void flush()
     {
@@ -179,59 +235,28 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     Map<MessageQueue, Long> positions()
     {
         final Map<MessageQueue, Long> positions = new HashMap<>();
-        windows.values().forEach((window) -> positions.put(window.queue(), position(window)));
+        queues.all().forEach((intake) -> positions.put(intake.window().queue(), queues.position(intake)));
         return positions;
     }
 
     /** Offset of the first message of a queue that is not done; {@link #UNKNOWN} if the queue is not consumed. */
     long position(final MessageQueue queue)
     {
-        final QueueWindow window = windows.get(key(subscriber.topicId(queue.getTopic()), queue.getQueueId()));
-        return null == window ? UNKNOWN : position(window);
+        final QueueIntake intake = queues.find(queue.getTopic(), queue.getQueueId());
+        return null == intake ? UNKNOWN : queues.position(intake);
     }
 
     /** Offset that was committed last in a queue; {@link #UNKNOWN} if none was. */
     long committed(final MessageQueue queue)
     {
-        final QueueWindow window = windows.get(key(subscriber.topicId(queue.getTopic()), queue.getQueueId()));
-        return null == window ? UNKNOWN : window.committedOffset();
+        final QueueIntake intake = queues.find(queue.getTopic(), queue.getQueueId());
+        return null == intake ? UNKNOWN : intake.window().committedOffset();
     }
 
     /** The topics that it consumes. */
     Set<String> topics()
     {
         return subscription.keySet();
-    }
-
-    @Override
-    public void onMessage(final RecordView view)
-    {
-        final String topic = subscriber.topic(view.topicId());
-        final QueueWindow window = window(topic, view.topicId(), view.queueId());
-        final MessageClientExt message = reader.read(view, topic, subscriber.broker());
-        final long maxOffset = Math.max(subscriber.maxOffset(view.topicId(), view.queueId()), view.queueOffset() + 1);
-        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MAX_OFFSET, Long.toString(maxOffset));
-        final String originalTopic = message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC);
-        if (null != originalTopic && topic.startsWith(Subscription.RETRY_TOPIC_PREFIX))
-        {
-            message.setTopic(originalTopic);
-        }
-        final SubscriptionExpression expression = subscription.get(topic);
-        if (null != expression && !expression.accepts(message.getTags(), view.tagHash()))
-        {
-            window.skipped(view.length());
-            return;
-        }
-
-        if (batchWindow != window || batch.size() >= batchMaxSize)
-        {
-            submitBatch();
-        }
-        final CachedMessage cached =
-            new CachedMessage(message, view.queueOffset(), view.length(), subscriber.deferHandled(view.position()));
-        window.add(cached);
-        batchWindow = window;
-        batch.add(cached);
     }
 
     @Override
@@ -250,7 +275,7 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     @Override
     public void onQueueAcquired(final String topic, final int queueId)
     {
-        window(topic, subscriber.topicId(topic), queueId);
+        open(topic, queueId);
     }
 
     @Override
@@ -263,16 +288,15 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     @Override
     public boolean onQueueWanted(final String topic, final int queueId)
     {
-        final int topicId = subscriber.topicId(topic);
-        final QueueWindow window = windows.get(key(topicId, queueId));
-        if (null != window)
+        final QueueIntake intake = queues.find(topic, queueId);
+        if (null != intake)
         {
-            if (!tryDrain(window))
+            if (!tryDrain(intake.window()))
             {
                 return false;
             }
-            subscriber.commit(topicId, queueId, commitOffset(window));
-            dropWindows((other) -> other == window);
+            subscriber.commit(subscriber.topicId(topic), queueId, commitOffset(intake));
+            queues.drop((other) -> other == intake.window());
         }
         return true;
     }
@@ -282,26 +306,28 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     {
         final MessageQueue queue = queue(topic, queueId);
         log.onQueueLost(queue);
-        dropWindows((window) -> queue.equals(window.queue()));
+        queues.drop((window) -> queue.equals(window.queue()));
+    }
+
+    @Override
+    public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
+    {
+        log.onQueueRefused(queue(topic, queueId), code, explanation);
     }
 
     /** The queue continues at another offset. */
     private void restart(final MessageQueue queue)
     {
-        dropWindows((window) -> queue.equals(window.queue()));
-        window(queue.getTopic(), subscriber.topicId(queue.getTopic()), queue.getQueueId());
+        queues.drop((window) -> queue.equals(window.queue()));
+        open(queue.getTopic(), queue.getQueueId());
     }
 
-    /** Drop the messages of these queues that are not consumed yet. */
-    private void dropWindows(final Predicate<QueueWindow> isOver)
+    /** After the last commits messages are discarded, so that no queue may get a position to commit. */
+    private void open(final String topic, final int queueId)
     {
-        submitBatch();
-        for (final QueueWindow window : windows.values().stream().filter(isOver).toList())
+        if (!isOver())
         {
-            windows.remove(key(window.topicId(), window.queue().getQueueId()));
-            window.drop(clock.nanoTime());
-            dispatcher.onDropped(window);
-            droppedWindows.add(window);
+            queues.open(topic, subscriber.topicId(topic), queueId);
         }
     }
 
@@ -321,16 +347,22 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     @Override
     public void onSentBack(final long position, final ErrorCode code)
     {
-        failedMessages.onAnswer(position, code);
+        onSentBack(position, code, "");
+    }
+
+    @Override
+    public void onSentBack(final long position, final ErrorCode code, final String explanation)
+    {
+        failedMessages.onAnswer(position, code, explanation);
     }
 
     @Override
     public void onConnected()
     {
         log.onConnected();
-        dropWindows((window) ->
+        queues.drop((window) ->
             !isCurrent(window) || window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
-        if (null != localOffsets)
+        if (null != localOffsets && !isOver())
         {
             subscription.keySet().forEach(this::resume);
             isResumed = true;
@@ -340,13 +372,12 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
     /** Continue in all queues of a topic that are not consumed yet. */
     private void resume(final String topic)
     {
-        final int topicId = subscriber.topicId(topic);
         for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
         {
-            if (!windows.containsKey(key(topicId, queueId)))
+            if (null == queues.find(topic, queueId))
             {
                 localOffsets.resume(subscriber, queue(topic, queueId));
-                window(topic, topicId, queueId);
+                open(topic, queueId);
             }
         }
     }
@@ -363,34 +394,25 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         log.onSessionEndExplained(code);
     }
 
+    boolean isConnected()
+    {
+        return subscriber.isConnected();
+    }
+
     /** Whether the broker is not connected yet, and more time may help. */
     boolean isConnecting()
     {
         return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault());
     }
 
-    /** Called by the thread that starts the consumer, before the I/O thread starts. */
-    void awaitConnected(final Duration timeout)
+    /**
+     * The start of the consumer waits no longer.
+     *
+     * @return why the broker is not connected, which is logged; null if it is.
+     */
+    PerigeeException onStartEnded(final String brokerName)
     {
-        log.isStarting(true);
-        try
-        {
-            subscriber.awaitConnected(timeout);
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.TOPIC_NOT_FOUND != ex.code() && ErrorCode.SUBSCRIPTION_DIFFERS != ex.code())
-            {
-                throw ex;
-            }
-            // As in RocketMQ, consuming starts when the topic is created; and when members with another subscription,
-            // which an update of the application may have changed, have left.
-            log.onRefused(ex);
-        }
-        finally
-        {
-            log.isStarting(false);
-        }
+        return isConnected() ? null : log.onNotConnected(brokerName, subscriber.fault(), subscriber.faultDetail());
     }
 
     void suspend(final boolean isToBeSuspended)
@@ -398,72 +420,16 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         isSuspended = isToBeSuspended;
     }
 
-    private QueueWindow window(final String topic, final int topicId, final int queueId)
-    {
-        final long key = key(topicId, queueId);
-        QueueWindow window = windows.get(key);
-        if (null == window)
-        {
-            window = new QueueWindow(queue(topic, queueId), topicId, subscriber::hasLease, failedMessages::add);
-            windows.put(key, window);
-        }
-        return window;
-    }
-
-    private void submitBatch()
-    {
-        if (!batch.isEmpty())
-        {
-            dispatcher.submit(batchWindow, batch);
-            batch = new ArrayList<>();
-        }
-        batchWindow = null;
-    }
-
-    private int returnRoom()
-    {
-        int workCount = 0;
-        for (final QueueWindow window : windows.values())
-        {
-            if (returnRoom(window, maxCached, maxSpan))
-            {
-                commit(window, commitBatchSize);
-                workCount++;
-            }
-        }
-        if (!droppedWindows.isEmpty())
-        {
-            droppedWindows.removeIf((window) ->
-            {
-                // Counted first: the last message may end at any time, and its credit must not be left.
-                final boolean isEmpty = 0 == window.cachedCount();
-                returnRoom(window, Integer.MAX_VALUE, Integer.MAX_VALUE);
-                return isEmpty;
-            });
-        }
-        return workCount;
-    }
-
-    private boolean returnRoom(final QueueWindow window, final int maxCount, final int span)
-    {
-        final int room = window.takeRoom(maxCount, span);
-        if (room > 0)
-        {
-            // In another log the topic may have another id.
-            subscriber.returnCredit(subscriber.topicId(window.queue().getTopic()), window.queue().getQueueId(), room);
-        }
-        return room > 0;
-    }
-
     /** Commit all changed offsets, also of queues without a consumed message: they keep the start of the group. */
     void commit()
     {
-        windows.values().forEach((window) -> commit(window, 1));
+        queues.all().forEach((intake) -> commit(intake, 1));
     }
 
-    private void commit(final QueueWindow window, final int minDistance)
+    private void commit(final QueueIntake intake, final int minDistance)
     {
-        final long offset = commitOffset(window);
+        final QueueWindow window = intake.window();
+        final long offset = commitOffset(intake);
         if (offset >= 0 && Math.abs(offset - window.committedOffset()) >= minDistance && isCurrent(window) &&
             tryCommit(window, offset))
         {
@@ -477,15 +443,9 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
             localOffsets.put(subscriber, window, offset);
     }
 
-    private long commitOffset(final QueueWindow window)
+    private long commitOffset(final QueueIntake intake)
     {
-        return dispatcher.commitOffset(window.queue(), position(window));
-    }
-
-    /** Offset of the first message that is not done. */
-    private long position(final QueueWindow window)
-    {
-        return window.commitOffset(subscriber.nextOffset(window.topicId(), window.queue().getQueueId()));
+        return dispatcher.commitOffset(intake.window().queue(), queues.position(intake));
     }
 
     private MessageQueue queue(final String topic, final int queueId)
@@ -493,8 +453,14 @@ final class BrokerConsumer implements MessageHandler, SubscriptionListener
         return new MessageQueue(topic, subscriber.broker().name(), queueId);
     }
 
-    private static long key(final int topicId, final int queueId)
+    private boolean isOver()
     {
-        return (long)topicId << Integer.SIZE | queueId;
+        return State.STORING == state || State.CLOSED == state;
+    }
+
+    private void transition(final State next)
+    {
+        state = next;
+        stateSinceNs = clock.nanoTime();
     }
 }

@@ -7,9 +7,16 @@ import io.perigee.common.message.MessageExt;
  */
 final class CachedMessage
 {
+    /** The neighbours among the messages of its window that are not done. */
+    CachedMessage previous;
+    CachedMessage next;
+    /** Number of the messages that its window has got before. */
+    long sequence;
+
     private final MessageExt message;
     private final long queueOffset;
     private final int lengthBytes;
+    private final int heapBytes;
     private final long position;
     private final Runnable whenDone;
     private volatile boolean isDone;
@@ -24,6 +31,7 @@ final class CachedMessage
         this.message = message;
         this.queueOffset = queueOffset;
         this.lengthBytes = lengthBytes;
+        this.heapBytes = Math.max(lengthBytes, null == message.getBody() ? 0 : message.getBody().length);
         this.position = message.getCommitLogOffset();
     }
 
@@ -40,6 +48,12 @@ final class CachedMessage
     int lengthBytes()
     {
         return lengthBytes;
+    }
+
+    /** Length with the body as the application gets it, which may be decompressed. */
+    int heapBytes()
+    {
+        return heapBytes;
     }
 
     /** Position in the log of the broker. */

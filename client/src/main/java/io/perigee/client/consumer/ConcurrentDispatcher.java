@@ -39,6 +39,24 @@ final class ConcurrentDispatcher implements MessageDispatcher
         threads.execute(() -> consume(window, messages), () -> sendBack(window, messages, 0));
     }
 
+    @Override
+    public int doWork()
+    {
+        return threads.runDue();
+    }
+
+    @Override
+    public boolean isDueSoon()
+    {
+        return threads.isDueSoon();
+    }
+
+    @Override
+    public void whenConsumed(final Runnable action)
+    {
+        threads.afterCall(action);
+    }
+
     /**
      * The messages for a listener, with the time of the call. The list cannot be changed.
      */

@@ -5,15 +5,16 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The threads that run a listener, and a timer for retries. Tracks the running calls, to interrupt slow ones and to
- * wait for them at the end. The credit of the broker bounds the tasks that wait for a thread.
+ * The threads that run a listener, and its retries, which the I/O thread starts when they are due. Tracks the running
+ * calls, to interrupt slow ones and to wait for them at the end. The cache limits bound the waiting tasks.
  */
 final class ConsumeThreads implements AutoCloseable
 {
@@ -21,7 +22,17 @@ final class ConsumeThreads implements AutoCloseable
     private static final int GROUP_TAG_LENGTH = 100;
     /** Threads beyond the pool size, in the place of those whose call has timed out and still runs. */
     private static final int MAX_REPLACED_THREADS = 256;
+    private static final long SLOW_CHECK_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    /** Longer than the rest of an idle agent between two cycles. */
+    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(60);
 
+    private record Delayed(Runnable task, long dueNs)
+    {
+    }
+
+    private final Queue<Delayed> added = new ConcurrentLinkedQueue<>();
+    /** The I/O thread only. */
+    private final Queue<Delayed> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
     private final Map<Thread, Call> running = new ConcurrentHashMap<>();
     private final String group;
     private final EpochClock epochClock;
@@ -30,14 +41,15 @@ final class ConsumeThreads implements AutoCloseable
     private final long awaitTerminationMs;
     private final int maxThreads;
     private final TaskThreads threads;
-    private final ScheduledThreadPoolExecutor timer;
+    private long nextSlowCheckNs;
     private int poolSize;
     private int slowCalls;
+    private volatile Runnable afterCall = () -> {};
     private volatile boolean isClosed;
 
     ConsumeThreads(final PushConsumerSettings settings, final EpochClock epochClock, final NanoClock nanoClock)
     {
-        this(settings, epochClock, nanoClock, newThreads(settings, nanoClock), newTimer(settings));
+        this(settings, epochClock, nanoClock, newThreads(settings, nanoClock));
     }
 
     /**
@@ -47,20 +59,17 @@ final class ConsumeThreads implements AutoCloseable
         final PushConsumerSettings settings,
         final EpochClock epochClock,
         final NanoClock nanoClock,
-        final TaskThreads threads,
-        final ScheduledThreadPoolExecutor timer)
+        final TaskThreads threads)
     {
         this.epochClock = epochClock;
         this.nanoClock = nanoClock;
         this.threads = threads;
-        this.timer = timer;
         maxThreads = settings.getConsumeThreadMax();
         poolSize = settings.getConsumeThreadMin();
         group = settings.getConsumerGroup();
         consumeTimeoutNs = TimeUnit.MINUTES.toNanos(settings.getConsumeTimeout());
         awaitTerminationMs = settings.getAwaitTerminationMillisWhenShutdown();
-        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        timer.scheduleWithFixedDelay(this::reportSlowCalls, 1, 1, TimeUnit.MINUTES);
+        nextSlowCheckNs = nanoClock.nanoTime() + SLOW_CHECK_INTERVAL_NS;
     }
 
     private static TaskThreads newThreads(final PushConsumerSettings settings, final NanoClock clock)
@@ -68,16 +77,6 @@ final class ConsumeThreads implements AutoCloseable
         final AtomicInteger number = new AtomicInteger();
         return new TaskThreads(settings.getConsumeThreadMin(), (task) ->
             new Thread(task, "ConsumeMessageThread_" + tag(settings) + "_" + number.incrementAndGet()), clock);
-    }
-
-    private static ScheduledThreadPoolExecutor newTimer(final ConsumerSettings settings)
-    {
-        return new ScheduledThreadPoolExecutor(1, (task) ->
-        {
-            final Thread thread = new Thread(task, "ConsumeMessageScheduledThread_" + tag(settings));
-            thread.setDaemon(true);
-            return thread;
-        });
     }
 
     private static String tag(final ConsumerSettings settings)
@@ -117,14 +116,52 @@ final class ConsumeThreads implements AutoCloseable
      */
     void executeLater(final Runnable task, final long delayMs)
     {
-        try
+        added.add(new Delayed(task, nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
+    }
+
+    /** Start the tasks that are due, and interrupt slow calls. Called by the I/O thread; returns the tasks started. */
+    int runDue()
+    {
+        Delayed next;
+        while (null != (next = added.poll()))
         {
-            timer.schedule(() -> execute(task), delayMs, TimeUnit.MILLISECONDS);
+            delayed.add(next);
         }
-        catch (final RejectedExecutionException ex)
+        if (isClosed || delayed.isEmpty() && running.isEmpty())
         {
-            requireClosed(ex);
+            return 0;
         }
+        final long nowNs = nanoClock.nanoTime();
+        if (nowNs - nextSlowCheckNs >= 0)
+        {
+            nextSlowCheckNs = nowNs + SLOW_CHECK_INTERVAL_NS;
+            reportSlowCalls();
+        }
+        int workCount = 0;
+        while (!delayed.isEmpty() && nowNs - delayed.peek().dueNs >= 0)
+        {
+            execute(delayed.remove().task);
+            workCount++;
+        }
+        return workCount;
+    }
+
+    /** Whether a task is due in a moment. The I/O thread only. */
+    boolean isDueSoon()
+    {
+        return !isClosed && !delayed.isEmpty() && delayed.peek().dueNs - nanoClock.nanoTime() < SOON_NS;
+    }
+
+    /** Set what a thread runs after each call of the listener. */
+    void afterCall(final Runnable action)
+    {
+        afterCall = action;
+    }
+
+    /** Whether the caller is a listener of this consumer. */
+    boolean isListenerThread()
+    {
+        return running.containsKey(Thread.currentThread());
     }
 
     /** Called by a task before another call of the listener, which has the whole consume timeout again. */
@@ -132,6 +169,7 @@ final class ConsumeThreads implements AutoCloseable
     {
         final Call last = running.get(Thread.currentThread());
         stopTimeout(last);
+        afterCall.run();
         running.put(last.thread, new Call(last.thread, nanoClock.nanoTime(), last.whenSlow));
     }
 
@@ -159,7 +197,6 @@ final class ConsumeThreads implements AutoCloseable
     public void close()
     {
         isClosed = true;
-        timer.shutdownNow();
         threads.close();
         awaitRunning();
         running.values().stream().filter((call) -> call.thread != Thread.currentThread())
@@ -192,6 +229,7 @@ final class ConsumeThreads implements AutoCloseable
     private void end(final Thread thread)
     {
         stopTimeout(running.remove(thread));
+        afterCall.run();
         if (isClosed)
         {
             synchronized (running)
@@ -202,26 +240,32 @@ final class ConsumeThreads implements AutoCloseable
     }
 
     /**
-     * A listener may shut its own consumer down; it does not wait for itself.
+     * A listener may shut its own consumer down; it does not wait for itself. An interrupt does not end the wait,
+     * which is bounded: the messages of the calls would come again.
      */
     private void awaitRunning()
     {
         final long deadlineNs = nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(awaitTerminationMs);
+        boolean isInterrupted = false;
         synchronized (running)
         {
-            try
+            long leftNs = deadlineNs - nanoClock.nanoTime();
+            while (isOtherRunning() && leftNs > 0)
             {
-                long leftNs = deadlineNs - nanoClock.nanoTime();
-                while (isOtherRunning() && leftNs > 0)
+                try
                 {
                     TimeUnit.NANOSECONDS.timedWait(running, leftNs);
-                    leftNs = deadlineNs - nanoClock.nanoTime();
                 }
+                catch (final InterruptedException ex)
+                {
+                    isInterrupted = true;
+                }
+                leftNs = deadlineNs - nanoClock.nanoTime();
             }
-            catch (final InterruptedException ex)
-            {
-                Thread.currentThread().interrupt();
-            }
+        }
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -278,14 +322,6 @@ final class ConsumeThreads implements AutoCloseable
                 Thread.interrupted();
                 resize(-1);
             }
-        }
-    }
-
-    private void requireClosed(final RejectedExecutionException ex)
-    {
-        if (!isClosed)
-        {
-            throw ex;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.client.consumer;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
@@ -21,7 +22,6 @@ final class ConsumerLog
     private final Map<String, long[]> starts = new TreeMap<>();
     private ErrorCode lastRefusal = ErrorCode.OK;
     private ErrorCode lastFault = ErrorCode.OK;
-    private boolean isStarting;
     private boolean isDisconnected;
     private boolean wasRefused;
 
@@ -50,10 +50,37 @@ final class ConsumerLog
         starts.clear();
     }
 
-    /** Connections are made for the first time: start() reports what fails. */
-    void isStarting(final boolean isBeingStarted)
+    /**
+     * The start has ended without a connection.
+     *
+     * @param code OK if no fault is known.
+     * @return the reason.
+     */
+    PerigeeException onNotConnected(final String brokerName, final ErrorCode code, final String detail)
     {
-        isStarting = isBeingStarted;
+        final PerigeeException failure = new PerigeeException(
+            ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, detail.isEmpty() ? brokerName : detail);
+        if (ErrorCode.SUBSCRIPTION_DIFFERS == code)
+        {
+            onFault(code);
+        }
+        else
+        {
+            isDisconnected = true;
+            warn("is not connected to " + brokerName + " yet: " + MQAdminMethods.failure(failure).getErrorMessage());
+        }
+        return failure;
+    }
+
+    /**
+     * The last commits were not stored.
+     *
+     * @param broker null if none was found.
+     */
+    void onCommitsLost(final BrokerInfo broker)
+    {
+        warn("has left " + (null == broker ? "a broker" : broker.name()) +
+            " before its last commits were stored: their messages may come again");
     }
 
     void onConnected()
@@ -68,14 +95,13 @@ final class ConsumerLog
 
     void onDisconnected(final ErrorCode code, final String explanation)
     {
-        if (!isDisconnected && !isStarting)
+        if (!isDisconnected)
         {
             isDisconnected = true;
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
                 ErrorCode.SUBSCRIPTION_DIFFERS == code;
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
-                "is disconnected and reconnects: " + describe(code) +
-                (explanation.isEmpty() || code.sentence().equals(explanation) ? "" : " " + explanation));
+                "is disconnected and reconnects: " + describe(code, explanation));
         }
     }
 
@@ -95,6 +121,13 @@ final class ConsumerLog
         warn("has lost " + name(queue) + " to another member, because this one was disconnected for too long");
     }
 
+    void onQueueRefused(final MessageQueue queue, final ErrorCode code, final String explanation)
+    {
+        warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
+            describe(code, explanation));
+        lastFault = code;
+    }
+
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
     {
         warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +
@@ -109,21 +142,15 @@ final class ConsumerLog
     }
 
     /** The broker has answered for a message that the listener has failed on. */
-    void onSentBack(final FailedMessage failed, final ErrorCode code)
+    void onSentBack(final FailedMessage failed, final ErrorCode code, final String explanation)
     {
         if (ErrorCode.OK != code && lastRefusal != code)
         {
             warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
-                name(failed.window().queue()) + ", and the broker has not taken it back: " + describe(code));
+                name(failed.window().queue()) + ", and the broker has not taken it back: " +
+                describe(code, explanation));
         }
         lastRefusal = code;
-    }
-
-    /** A broker of the group could not be used, but may be later. */
-    void onRefused(final PerigeeException failure)
-    {
-        wasRefused = ErrorCode.SUBSCRIPTION_DIFFERS == failure.code();
-        LOGGER.log(System.Logger.Level.WARNING, MQAdminMethods.failure(failure).getMessage());
     }
 
     /** Members with another subscription can also be first at a topic or broker that was found after the start. */
@@ -131,7 +158,8 @@ final class ConsumerLog
     {
         if (ErrorCode.SUBSCRIPTION_DIFFERS == code && !wasRefused)
         {
-            onRefused(new PerigeeException(code, group));
+            LOGGER.log(
+                System.Logger.Level.WARNING, MQAdminMethods.failure(new PerigeeException(code, group)).getMessage());
         }
         wasRefused = ErrorCode.SUBSCRIPTION_DIFFERS == code;
         if (lastFault != code && (ErrorCode.LIMIT_REACHED == code || ErrorCode.STORAGE_FULL == code))
@@ -159,6 +187,11 @@ final class ConsumerLog
     private static String name(final MessageQueue queue)
     {
         return "queue " + queue.getQueueId() + " of " + queue.getTopic();
+    }
+
+    private static String describe(final ErrorCode code, final String explanation)
+    {
+        return describe(code) + (explanation.isEmpty() || code.sentence().equals(explanation) ? "" : " " + explanation);
     }
 
     private static String describe(final ErrorCode code)

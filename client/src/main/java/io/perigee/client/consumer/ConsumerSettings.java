@@ -10,6 +10,7 @@ import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.agrona.concurrent.SystemEpochClock;
 
+import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -17,34 +18,44 @@ import java.time.format.DateTimeParseException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Settings of all consumers, with RocketMQ's names and defaults. Changes after the start have no effect.
+ * Settings of all consumers, with RocketMQ's names and defaults. Changes after the start have no effect, except for
+ * the thresholds and the pull interval.
  */
 abstract class ConsumerSettings extends MQAdminMethods
 {
     /** Group of a consumer that was not given one; it cannot be started. */
     public static final String DEFAULT_CONSUMER_GROUP = "DEFAULT_CONSUMER";
+    /** In the place of a threshold. */
+    static final int NO_LIMIT = -1;
 
     private static final long MIN_COMMIT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int KIB = 1024;
     /** The longest that a client can send. Buffers only grow to the length of the messages that come. */
     private static final int MAX_MESSAGE_BYTES = 64 * KIB * KIB;
-    private static final long MIN_CREDIT_BYTES = 64 * KIB;
     private static final long DEFAULT_CONSUME_AGE_MS = 30 * 60 * 1000;
     private static final DateTimeFormatter TIMESTAMP_FORMAT = DateTimeFormatter.ofPattern("yyyyMMddHHmmss");
 
     private String consumerGroup;
     private MessageModel messageModel = MessageModel.CLUSTERING;
     private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
+    private final long defaultTimestampMs = SystemEpochClock.INSTANCE.time() - DEFAULT_CONSUME_AGE_MS;
     private String consumeTimestamp;
-    private AllocateMessageQueueStrategy allocateMessageQueueStrategy = new AllocateMessageQueueAveragely();
-    private int pullThresholdForQueue = 1000;
-    private int pullThresholdSizeForQueue = 100;
+    private volatile MessageQueueListener messageQueueListener;
+    private AllocateMessageQueueStrategy allocateMessageQueueStrategy;
+    private volatile int pullThresholdForQueue = 1000;
+    private volatile int pullThresholdSizeForQueue = 100;
     private int pullBatchSize;
     private long awaitTerminationMillisWhenShutdown = 3000;
 
     ConsumerSettings(final String consumerGroup, final int pullBatchSize)
     {
+        this(consumerGroup, pullBatchSize, new AllocateMessageQueueAveragely());
+    }
+
+    ConsumerSettings(final String consumerGroup, final int pullBatchSize, final AllocateMessageQueueStrategy strategy)
+    {
         this.consumerGroup = consumerGroup;
+        this.allocateMessageQueueStrategy = strategy;
         this.pullBatchSize = pullBatchSize;
     }
 
@@ -90,9 +101,13 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.consumeFromWhere = consumeFromWhere;
     }
 
+    /**
+     * The time of {@link #setConsumeTimestamp(String)}; by default half an hour before the consumer was created.
+     */
     public String getConsumeTimestamp()
     {
-        return consumeTimestamp;
+        return null != consumeTimestamp ? consumeTimestamp :
+            TIMESTAMP_FORMAT.format(Instant.ofEpochMilli(defaultTimestampMs).atZone(ZoneId.systemDefault()));
     }
 
     /**
@@ -119,14 +134,29 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.allocateMessageQueueStrategy = allocateMessageQueueStrategy;
     }
 
+    public MessageQueueListener getMessageQueueListener()
+    {
+        return messageQueueListener;
+    }
+
+    /**
+     * Set the listener for the queues of subscribed topics that this member reads.
+     *
+     * @param messageQueueListener null for none.
+     */
+    public void setMessageQueueListener(final MessageQueueListener messageQueueListener)
+    {
+        this.messageQueueListener = messageQueueListener;
+    }
+
     public int getPullThresholdForQueue()
     {
         return pullThresholdForQueue;
     }
 
     /**
-     * Set the number of cached messages of a queue, above which the broker gets no more credit; its credit is 1 KiB for
-     * each message of this number.
+     * Set the largest number of cached messages of a queue. The broker sends records ahead, which wait as they are
+     * stored: 1 KiB for each message of this number, but at least 64 KiB.
      *
      * @param pullThresholdForQueue 1 to 65,535.
      */
@@ -141,7 +171,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the largest length of the cached messages of a queue, which bounds the credit of the broker.
+     * Set the largest length of the cached messages of a queue, with their bodies decompressed.
      *
      * @param pullThresholdSizeForQueue MiB, 1 to 1,024.
      */
@@ -193,6 +223,36 @@ abstract class ConsumerSettings extends MQAdminMethods
         return Integer.MAX_VALUE;
     }
 
+    /** Largest number of cached messages of a topic, or {@link #NO_LIMIT}. */
+    int maxCountOfTopic()
+    {
+        return NO_LIMIT;
+    }
+
+    /** Largest length of the cached messages of a topic, or {@link #NO_LIMIT}. */
+    int maxMebibytesOfTopic()
+    {
+        return NO_LIMIT;
+    }
+
+    /** Largest number of all cached messages, or {@link #NO_LIMIT}. */
+    long maxCountOfAll()
+    {
+        return NO_LIMIT;
+    }
+
+    /** Time in which a queue passes at most one batch; 0 for no limit. */
+    long pullIntervalMs()
+    {
+        return 0;
+    }
+
+    /** Largest length of such a batch. */
+    int maxPullBytes()
+    {
+        return Integer.MAX_VALUE;
+    }
+
     /** How often a message is retried that was sent back to the broker. */
     int maxReconsumeCount()
     {
@@ -223,20 +283,13 @@ abstract class ConsumerSettings extends MQAdminMethods
         {
             changeInstanceNameToPID();
         }
-        return connect((context) -> context.creditBytes(creditBytes()).maxMessageLengthBytes(MAX_MESSAGE_BYTES)
+        return connect((context) -> context.maxMessageLengthBytes(MAX_MESSAGE_BYTES)
             .set(ClientContext.COMMIT_INTERVAL, MIN_COMMIT_PAUSE_NS));
-    }
-
-    /** Credit that keeps the broker within both thresholds. */
-    private int creditBytes()
-    {
-        final long byCount = Math.max(MIN_CREDIT_BYTES, (long)pullThresholdForQueue * KIB);
-        return (int)Math.min(byCount, (long)pullThresholdSizeForQueue * KIB * KIB);
     }
 
     final long consumeTimestampMs()
     {
-        return null == consumeTimestamp ? SystemEpochClock.INSTANCE.time() - DEFAULT_CONSUME_AGE_MS :
+        return null == consumeTimestamp ? defaultTimestampMs :
             LocalDateTime.parse(consumeTimestamp, TIMESTAMP_FORMAT)
                 .atZone(ZoneId.systemDefault()).toInstant().toEpochMilli();
     }
@@ -249,10 +302,10 @@ abstract class ConsumerSettings extends MQAdminMethods
             throw new MQClientException("consumerGroup can not equal " + consumerGroup +
                 ", please specify another one.", null);
         }
-        if (null == messageModel || null == allocateMessageQueueStrategy)
+        if (null == messageModel || null == consumeFromWhere || null == allocateMessageQueueStrategy)
         {
-            throw new MQClientException(
-                (null == messageModel ? "messageModel" : "allocateMessageQueueStrategy") + " is null", null);
+            throw new MQClientException((null == messageModel ? "messageModel" :
+                null == consumeFromWhere ? "consumeFromWhere" : "allocateMessageQueueStrategy") + " is null", null);
         }
         try
         {

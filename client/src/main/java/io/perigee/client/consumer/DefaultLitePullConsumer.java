@@ -14,8 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Returns messages when the application polls. {@link #subscribe(String) Subscribe} to topics, whose queues are divided
@@ -27,9 +29,9 @@ import java.util.function.ToLongFunction;
  * <p>
  * One thread may poll at a time; the other methods may be called by any.
  */
-public class DefaultLitePullConsumer extends ConsumerSettings implements LitePullConsumer
+public class DefaultLitePullConsumer extends LitePullConsumerSettings implements LitePullConsumer
 {
-    private static final int DEFAULT_PULL_BATCH_SIZE = 10;
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final String CONFLICT = "Subscribe and assign are mutually exclusive.";
 
     private final Map<String, SubscriptionExpression> subscription = new LinkedHashMap<>();
@@ -37,9 +39,6 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
     private final PollDispatcher messages = new PollDispatcher();
     private final QueueChangeMonitor monitor = new QueueChangeMonitor(this::fetchMessageQueues);
     private Set<MessageQueue> assigned = Set.of();
-    private long pullThresholdForAll = 10_000;
-    private long pollTimeoutMillis = 5_000;
-    private long topicMetadataCheckIntervalMillis = 30_000;
     private volatile boolean isAutoCommit = true;
     private volatile RunningConsumer running;
     private boolean isShutDown;
@@ -57,7 +56,7 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
      */
     public DefaultLitePullConsumer(final String consumerGroup)
     {
-        super(consumerGroup, DEFAULT_PULL_BATCH_SIZE);
+        super(consumerGroup);
     }
 
     @Override
@@ -69,14 +68,22 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        checkRange("pullThresholdForAll", pullThresholdForAll, 1, Integer.MAX_VALUE);
-        checkRange("topicMetadataCheckIntervalMillis", topicMetadataCheckIntervalMillis, 1, 86_400_000);
-        messages.maxCount(pullThresholdForAll);
         final RunningConsumer consumer = new RunningConsumer(this, messages, connect());
+        final Executor checks = consumer.threadOnDemand("MonitorMessageQueueChangeThread_");
+        consumer.every(getTopicMetadataCheckIntervalMillis(), () -> monitor.check(checks));
         select(consumer);
-        consumer.start();
+        // Listeners may use it before the start is over.
         running = consumer;
-        monitor.start(topicMetadataCheckIntervalMillis);
+        try
+        {
+            consumer.start();
+        }
+        catch (final MQClientException | RuntimeException ex)
+        {
+            running = null;
+            consumer.close();
+            throw ex;
+        }
     }
 
     @Override
@@ -87,7 +94,6 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
         {
             running = null;
             isShutDown = true;
-            monitor.close();
             messages.close();
             consumer.close();
         }
@@ -118,6 +124,14 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
     }
 
     @Override
+    public synchronized void subscribe(
+        final String topic, final String subExpression, final MessageQueueListener listener) throws MQClientException
+    {
+        subscribe(topic, subExpression);
+        setMessageQueueListener(listener);
+    }
+
+    @Override
     public synchronized void unsubscribe(final String topic)
     {
         if (null != subscription.remove(topic) && isRunning())
@@ -138,7 +152,7 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
             throw new IllegalStateException(
                 isBroadcasting() ? "A broadcasting consumer reads all queues: subscribe instead." : CONFLICT);
         }
-        assigned = Set.copyOf(messageQueues);
+        assigned = messageQueues.stream().map(DefaultLitePullConsumer::checked).collect(Collectors.toUnmodifiableSet());
         if (isRunning())
         {
             select(running);
@@ -169,13 +183,13 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
     @Override
     public synchronized Set<MessageQueue> assignment()
     {
-        return assigned.isEmpty() ? running().queues() : new TreeSet<>(assigned);
+        return assigned.isEmpty() && isRunning() ? running.queues() : new TreeSet<>(assigned);
     }
 
     @Override
     public List<MessageExt> poll()
     {
-        return poll(pollTimeoutMillis);
+        return poll(getPollTimeoutMillis());
     }
 
     @Override
@@ -260,18 +274,21 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
     @Override
     public void commit(final Map<MessageQueue, Long> offsetMap, final boolean persist)
     {
-        offsetMap.forEach((queue, offset) ->
+        final Map<MessageQueue, Long> named = new HashMap<>(offsetMap);
+        named.forEach((queue, offset) ->
         {
-            if (offset < 0)
+            if (offset < BrokerConsumer.UNKNOWN)
             {
                 throw new IllegalArgumentException("offset " + offset + " of " + queue + " is negative");
             }
         });
-        final Map<MessageQueue, Long> own = new HashMap<>(offsetMap);
+        named.values().removeIf((offset) -> BrokerConsumer.UNKNOWN == offset);
+        final Map<MessageQueue, Long> own = new HashMap<>(named);
         own.keySet().retainAll(assignment());
+        own.forEach(this::checkCommit);
         messages.commit(own);
         running().commit(persist);
-        requireCommitted(offsetMap.keySet(), own.keySet());
+        requireCommitted(named.keySet(), own.keySet());
     }
 
     @Override
@@ -301,89 +318,7 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
         {
             throw new MQClientException("Topic or listener is null", null);
         }
-        monitor.register(topic, listener);
-    }
-
-    public long getPollTimeoutMillis()
-    {
-        return pollTimeoutMillis;
-    }
-
-    /**
-     * Set how long {@link #poll()} waits.
-     *
-     * @param pollTimeoutMillis milliseconds.
-     */
-    public void setPollTimeoutMillis(final long pollTimeoutMillis)
-    {
-        this.pollTimeoutMillis = pollTimeoutMillis;
-    }
-
-    public long getAutoCommitIntervalMillis()
-    {
-        return getPersistConsumerOffsetInterval();
-    }
-
-    /**
-     * Set the time between two stores of offsets that may be committed; another name for
-     * {@link #setPersistConsumerOffsetInterval(int)}.
-     *
-     * @param autoCommitIntervalMillis milliseconds, 1 to 3,600,000.
-     */
-    public void setAutoCommitIntervalMillis(final long autoCommitIntervalMillis)
-    {
-        setPersistConsumerOffsetInterval((int)Math.min(autoCommitIntervalMillis, Integer.MAX_VALUE));
-    }
-
-    public long getPullThresholdForAll()
-    {
-        return pullThresholdForAll;
-    }
-
-    /**
-     * Set the number of cached messages of all queues, above which no more are taken from the transport.
-     *
-     * @param pullThresholdForAll 1 or more.
-     */
-    public void setPullThresholdForAll(final long pullThresholdForAll)
-    {
-        this.pullThresholdForAll = pullThresholdForAll;
-    }
-
-    public long getTopicMetadataCheckIntervalMillis()
-    {
-        return topicMetadataCheckIntervalMillis;
-    }
-
-    /**
-     * Set the time between two checks whether the queues of a topic have changed: see
-     * {@link #registerTopicMessageQueueChangeListener(String, TopicMessageQueueChangeListener)}.
-     *
-     * @param topicMetadataCheckIntervalMillis milliseconds.
-     */
-    public void setTopicMetadataCheckIntervalMillis(final long topicMetadataCheckIntervalMillis)
-    {
-        this.topicMetadataCheckIntervalMillis = topicMetadataCheckIntervalMillis;
-    }
-
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPullThreadNums(final int count)
-    {
-    }
-
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setConsumeMaxSpan(final int messages)
-    {
-    }
-
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setConsumerPullTimeoutMillis(final long milliseconds)
-    {
-    }
-
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setConsumerTimeoutMillisWhenSuspend(final long milliseconds)
-    {
+        monitor.register(topic, listener, isRunning());
     }
 
     @Override
@@ -447,6 +382,48 @@ public class DefaultLitePullConsumer extends ConsumerSettings implements LitePul
         {
             throw notAssigned(queue);
         }
+    }
+
+    private void checkCommit(final MessageQueue queue, final long offset)
+    {
+        final long position = running().position(queue);
+        if (offset <= position)
+        {
+            return;
+        }
+        try
+        {
+            final long maxOffset = maxOffset(queue);
+            if (offset > maxOffset)
+            {
+                throw new IllegalArgumentException("Not committed, because offset " + offset + " is past the end of " +
+                    queue + ", which is " + maxOffset + ".");
+            }
+        }
+        catch (final MQClientException ignored)
+        {
+            // Whatever the end is, no message is committed that was not polled.
+        }
+        LOGGER.log(System.Logger.Level.WARNING, "group " + getConsumerGroup() + " commits offset " + offset + " of " +
+            queue + " only when it has polled that far: seek() skips messages");
+    }
+
+    /** A copy, which the application cannot change. */
+    private static MessageQueue checked(final MessageQueue queue)
+    {
+        if (null == queue || null == queue.getBrokerName() || queue.getQueueId() < 0)
+        {
+            throw new IllegalArgumentException("Not a message queue: " + queue);
+        }
+        try
+        {
+            Validators.checkTopic(queue.getTopic());
+        }
+        catch (final MQClientException ex)
+        {
+            throw new IllegalArgumentException(ex.getErrorMessage(), ex);
+        }
+        return new MessageQueue(queue.getTopic(), queue.getBrokerName(), queue.getQueueId());
     }
 
     private static void requireCommitted(final Set<MessageQueue> named, final Set<MessageQueue> committed)

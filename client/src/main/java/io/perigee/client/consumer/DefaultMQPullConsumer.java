@@ -32,6 +32,8 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     private final Map<MessageQueue, PulledQueue> queues = new ConcurrentHashMap<>();
     private long brokerSuspendMaxTimeMillis = 20_000;
     private long consumerPullTimeoutMillis = 10_000;
+    private long consumerTimeoutMillisWhenSuspend = 30_000;
+    private int maxReconsumeTimes = 16;
     private volatile RunningConsumer running;
     private boolean isShutDown;
 
@@ -150,6 +152,13 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     @Override
+    public void sendMessageBack(final MessageExt msg, final int delayLevel, final String brokerName)
+        throws RemotingException, MQBrokerException, InterruptedException, MQClientException
+    {
+        MessageReturn.send(running(), this, msg, delayLevel, brokerName);
+    }
+
+    @Override
     public Set<MessageQueue> fetchSubscribeMessageQueues(final String topic) throws MQClientException
     {
         return readableQueues(topic);
@@ -185,9 +194,36 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         this.consumerPullTimeoutMillis = consumerPullTimeoutMillis;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setConsumerTimeoutMillisWhenSuspend(final long milliseconds)
+    public int getMaxReconsumeTimes()
     {
+        return maxReconsumeTimes;
+    }
+
+    /**
+     * Set after how many retries {@link #sendMessageBack(MessageExt, int)} makes a message a dead letter.
+     *
+     * @param maxReconsumeTimes 0 or more.
+     */
+    public void setMaxReconsumeTimes(final int maxReconsumeTimes)
+    {
+        this.maxReconsumeTimes = maxReconsumeTimes;
+    }
+
+    public long getConsumerTimeoutMillisWhenSuspend()
+    {
+        return consumerTimeoutMillisWhenSuspend;
+    }
+
+    /** Accepted from programs written for RocketMQ; has no effect. */
+    public void setConsumerTimeoutMillisWhenSuspend(final long consumerTimeoutMillisWhenSuspend)
+    {
+        this.consumerTimeoutMillisWhenSuspend = consumerTimeoutMillisWhenSuspend;
+    }
+
+    @Override
+    final int maxReconsumeCount()
+    {
+        return Math.max(0, maxReconsumeTimes);
     }
 
     @Override
@@ -230,6 +266,27 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             throw new MQClientException(
                 null == queue ? "mq is null" : offset < 0 ? "offset < 0" : "maxNums <= 0", null);
         }
+        checkInterrupt();
+        try
+        {
+            return pullChecked(queue, expression, offset, maxCount, timeoutMs, waitMs);
+        }
+        catch (final MQClientException ex)
+        {
+            checkInterrupt();
+            throw ex;
+        }
+    }
+
+    private PullResult pullChecked(
+        final MessageQueue queue,
+        final SubscriptionExpression expression,
+        final long offset,
+        final int maxCount,
+        final long timeoutMs,
+        final long waitMs)
+        throws MQClientException, InterruptedException
+    {
         final PulledQueue pulled = queues.computeIfAbsent(queue, (key) -> new PulledQueue());
         synchronized (pulled)
         {
@@ -247,6 +304,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             List<MessageExt> found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(waitMs));
             if (found.isEmpty())
             {
+                checkInterrupt();
                 pulled.stored = offsets(queue);
                 found = awaitStored(queue, pulled.stored.maxOffset(), maxCount, timeoutMs);
             }
@@ -286,10 +344,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         List<MessageExt> found = List.of();
         while (found.isEmpty() && running().position(queue) < endOffset)
         {
-            if (Thread.interrupted())
-            {
-                throw new InterruptedException();
-            }
+            checkInterrupt();
             if (SystemNanoClock.INSTANCE.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
             {
                 throw new MQClientException("no answer for " + queue + " within " + timeoutMs + " ms: its broker is " +
@@ -298,6 +353,14 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(10));
         }
         return found;
+    }
+
+    private static void checkInterrupt() throws InterruptedException
+    {
+        if (Thread.interrupted())
+        {
+            throw new InterruptedException();
+        }
     }
 
     private QueueOffsets offsets(final MessageQueue queue) throws MQClientException

@@ -4,10 +4,15 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.remoting.exception.RemotingException;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +32,9 @@ import java.util.Set;
 public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPushConsumer
 {
     private final Map<String, SubscriptionExpression> subscription = new LinkedHashMap<>();
+    /** Topics of the last {@link #setSubscription(Map)}, which the next one replaces. */
+    private final Set<String> setTopics = new HashSet<>();
+    private final Object shutdownLock = new Object();
     private volatile RunningConsumer running;
     private volatile ConsumeThreads threads;
     private volatile boolean isShutDown;
@@ -48,6 +56,28 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         super(consumerGroup);
     }
 
+    /**
+     * A consumer with a strategy.
+     */
+    public DefaultMQPushConsumer(
+        final String consumerGroup, final AllocateMessageQueueStrategy allocateMessageQueueStrategy)
+    {
+        super(consumerGroup, allocateMessageQueueStrategy);
+    }
+
+    /**
+     * A consumer with a strategy, as programs for RocketMQ create it.
+     *
+     * @param rpcHook must be null: there are no hooks.
+     */
+    public DefaultMQPushConsumer(
+        final String consumerGroup,
+        final Void rpcHook,
+        final AllocateMessageQueueStrategy allocateMessageQueueStrategy)
+    {
+        this(consumerGroup, allocateMessageQueueStrategy);
+    }
+
     @Override
     public synchronized void start() throws MQClientException
     {
@@ -57,10 +87,6 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        if (subscription.isEmpty())
-        {
-            throw new MQClientException("subscription is empty: subscribe() before start()", null);
-        }
         final PerigeeClient client = connect();
         try
         {
@@ -70,7 +96,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
         catch (final MQClientException | RuntimeException ex)
         {
-            threads.close();
+            CloseHelper.closeAll(threads, running);
             threads = null;
             running = null;
             throw ex;
@@ -87,17 +113,38 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         return prepared;
     }
 
-    /** The listeners end first, so that the I/O thread can commit all consumed messages. */
+    /** The listeners end first, so that all consumed messages can be committed. */
     @Override
-    public synchronized void shutdown()
+    public void shutdown()
     {
-        if (null != running && !isShutDown)
+        final RunningConsumer consumer;
+        synchronized (this)
         {
+            consumer = running;
+            // Another shutdown waits for this listener.
+            if (isShutDown ? threads.isListenerThread() : null == consumer)
+            {
+                return;
+            }
             isShutDown = true;
-            running.suspend(true);
-            threads.close();
-            running.close();
         }
+        synchronized (shutdownLock)
+        {
+            if (!threads.isClosed())
+            {
+                consumer.suspend(true);
+                threads.close();
+                running = null;
+                consumer.close();
+            }
+        }
+    }
+
+    @Override
+    public void sendMessageBack(final MessageExt msg, final int delayLevel, final String brokerName)
+        throws RemotingException, MQBrokerException, InterruptedException, MQClientException
+    {
+        MessageReturn.send(running(), this, msg, delayLevel, brokerName);
     }
 
     @Override
@@ -129,6 +176,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     @Override
     public synchronized void unsubscribe(final String topic)
     {
+        setTopics.remove(topic);
         if (null != subscription.remove(topic))
         {
             onSubscriptionChanged();
@@ -161,6 +209,34 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         final Map<String, String> copy = new LinkedHashMap<>();
         subscription.forEach((topic, expression) -> copy.put(topic, expression.text()));
         return copy;
+    }
+
+    /**
+     * Consume these topics instead of those of the last call. Topics of {@link #subscribe(String, String)} stay.
+     *
+     * @param expressions by topic.
+     * @throws IllegalArgumentException if a topic or an expression is not valid; nothing changes then.
+     */
+    public synchronized void setSubscription(final Map<String, String> expressions)
+    {
+        final Map<String, SubscriptionExpression> parsed = new LinkedHashMap<>();
+        try
+        {
+            for (final Map.Entry<String, String> entry : expressions.entrySet())
+            {
+                Validators.checkTopic(entry.getKey());
+                parsed.put(entry.getKey(), SubscriptionExpression.of(entry.getValue()));
+            }
+        }
+        catch (final MQClientException ex)
+        {
+            throw new IllegalArgumentException(ex.getErrorMessage(), ex);
+        }
+        subscription.keySet().removeAll(setTopics);
+        subscription.putAll(parsed);
+        setTopics.clear();
+        setTopics.addAll(parsed.keySet());
+        onSubscriptionChanged();
     }
 
     @Override
@@ -198,18 +274,26 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     @Override
     protected PerigeeClient client() throws MQClientException
     {
-        if (null == running || isShutDown)
+        return running().client();
+    }
+
+    /** Listeners can use it until a shutdown has awaited them. */
+    private RunningConsumer running() throws MQClientException
+    {
+        final RunningConsumer current = running;
+        if (null == current)
         {
             throw new MQClientException("The PushConsumer service state not OK, call start() first, and not after " +
                 "shutdown()", null);
         }
-        return running.client();
+        return current;
     }
 
     private synchronized void subscribe(final String topic, final SubscriptionExpression expression)
         throws MQClientException
     {
         Validators.checkTopic(topic);
+        setTopics.remove(topic);
         if (!expression.equals(subscription.put(topic, expression)))
         {
             onSubscriptionChanged();

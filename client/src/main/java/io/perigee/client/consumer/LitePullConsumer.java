@@ -15,9 +15,10 @@ import java.util.Set;
 public interface LitePullConsumer
 {
     /**
-     * Start to consume. Waits until all queues of the subscription are read, up to the request timeout.
+     * Start to consume. Waits until all queues of this member are read, up to the request timeout. Servers that
+     * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
      *
-     * @throws MQClientException if a setting is not valid, or the servers cannot be reached.
+     * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
      */
     void start() throws MQClientException;
 
@@ -55,12 +56,25 @@ public interface LitePullConsumer
     void subscribe(String topic, MessageSelector selector) throws MQClientException;
 
     /**
+     * Consume a topic, and {@linkplain DefaultLitePullConsumer#setMessageQueueListener set the listener} for the queues
+     * that this member reads, of all its topics.
+     *
+     * @param subExpression tags separated by {@code ||}; null or {@code *} for all messages.
+     * @throws MQClientException if the topic or the expression is not valid.
+     */
+    default void subscribe(final String topic, final String subExpression, final MessageQueueListener listener)
+        throws MQClientException
+    {
+        throw new MQClientException(getClass().getName() + " does not report its queues", null);
+    }
+
+    /**
      * Do not consume a topic any more.
      */
     void unsubscribe(String topic);
 
     /**
-     * The queues that this consumer reads now, or was assigned.
+     * The queues that this consumer reads now, or was assigned; none of a subscription while it does not run.
      */
     Set<MessageQueue> assignment() throws MQClientException;
 
@@ -68,6 +82,7 @@ public interface LitePullConsumer
      * Consume these queues, instead of those that were assigned before.
      *
      * @param messageQueues one or more.
+     * @throws IllegalArgumentException if a queue is not valid; nothing changes then.
      */
     void assign(Collection<MessageQueue> messageQueues);
 
@@ -156,6 +171,17 @@ public interface LitePullConsumer
     void commitSync();
 
     /**
+     * Commit offsets. Does not wait.
+     *
+     * @deprecated as in RocketMQ: use {@link #commit(Map, boolean)}.
+     */
+    @Deprecated
+    default void commitSync(final Map<MessageQueue, Long> offsetMap, final boolean persist)
+    {
+        commit(offsetMap, persist);
+    }
+
+    /**
      * Commit all messages that were polled. Does not wait.
      */
     void commit();
@@ -163,9 +189,11 @@ public interface LitePullConsumer
     /**
      * Commit offsets. Does not wait.
      *
-     * @param offsetMap of the next message to consume in each queue. A message that was not polled is not committed.
+     * @param offsetMap of the next message to consume in each queue; -1 leaves a queue out. A message that was not
+     *                  polled is not committed before it is, and the log has a warning.
      * @param persist   whether the broker is to store them at once, instead of from time to time.
      * @throws IllegalStateException if a queue is not in {@link #assignment()}; the others are committed.
+     * @throws IllegalArgumentException if an offset is below -1, or past the end of its queue; nothing is committed.
      */
     void commit(Map<MessageQueue, Long> offsetMap, boolean persist);
 

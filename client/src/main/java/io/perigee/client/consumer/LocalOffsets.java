@@ -7,6 +7,7 @@ import org.agrona.CloseHelper;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
@@ -16,18 +17,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * The offsets of a broadcasting consumer, in a file that no other consumer uses. A thread of its own replaces the file
- * when offsets have changed.
+ * The offsets of a broadcasting consumer, in a file that no other consumer uses. The name of its directory starts
+ * with the address of the host, which can change: a consumer without a file takes over that of another address.
  */
 final class LocalOffsets implements AutoCloseable
 {
@@ -56,22 +57,15 @@ final class LocalOffsets implements AutoCloseable
     private final String group;
     private final Path file;
     private final FileChannel lock;
-    private final ScheduledThreadPoolExecutor timer;
     private String stored = "";
+    private volatile boolean isChanged;
 
-    private LocalOffsets(final String group, final Path directory, final FileChannel lock, final long intervalMs)
+    private LocalOffsets(final String group, final Path directory, final FileChannel lock)
     {
         this.group = group;
         this.file = directory.resolve("offsets");
         this.lock = lock;
-        this.timer = new ScheduledThreadPoolExecutor(1, (task) ->
-        {
-            final Thread thread = new Thread(task, "PerigeeOffsets_" + group);
-            thread.setDaemon(true);
-            return thread;
-        });
         load();
-        timer.scheduleWithFixedDelay(this::store, intervalMs, intervalMs, TimeUnit.MILLISECONDS);
         LOCKED.add(directory);
     }
 
@@ -80,8 +74,7 @@ final class LocalOffsets implements AutoCloseable
      *
      * @throws MQClientException if another consumer has the same client id and group, or the directory cannot be used.
      */
-    static synchronized LocalOffsets open(final String clientId, final String group, final long intervalMs)
-        throws MQClientException
+    static synchronized LocalOffsets open(final String clientId, final String group) throws MQClientException
     {
         final String root = System.getProperty(
             DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString());
@@ -94,7 +87,7 @@ final class LocalOffsets implements AutoCloseable
                 directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (null != lock && null != lock.tryLock())
             {
-                return new LocalOffsets(group, directory, lock, intervalMs);
+                return new LocalOffsets(group, directory, lock);
             }
         }
         catch (final OverlappingFileLockException ignored)
@@ -140,6 +133,7 @@ final class LocalOffsets implements AutoCloseable
         {
             rows.put(window.queue(), new Row(
                 window.topicId(), new Subscriber.Position(queueOffset, read.logId(), read.term())));
+            isChanged = true;
         }
         return null != read;
     }
@@ -151,11 +145,18 @@ final class LocalOffsets implements AutoCloseable
         return null == row ? BrokerConsumer.UNKNOWN : row.position.queueOffset();
     }
 
-    /** Replace the file, if offsets have changed. */
+    /** Whether {@link #store()} has something to do. */
+    boolean isChanged()
+    {
+        return isChanged;
+    }
+
+    /** Replace the file, if offsets have changed. Waits for the disk; has no effect after the end. */
     synchronized void store()
     {
+        isChanged = false;
         final String text = encode(rows);
-        if (text.equals(stored))
+        if (text.equals(stored) || !lock.isOpen())
         {
             return;
         }
@@ -169,15 +170,15 @@ final class LocalOffsets implements AutoCloseable
         }
         catch (final IOException ex)
         {
+            isChanged = true;
             LOGGER.log(System.Logger.Level.WARNING, "the offsets of group " + group + " were not stored in " + file +
                 ", so that messages come again after a restart: " + ex);
         }
     }
 
     @Override
-    public void close()
+    public synchronized void close()
     {
-        timer.shutdown();
         store();
         if (lock.isOpen())
         {
@@ -188,22 +189,77 @@ final class LocalOffsets implements AutoCloseable
 
     private void load()
     {
-        try
-        {
-            final String text = Files.readString(file);
-            rows.putAll(decode(text));
-            rows.keySet().forEach((queue) -> loadedTopics.add(queue.getTopic()));
-            stored = text;
-        }
-        catch (final NoSuchFileException ex)
+        final Path source = Files.exists(file) ? file : fileOfOtherAddress();
+        if (null == source)
         {
             LOGGER.log(System.Logger.Level.INFO, "group " + group + " has no offsets in " + file +
                 " yet, and starts as a new group");
+            return;
+        }
+        try
+        {
+            final String text = Files.readString(source);
+            rows.putAll(decode(text));
+            rows.keySet().forEach((queue) -> loadedTopics.add(queue.getTopic()));
+            // The other file stays: it may be that of a stopped consumer on a host with the same home directory.
+            isChanged = !source.equals(file);
+            stored = isChanged ? "" : text;
+            if (isChanged)
+            {
+                LOGGER.log(System.Logger.Level.INFO, "group " + group + " continues at the offsets in " + source +
+                    ", which its instance has stored under another address");
+            }
         }
         catch (final IOException | IllegalArgumentException ex)
         {
-            LOGGER.log(System.Logger.Level.WARNING, "the offsets of group " + group + " in " + file +
+            LOGGER.log(System.Logger.Level.WARNING, "the offsets of group " + group + " in " + source +
                 " are damaged, and it starts as a new group: " + ex.getMessage());
+        }
+    }
+
+    /** The latest file of this group and instance name that no running consumer uses; null if there is none. */
+    private Path fileOfOtherAddress()
+    {
+        final Path client = file.getParent().getParent();
+        try (Stream<Path> clients = Files.list(client.getParent()))
+        {
+            return clients.filter((other) -> !other.equals(client) && instance(other).equals(instance(client)))
+                .map((other) -> other.resolve(group).resolve(file.getFileName()))
+                .filter((other) -> Files.isRegularFile(other) && !isInUse(other.getParent()))
+                .max(Comparator.comparingLong((other) -> other.toFile().lastModified()))
+                .orElse(null);
+        }
+        catch (final IOException | UncheckedIOException ex)
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "looking for offsets of group " + group + ": " + ex);
+            return null;
+        }
+    }
+
+    /** The client id after the address. */
+    private static String instance(final Path client)
+    {
+        final String clientId = client.getFileName().toString();
+        return clientId.substring(Math.max(0, clientId.indexOf('@')));
+    }
+
+    private static boolean isInUse(final Path directory)
+    {
+        if (LOCKED.contains(directory))
+        {
+            return true;
+        }
+        try (FileChannel channel = FileChannel.open(directory.resolve("lock"), StandardOpenOption.READ))
+        {
+            return null == channel.tryLock(0, Long.MAX_VALUE, true);
+        }
+        catch (final NoSuchFileException ex)
+        {
+            return false;
+        }
+        catch (final IOException | OverlappingFileLockException ex)
+        {
+            return true;
         }
     }
 

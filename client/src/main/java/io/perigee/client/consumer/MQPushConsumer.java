@@ -10,10 +10,10 @@ import io.perigee.client.exception.MQClientException;
 public interface MQPushConsumer extends MQConsumer
 {
     /**
-     * Start to consume. Waits until all queues of this member are read, up to the request timeout. A topic that does
-     * not exist is logged, and consumed as soon as it is created.
+     * Start to consume. Waits until all queues of this member are read, up to the request timeout. Servers that
+     * cannot be reached and topics that do not exist are logged, and consumed from as soon as they are there.
      *
-     * @throws MQClientException if a setting is not valid, or the servers cannot be reached.
+     * @throws MQClientException if a setting is not valid, or the brokers refuse the consumer.
      */
     void start() throws MQClientException;
 

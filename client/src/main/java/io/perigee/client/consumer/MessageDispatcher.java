@@ -26,11 +26,28 @@ interface MessageDispatcher
     }
 
     /**
-     * Whether the application has so many messages that it must get no more.
+     * Do what is due by now. Called by the I/O thread in each duty cycle.
+     *
+     * @return how much was done.
      */
-    default boolean isFull()
+    default int doWork()
+    {
+        return 0;
+    }
+
+    /**
+     * Whether {@link #doWork()} will have something to do in a moment.
+     */
+    default boolean isDueSoon()
     {
         return false;
+    }
+
+    /**
+     * Set what the application's threads run after they have ended messages. Called before the first message.
+     */
+    default void whenConsumed(final Runnable action)
+    {
     }
 
     /**

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Runs an orderly listener: at most one call for each queue at a time, and failed messages are retried in their place,
- * after a pause of the queue. No other member of the group reads the queue then. After the last retry a message
- * becomes a dead letter, and the queue continues.
+ * after a pause of the queue. No other member of the group reads the queue then. After the last retry the
+ * messages of a call become dead letters, and the queue continues.
  */
 final class OrderlyDispatcher implements MessageDispatcher
 {
@@ -53,6 +54,24 @@ final class OrderlyDispatcher implements MessageDispatcher
         {
             begin(line);
         }
+    }
+
+    @Override
+    public int doWork()
+    {
+        return threads.runDue();
+    }
+
+    @Override
+    public boolean isDueSoon()
+    {
+        return threads.isDueSoon();
+    }
+
+    @Override
+    public void whenConsumed(final Runnable action)
+    {
+        threads.afterCall(action);
     }
 
     @Override
@@ -138,28 +157,34 @@ final class OrderlyDispatcher implements MessageDispatcher
 
             default:
                 ConcurrentDispatcher.reconsume(batch);
-                if (batch.get(0).message().getReconsumeTimes() > maxReconsumeTimes)
-                {
-                    giveUpFirst(line, batch, pauseMs(context));
-                    return ANSWER_DUE;
-                }
-                line.putBack(batch);
-                return pauseMs(context);
+                return retry(line, batch, pauseMs(context));
         }
     }
 
-    private void giveUpFirst(final Line line, final List<CachedMessage> batch, final long pauseMs)
+    /** Messages that have joined the batch at a later retry have retries left. */
+    private long retry(final Line line, final List<CachedMessage> batch, final long pauseMs)
     {
-        final CachedMessage first = batch.get(0);
-        line.putBack(batch.subList(1, batch.size()));
-        line.window.sendBack(new FailedMessage(line.window, first, FailedMessage.DEAD_LETTER, (isStored) ->
+        final List<CachedMessage> spent =
+            batch.stream().takeWhile((message) -> message.message().getReconsumeTimes() > maxReconsumeTimes).toList();
+        line.putBack(batch.subList(spent.size(), batch.size()));
+        if (spent.isEmpty())
         {
-            if (!isStored)
+            return pauseMs;
+        }
+        final AtomicInteger unanswered = new AtomicInteger(spent.size());
+        for (final CachedMessage message : spent)
+        {
+            line.window.sendBack(new FailedMessage(line.window, message, FailedMessage.DEAD_LETTER, (isStored) ->
             {
-                line.putBack(List.of(first));
-            }
-            threads.executeLater(() -> consume(line), isStored ? 0 : pauseMs);
-        }));
+                if (0 == unanswered.decrementAndGet())
+                {
+                    final List<CachedMessage> refused = spent.stream().filter((other) -> !other.isDone()).toList();
+                    line.putBack(refused);
+                    threads.executeLater(() -> consume(line), refused.isEmpty() ? 0 : pauseMs);
+                }
+            }));
+        }
+        return ANSWER_DUE;
     }
 
     private ConsumeOrderlyStatus call(

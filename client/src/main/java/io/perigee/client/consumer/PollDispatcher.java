@@ -41,15 +41,7 @@ final class PollDispatcher implements MessageDispatcher
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
     private QueueWindow polled;
     private boolean isClosed;
-    private volatile boolean isWaiting;
-    private volatile long maxCount = Long.MAX_VALUE;
-    private volatile int cachedCount;
-
-    /** Set the number of messages from which on no more are taken from the transport. */
-    void maxCount(final long newMaxCount)
-    {
-        maxCount = newMaxCount;
-    }
+    private volatile Runnable whenConsumed = () -> {};
 
     @Override
     public void submit(final QueueWindow window, final List<CachedMessage> messages)
@@ -58,7 +50,6 @@ final class PollDispatcher implements MessageDispatcher
         try
         {
             cached.computeIfAbsent(window, (key) -> new ArrayDeque<>()).addAll(messages);
-            cachedCount += messages.size();
             changed.signalAll();
         }
         finally
@@ -67,11 +58,29 @@ final class PollDispatcher implements MessageDispatcher
         }
     }
 
-    /** An application that waits gets more: the cached messages may all be of paused queues, or of a lost broker. */
     @Override
-    public boolean isFull()
+    public void whenConsumed(final Runnable action)
     {
-        return cachedCount >= maxCount && !isWaiting;
+        whenConsumed = action;
+    }
+
+    /** The application may not poll for a long time, or the queue may be paused. */
+    @Override
+    public void onDropped(final QueueWindow window)
+    {
+        lock.lock();
+        try
+        {
+            final ArrayDeque<CachedMessage> messages = cached.remove(window);
+            if (null != messages)
+            {
+                window.abandon(messages);
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     @Override
@@ -264,6 +273,7 @@ final class PollDispatcher implements MessageDispatcher
         {
             polled.endCall();
             polled = null;
+            whenConsumed.run();
         }
     }
 
@@ -274,7 +284,6 @@ final class PollDispatcher implements MessageDispatcher
         while (messages.isEmpty() && leftNs > 0 && !isClosed)
         {
             final long waitNs = cached.isEmpty() ? leftNs : Math.min(leftNs, LEASE_DELAY_NS);
-            isWaiting = true;
             try
             {
                 leftNs -= waitNs - Math.max(0, changed.awaitNanos(waitNs));
@@ -283,10 +292,6 @@ final class PollDispatcher implements MessageDispatcher
             {
                 Thread.currentThread().interrupt();
                 return messages;
-            }
-            finally
-            {
-                isWaiting = false;
             }
             messages = next(queue, limit);
         }
@@ -303,7 +308,6 @@ final class PollDispatcher implements MessageDispatcher
             if (window.isDropped())
             {
                 entries.remove();
-                cachedCount -= entry.getValue().size();
                 window.abandon(entry.getValue());
             }
             else if ((null == queue ? !paused.contains(window.queue()) : queue.equals(window.queue())) &&
@@ -332,10 +336,10 @@ final class PollDispatcher implements MessageDispatcher
             // Other queues come first.
             cached.put(window, messages);
         }
-        cachedCount -= taken.size();
         polled = window;
         uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
         window.done(taken);
+        whenConsumed.run();
         return result;
     }
 }

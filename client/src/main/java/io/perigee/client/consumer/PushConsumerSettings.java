@@ -6,7 +6,8 @@ import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQClientException;
 
 /**
- * Settings of a push consumer, with RocketMQ's names and defaults. Changes after the start have no effect.
+ * Settings of a push consumer, with RocketMQ's names and defaults. Changes after the start have no effect, except for
+ * the thresholds and the pull interval.
  */
 abstract class PushConsumerSettings extends ConsumerSettings
 {
@@ -21,10 +22,22 @@ abstract class PushConsumerSettings extends ConsumerSettings
     private int maxReconsumeTimes = -1;
     private long suspendCurrentQueueTimeMillis = 1000;
     private long consumeTimeout = 15;
+    private volatile long pullInterval;
+    private volatile int pullBatchSizeInBytes = 256 * 1024;
+    private volatile int pullThresholdForTopic = NO_LIMIT;
+    private volatile int pullThresholdSizeForTopic = NO_LIMIT;
+    private long adjustThreadPoolNumsThreshold = 100_000;
+    private boolean clientRebalance = true;
+    private boolean postSubscriptionWhenPull;
 
     PushConsumerSettings(final String consumerGroup)
     {
         super(consumerGroup, DEFAULT_PULL_BATCH_SIZE);
+    }
+
+    PushConsumerSettings(final String consumerGroup, final AllocateMessageQueueStrategy strategy)
+    {
+        super(consumerGroup, DEFAULT_PULL_BATCH_SIZE, strategy);
     }
 
     public MessageListener getMessageListener()
@@ -76,8 +89,8 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     /**
-     * Set the largest distance of the first unfinished and the last cached message of a queue, above which the broker
-     * gets no more credit.
+     * Set the largest distance of the first unfinished and the last cached message of a queue, for a concurrent
+     * listener. One batch of {@link #getPullBatchSize()} messages may be longer.
      *
      * @param consumeConcurrentlyMaxSpan 1 to 65,535.
      */
@@ -147,39 +160,123 @@ abstract class PushConsumerSettings extends ConsumerSettings
         this.consumeTimeout = consumeTimeout;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPullInterval(final long milliseconds)
+    public long getPullInterval()
     {
+        return pullInterval;
+    }
+
+    /**
+     * Throttle the consumer: in this time each queue passes at most {@link #getPullBatchSize()} messages.
+     *
+     * @param pullInterval milliseconds; 0 for no limit.
+     */
+    public void setPullInterval(final long pullInterval)
+    {
+        this.pullInterval = pullInterval;
+    }
+
+    public int getPullBatchSizeInBytes()
+    {
+        return pullBatchSizeInBytes;
+    }
+
+    /**
+     * Set the length of the messages that a queue passes in one {@link #setPullInterval(long) pull interval}. The first
+     * message always passes.
+     *
+     * @param pullBatchSizeInBytes bytes.
+     */
+    public void setPullBatchSizeInBytes(final int pullBatchSizeInBytes)
+    {
+        this.pullBatchSizeInBytes = pullBatchSizeInBytes;
+    }
+
+    public int getPullThresholdForTopic()
+    {
+        return pullThresholdForTopic;
+    }
+
+    /**
+     * Set the largest number of cached messages of a topic. Its queues have equal shares, of at least one message.
+     *
+     * @param pullThresholdForTopic 1 or more; -1 for no limit.
+     */
+    public void setPullThresholdForTopic(final int pullThresholdForTopic)
+    {
+        this.pullThresholdForTopic = pullThresholdForTopic;
+    }
+
+    public int getPullThresholdSizeForTopic()
+    {
+        return pullThresholdSizeForTopic;
+    }
+
+    /**
+     * Set the largest length of the cached messages of a topic, with their bodies decompressed. Its queues have equal
+     * shares, of at least one message.
+     *
+     * @param pullThresholdSizeForTopic MiB, 1 or more; -1 for no limit.
+     */
+    public void setPullThresholdSizeForTopic(final int pullThresholdSizeForTopic)
+    {
+        this.pullThresholdSizeForTopic = pullThresholdSizeForTopic;
+    }
+
+    public long getAdjustThreadPoolNumsThreshold()
+    {
+        return adjustThreadPoolNumsThreshold;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setAdjustThreadPoolNumsThreshold(final long messages)
+    public void setAdjustThreadPoolNumsThreshold(final long adjustThreadPoolNumsThreshold)
     {
+        this.adjustThreadPoolNumsThreshold = adjustThreadPoolNumsThreshold;
+    }
+
+    public boolean isClientRebalance()
+    {
+        return clientRebalance;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setClientRebalance(final boolean isClientSide)
+    public void setClientRebalance(final boolean clientRebalance)
     {
+        this.clientRebalance = clientRebalance;
+    }
+
+    public boolean isPostSubscriptionWhenPull()
+    {
+        return postSubscriptionWhenPull;
     }
 
     /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPostSubscriptionWhenPull(final boolean isPosted)
+    public void setPostSubscriptionWhenPull(final boolean postSubscriptionWhenPull)
     {
+        this.postSubscriptionWhenPull = postSubscriptionWhenPull;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPullBatchSizeInBytes(final int bytes)
+    @Override
+    final int maxCountOfTopic()
     {
+        return pullThresholdForTopic;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPullThresholdForTopic(final int messages)
+    @Override
+    final int maxMebibytesOfTopic()
     {
+        return pullThresholdSizeForTopic;
     }
 
-    /** Accepted from programs written for RocketMQ; has no effect. */
-    public void setPullThresholdSizeForTopic(final int mebibytes)
+    @Override
+    final long pullIntervalMs()
     {
+        return pullInterval;
+    }
+
+    @Override
+    final int maxPullBytes()
+    {
+        return pullBatchSizeInBytes;
     }
 
     @Override
@@ -191,7 +288,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
     @Override
     final int maxSpan()
     {
-        return consumeConcurrentlyMaxSpan;
+        return messageListener instanceof MessageListenerOrderly ? Integer.MAX_VALUE : consumeConcurrentlyMaxSpan;
     }
 
     @Override
@@ -227,5 +324,16 @@ abstract class PushConsumerSettings extends ConsumerSettings
         checkRange("consumeConcurrentlyMaxSpan", consumeConcurrentlyMaxSpan, 1, 65_535);
         checkRange("consumeMessageBatchMaxSize", consumeMessageBatchMaxSize, 1, 1024);
         checkRange("maxReconsumeTimes", maxReconsumeTimes, -1, Integer.MAX_VALUE);
+        checkRange("pullInterval", pullInterval, 0, Integer.MAX_VALUE);
+        checkThreshold("pullThresholdForTopic", pullThresholdForTopic);
+        checkThreshold("pullThresholdSizeForTopic", pullThresholdSizeForTopic);
+    }
+
+    private static void checkThreshold(final String name, final int value) throws MQClientException
+    {
+        if (value < 1 && NO_LIMIT != value)
+        {
+            throw new MQClientException(name + " is " + value + " but must be 1 or more, or -1 for no limit", null);
+        }
     }
 }

@@ -3,14 +3,14 @@ package io.perigee.client.consumer;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.MessageQueue;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Compares the queues of topics from time to time, and calls a listener in a thread of its own when they have changed.
+ * Compares the queues of topics with those of the last check, and calls a listener when they have changed.
  */
 final class QueueChangeMonitor
 {
@@ -24,74 +24,64 @@ final class QueueChangeMonitor
     }
 
     private final Queues queues;
-    private final Map<String, TopicMessageQueueChangeListener> listeners = new HashMap<>();
-    private final Map<String, Set<MessageQueue>> known = new HashMap<>();
-    private ScheduledThreadPoolExecutor timer;
+    private final Map<String, TopicMessageQueueChangeListener> listeners = new ConcurrentHashMap<>();
+    private final Map<String, Set<MessageQueue>> known = new ConcurrentHashMap<>();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
 
     QueueChangeMonitor(final Queues queues)
     {
         this.queues = queues;
     }
 
-    /** Compare with the queues of now; before the start with those of the first check. */
-    synchronized void register(final String topic, final TopicMessageQueueChangeListener listener)
+    /**
+     * Follow a topic.
+     *
+     * @param isRunning whether to compare with the queues of now; otherwise with those of the first check.
+     */
+    synchronized void register(
+        final String topic, final TopicMessageQueueChangeListener listener, final boolean isRunning)
         throws MQClientException
     {
-        if (null != timer)
+        if (isRunning)
         {
             known.put(topic, queues.of(topic));
         }
         listeners.put(topic, listener);
     }
 
-    synchronized void start(final long intervalMs)
+    /** Have an executor check all topics, unless it does so now. Never waits. */
+    void check(final Executor executor)
     {
-        timer = new ScheduledThreadPoolExecutor(1, (task) ->
+        if (!listeners.isEmpty() && isChecking.compareAndSet(false, true))
         {
-            final Thread thread = new Thread(task, "MonitorMessageQueueChangeThread");
-            thread.setDaemon(true);
-            return thread;
-        });
-        timer.scheduleWithFixedDelay(this::checkAll, 0, intervalMs, TimeUnit.MILLISECONDS);
-    }
-
-    /** Does not wait for a running listener. */
-    void close()
-    {
-        timer.shutdownNow();
-    }
-
-    private void checkAll()
-    {
-        final Map<String, TopicMessageQueueChangeListener> copy;
-        synchronized (this)
-        {
-            copy = Map.copyOf(listeners);
-        }
-        copy.forEach((topic, listener) ->
-        {
-            try
+            executor.execute(() ->
             {
-                check(topic, listener);
-            }
-            catch (final MQClientException | RuntimeException ex)
-            {
-                LOGGER.log(System.Logger.Level.WARNING, "checking the queues of " + topic, ex);
-            }
-        });
+                try
+                {
+                    listeners.forEach(this::check);
+                }
+                finally
+                {
+                    isChecking.set(false);
+                }
+            });
+        }
     }
 
-    private void check(final String topic, final TopicMessageQueueChangeListener listener) throws MQClientException
+    private void check(final String topic, final TopicMessageQueueChangeListener listener)
     {
-        final Set<MessageQueue> found = queues.of(topic);
-        final Set<MessageQueue> before;
-        synchronized (this)
+        try
         {
-            before = known.put(topic, found);
+            final Set<MessageQueue> found = queues.of(topic);
+            final Set<MessageQueue> before = known.put(topic, found);
+            if (null != before && !before.equals(found))
+            {
+                listener.onChanged(topic, found);
+            }
         }
-        if (null != before && !before.equals(found))
+        catch (final MQClientException | RuntimeException ex)
         {
-            listener.onChanged(topic, found);
+            LOGGER.log(System.Logger.Level.WARNING, "checking the queues of " + topic, ex);
         }
     }
 }

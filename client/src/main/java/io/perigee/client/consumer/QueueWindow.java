@@ -2,7 +2,6 @@ package io.perigee.client.consumer;
 
 import io.perigee.common.message.MessageQueue;
 
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,9 +19,13 @@ final class QueueWindow
     private final int topicId;
     private final BooleanSupplier hasLease;
     private final Consumer<FailedMessage> failedMessages;
-    private final ArrayDeque<CachedMessage> messages = new ArrayDeque<>();
-    private int cachedCount;
-    private int doneBytes;
+    /** A list without the messages that are done: one slow message must not keep their bodies in the heap. */
+    private volatile CachedMessage first;
+    private CachedMessage last;
+    private long addedCount;
+    private volatile int cachedCount;
+    private volatile long cachedBytes;
+    private volatile int doneBytes;
     private int callCount;
     private long abandonedOffset = Long.MAX_VALUE;
     private long droppedNs;
@@ -60,7 +63,18 @@ final class QueueWindow
         lock.lock();
         try
         {
-            messages.addLast(message);
+            message.sequence = addedCount++;
+            message.previous = last;
+            if (null == last)
+            {
+                first = message;
+            }
+            else
+            {
+                last.next = message;
+            }
+            last = message;
+            cachedBytes += message.heapBytes();
             cachedCount++;
         }
         finally
@@ -192,13 +206,12 @@ final class QueueWindow
                 if (!message.isDone())
                 {
                     message.done();
-                    cachedCount--;
+                    unlink(message);
                     doneBytes += message.lengthBytes();
+                    cachedBytes -= message.heapBytes();
+                    // Last: the I/O thread expects no more credit of an empty window.
+                    cachedCount--;
                 }
-            }
-            while (!messages.isEmpty() && messages.peekFirst().isDone())
-            {
-                messages.removeFirst();
             }
         }
         finally
@@ -208,7 +221,7 @@ final class QueueWindow
     }
 
     /**
-     * The filter left out a message: its credit is due at once.
+     * Records were dropped before they became messages: their credit is due at once.
      */
     void skipped(final int lengthBytes)
     {
@@ -233,8 +246,7 @@ final class QueueWindow
         lock.lock();
         try
         {
-            return Math.min(
-                abandonedOffset, messages.isEmpty() ? nextOffset : messages.peekFirst().queueOffset());
+            return Math.min(abandonedOffset, null == first ? nextOffset : first.queueOffset());
         }
         finally
         {
@@ -245,19 +257,17 @@ final class QueueWindow
     /**
      * Take the credit that is due for consumed messages.
      *
-     * @param maxCount cached messages, from which on no credit is due.
-     * @param maxSpan  largest distance of the first and the last message.
      * @return bytes.
      */
-    int takeRoom(final int maxCount, final int maxSpan)
+    int takeRoom()
     {
+        if (0 == doneBytes)
+        {
+            return 0;
+        }
         lock.lock();
         try
         {
-            if (0 == doneBytes || cachedCount >= maxCount || span() > maxSpan)
-            {
-                return 0;
-            }
             final int room = doneBytes;
             doneBytes = 0;
             return room;
@@ -270,15 +280,25 @@ final class QueueWindow
 
     int cachedCount()
     {
-        lock.lock();
-        try
-        {
-            return cachedCount;
-        }
-        finally
-        {
-            lock.unlock();
-        }
+        return cachedCount;
+    }
+
+    /** Length of the messages that are not done, as they are in the heap. */
+    long cachedBytes()
+    {
+        return cachedBytes;
+    }
+
+    /**
+     * Whether the next message would be too far from the first one that is not done. The I/O thread only.
+     *
+     * @param minCount messages that are never too far: those of a rare tag lie far apart.
+     */
+    boolean exceedsSpan(final long queueOffset, final int maxSpan, final int minCount)
+    {
+        final CachedMessage oldest = first;
+        return null != oldest && queueOffset - oldest.queueOffset() > maxSpan &&
+            addedCount - oldest.sequence >= minCount;
     }
 
     /**
@@ -322,8 +342,25 @@ final class QueueWindow
         return isDropped;
     }
 
-    private long span()
+    private void unlink(final CachedMessage message)
     {
-        return messages.isEmpty() ? 0 : messages.peekLast().queueOffset() - messages.peekFirst().queueOffset();
+        if (null == message.previous)
+        {
+            first = message.next;
+        }
+        else
+        {
+            message.previous.next = message.next;
+        }
+        if (null == message.next)
+        {
+            last = message.previous;
+        }
+        else
+        {
+            message.next.previous = message.previous;
+        }
+        message.previous = null;
+        message.next = null;
     }
 }

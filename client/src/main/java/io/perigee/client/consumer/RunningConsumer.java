@@ -1,56 +1,65 @@
 package io.perigee.client.consumer;
 
-import io.perigee.client.GroupAssignment;
+import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
-import io.perigee.client.TopicRoutes;
 import io.perigee.client.common.MQAdminMethods;
-import io.perigee.client.common.PacedIdleStrategy;
+import io.perigee.client.common.SharedAgent;
+import io.perigee.client.common.TaskThreads;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.function.ToLongBiFunction;
 
 /**
- * A consumer from its start to its shutdown: a client, the membership in the group, and the I/O thread, which also runs
- * the requests of the application.
+ * A consumer from its start to its shutdown: an agent on an I/O thread that the clients of the process share, which
+ * also runs the requests of the application. Work that can wait, or is code of the application, runs in threads that
+ * exist only while there is such work.
  */
-final class RunningConsumer implements AutoCloseable
+final class RunningConsumer implements Agent, AutoCloseable
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
-    /** In the place of a strategy's name, for members whose queues the application chooses. */
-    private static final String ASSIGNED = "ASSIGNED";
-    /** Before a strategy's name: members that do not read retries cannot share a group with those that do. */
-    private static final String WITHOUT_RETRIES = "WITHOUT_RETRIES ";
+    /** Shorter than the time after work in which the I/O thread gives an agent every cycle. */
+    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ConsumerSettings settings;
     private final MessageDispatcher dispatcher;
     private final PerigeeClient client;
+    private final NanoClock clock;
     /** Offsets of a broadcasting consumer; null if the broker stores them. */
     private final LocalOffsets localOffsets;
-    private final GroupAssignment assignment;
-    private final ConsumerAgent agent;
-    private final PacedIdleStrategy idleStrategy = new PacedIdleStrategy(() -> false);
-    private final AgentRunner runner;
-    /** When each topic was subscribed to; 0 until the start is over. The I/O thread only. */
-    private final Map<String, Long> subscribedMs = new HashMap<>();
-    private volatile boolean isStarted;
-    /** Queues that the application has chosen; null if the strategy divides them. The I/O thread only. */
-    private Set<MessageQueue> assigned;
+    private final AtomicBoolean isStoreDue = new AtomicBoolean();
+    private final Executor background;
+    private final GroupSubscription group;
+    private final CacheLimits limits;
+    private final SubscribedRoutes routes;
+    private final BrokerConsumers consumers;
+    private final PeriodicTasks periodic = new PeriodicTasks();
+    private final SharedAgent runner;
+    /** Why the consumer can never work, or null, when the start is over. */
+    private final CompletableFuture<PerigeeException> started = new CompletableFuture<>();
+    private final long startDeadlineNs;
+    private long lastWorkNs;
+    private String lastFailure;
+    private volatile boolean isResting;
+    private volatile boolean isClosed;
 
     /**
      * Nothing is sent yet.
@@ -64,53 +73,66 @@ final class RunningConsumer implements AutoCloseable
         this.settings = settings;
         this.dispatcher = dispatcher;
         this.client = client;
+        this.clock = client.context().nanoClock();
+        this.background = threadOnDemand("PerigeeConsumer_");
         try
         {
-            this.localOffsets = !settings.isBroadcasting() ? null : LocalOffsets.open(
-                settings.buildMQClientId(), settings.getConsumerGroup(), settings.getPersistConsumerOffsetInterval());
+            this.group = new GroupSubscription(settings, client.context(), background, this::execute);
+            this.localOffsets = !settings.isBroadcasting() ? null :
+                LocalOffsets.open(settings.buildMQClientId(), settings.getConsumerGroup());
         }
-        catch (final MQClientException ex)
+        catch (final MQClientException | RuntimeException ex)
         {
             client.close();
             throw ex;
         }
-        this.assignment = new GroupAssignment("", new Subscription().group(settings.getConsumerGroup()),
-            this::allocate, client.context().random());
-        this.agent = new ConsumerAgent(this::followRoutes, this::consume, client.context().nanoClock());
-        this.runner = new AgentRunner(idleStrategy,
-            (throwable) -> LOGGER.log(System.Logger.Level.WARNING, "consumer I/O thread", throwable), null, agent);
+        this.limits = new CacheLimits(settings);
+        this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
+        this.consumers =
+            new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
+        this.runner = new SharedAgent(this, client, () -> false);
+        this.lastWorkNs = clock.nanoTime();
+        this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
+
+        final QueueReports reports = new QueueReports(routes::queues, threadOnDemand("MessageQueueListener_"));
+        every(QueueReports.CHECK_INTERVAL_MS, () -> report(reports));
+        every(settings.getPersistConsumerOffsetInterval(), this::storeOffsets);
+        dispatcher.whenConsumed(this::wakeIfResting);
     }
 
     /**
-     * Connect to the brokers of the topics, and start the I/O thread.
+     * Start the agent, and wait until the brokers of the topics are connected. After the timeout, or an interrupt,
+     * which is kept, they connect in the background.
      *
-     * @throws MQClientException if there is no connection within the timeout; the consumer is closed then.
+     * @throws MQClientException if the brokers refuse the consumer for good; the caller closes it then.
      */
     void start() throws MQClientException
     {
+        runner.start();
         try
         {
-            agent.start(Duration.ofMillis(settings.getMqClientApiTimeout()));
+            started.get();
         }
-        catch (final PerigeeException ex)
+        catch (final InterruptedException ex)
         {
-            close();
-            throw MQAdminMethods.failure(ex);
+            Thread.currentThread().interrupt();
+            execute(this::endStart);
         }
-        catch (final RuntimeException ex)
+        catch (final ExecutionException ex)
         {
-            close();
-            throw ex;
+            throw new IllegalStateException("the start always has a result", ex);
         }
-        subscribedMs.replaceAll((topic, timeMs) -> client.context().epochClock().time());
-        isStarted = true;
-        AgentRunner.startOnThread(runner, (task) -> new Thread(task, "PerigeeConsumer_" + settings.getConsumerGroup()));
+        final PerigeeException refusal = started.join();
+        if (null != refusal)
+        {
+            throw MQAdminMethods.failure(refusal);
+        }
     }
 
-    /** To be stepped in the place of the I/O thread. */
-    ConsumerAgent agent()
+    /** Whether {@link #start()} waits no longer. */
+    boolean isStarted()
     {
-        return agent;
+        return started.isDone();
     }
 
     PerigeeClient client()
@@ -118,9 +140,31 @@ final class RunningConsumer implements AutoCloseable
         return client;
     }
 
+    /** Run a task in the I/O thread at once, and then from time to time. It must not wait. Called before the start. */
+    void every(final long intervalMs, final Runnable task)
+    {
+        periodic.add(task, intervalMs, clock.nanoTime());
+    }
+
+    /** An executor that runs one task at a time, and has no thread without tasks. It starts none after the end. */
+    Executor threadOnDemand(final String namePrefix)
+    {
+        final String name = namePrefix + settings.getConsumerGroup();
+        final TaskThreads thread = new TaskThreads(1, (task) -> new Thread(task, name), clock);
+        thread.close();
+        return (task) -> thread.execute(() ->
+        {
+            if (!isClosed)
+            {
+                task.run();
+            }
+        });
+    }
+
     void suspend(final boolean isToBeSuspended)
     {
-        agent.suspend(isToBeSuspended);
+        consumers.suspend(isToBeSuspended);
+        runner.wake();
     }
 
     /**
@@ -130,15 +174,12 @@ final class RunningConsumer implements AutoCloseable
     void subscribe(final Map<String, SubscriptionExpression> subscription)
     {
         final Map<String, SubscriptionExpression> copy = new LinkedHashMap<>(subscription);
-        final String strategy = settings.getAllocateMessageQueueStrategy().getName();
-        final long nowMs = isStarted ? client.context().epochClock().time() : 0;
-        agent.execute(() ->
+        final long nowMs = client.context().epochClock().time();
+        final long nowNs = clock.nanoTime();
+        execute(() ->
         {
-            subscribedMs.keySet().retainAll(copy.keySet());
-            copy.keySet().forEach((topic) -> subscribedMs.putIfAbsent(topic, nowMs));
-            assignment.change(
-                settings.readsRetries() ? strategy : WITHOUT_RETRIES + strategy, subscription("", copy, Set.of()));
-            agent.subscribe(copy);
+            group.subscribe(copy, nowMs, nowNs);
+            consumers.subscribe(copy);
         });
     }
 
@@ -149,7 +190,7 @@ final class RunningConsumer implements AutoCloseable
      */
     void assign(final Set<MessageQueue> queues, final Map<String, SubscriptionExpression> expressions)
     {
-        agent.execute(assignTask(queues, expressions));
+        execute(assignTask(queues, expressions));
     }
 
     /**
@@ -163,7 +204,7 @@ final class RunningConsumer implements AutoCloseable
         {
             // One task: otherwise the group could start elsewhere in the queue.
             task.run();
-            agent.seek(sought, queueOffset);
+            consumers.seek(sought, queueOffset);
             return null;
         });
     }
@@ -174,23 +215,19 @@ final class RunningConsumer implements AutoCloseable
         final Map<String, SubscriptionExpression> subscription = new TreeMap<>();
         queues.forEach((queue) -> subscription.put(
             queue.getTopic(), expressions.getOrDefault(queue.getTopic(), SubscriptionExpression.ALL_MESSAGES)));
+        final long nowMs = client.context().epochClock().time();
+        final long nowNs = clock.nanoTime();
         return () ->
         {
-            assigned = queues;
-            assignment.change(ASSIGNED, new Subscription());
-            agent.assign(queues, subscription);
+            group.assign(queues, subscription.keySet(), nowMs, nowNs);
+            consumers.assign(queues, subscription);
         };
     }
 
     /** The queues that the consumer reads now. */
     Set<MessageQueue> queues()
     {
-        return call(() ->
-        {
-            final Set<MessageQueue> queues = new TreeSet<>();
-            agent.brokers().forEach((broker) -> queues.addAll(broker.positions().keySet()));
-            return queues;
-        });
+        return call(this::readQueues);
     }
 
     /**
@@ -200,7 +237,21 @@ final class RunningConsumer implements AutoCloseable
      */
     boolean seek(final MessageQueue queue, final long queueOffset)
     {
-        return call(() -> agent.seek(queue, queueOffset));
+        return call(() -> consumers.seek(queue, queueOffset));
+    }
+
+    /**
+     * Send a message back to its broker. Does not wait for the answer.
+     *
+     * @return false if the consumer does not read the queue.
+     */
+    boolean sendBack(final MessageQueue queue, final SendBackRequest request)
+    {
+        return call(() ->
+        {
+            final BrokerConsumer broker = consumers.broker(queue.getBrokerName());
+            return null != broker && broker.sendBack(queue.getTopic(), queue.getQueueId(), request);
+        });
     }
 
     /**
@@ -210,15 +261,14 @@ final class RunningConsumer implements AutoCloseable
      */
     void commit(final boolean isFlushing)
     {
-        agent.execute(() ->
+        execute(() ->
         {
-            agent.brokers().forEach(isFlushing ? BrokerConsumer::flush : BrokerConsumer::commit);
-            if (isFlushing && null != localOffsets)
+            consumers.brokers().forEach(isFlushing ? BrokerConsumer::flush : BrokerConsumer::commit);
+            if (isFlushing)
             {
-                localOffsets.store();
+                storeOffsets();
             }
         });
-        idleStrategy.wake();
     }
 
     /** Offset that this consumer has committed last in a queue; negative if none. */
@@ -233,116 +283,171 @@ final class RunningConsumer implements AutoCloseable
         return ofBroker(queue, BrokerConsumer::position);
     }
 
-    /** Commit, and end. */
+    /** Commit, and end. Does all of that on an interrupted thread, too. Idempotent. */
     @Override
     public void close()
     {
-        runner.close();
-        CloseHelper.close(localOffsets);
-        client.close();
+        isClosed = true;
+        runner.close(() -> CloseHelper.closeAll(localOffsets, client));
+    }
+
+    /** One cycle that throws its failure, as a simulation needs it. */
+    int step()
+    {
+        try
+        {
+            return dispatcher.doWork() + consumers.doWork();
+        }
+        finally
+        {
+            final long nowNs = clock.nanoTime();
+            periodic.poll(nowNs);
+            if (!isStarted() && (!consumers.isConnecting() && !group.isPending() || nowNs - startDeadlineNs >= 0))
+            {
+                endStart();
+            }
+        }
+    }
+
+    @Override
+    public int doWork()
+    {
+        final int workCount = logged(RunningConsumer::step);
+        final long nowNs = clock.nanoTime();
+        lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
+        if (isResting != nowNs - lastWorkNs >= ALERT_NS)
+        {
+            isResting = !isResting;
+        }
+        if (isResting && isDueSoon())
+        {
+            runner.wake();
+        }
+        return workCount;
+    }
+
+    /** Runs in a thread of its own, so it may wait. */
+    @Override
+    public void onClose()
+    {
+        started.complete(null);
+        final IdleStrategy idleStrategy = client.context().idleStrategy().get();
+        while (!consumers.tryClose())
+        {
+            idleStrategy.idle(logged((consumer) -> consumer.consumers.doWork()));
+        }
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "consumer of group " + settings.getConsumerGroup();
+    }
+
+    /** A failure may come again in every cycle, and is logged once. */
+    private int logged(final ToIntFunction<RunningConsumer> cycle)
+    {
+        try
+        {
+            return cycle.applyAsInt(this);
+        }
+        catch (final RuntimeException ex)
+        {
+            if (!ex.toString().equals(lastFailure))
+            {
+                lastFailure = ex.toString();
+                LOGGER.log(System.Logger.Level.WARNING, "I/O of " + roleName(), ex);
+            }
+            return 0;
+        }
+    }
+
+    /** Whether time alone, or an answer that wakes no agent, will bring work before the next cycle of an idle one. */
+    private boolean isDueSoon()
+    {
+        return !isStarted() || consumers.isChanging() || dispatcher.isDueSoon() ||
+            settings.pullIntervalMs() > 0 && consumers.brokers().stream().anyMatch(BrokerConsumer::hasMessages);
+    }
+
+    private void wakeIfResting()
+    {
+        if (isResting)
+        {
+            runner.wake();
+        }
+    }
+
+    private void endStart()
+    {
+        if (!isStarted())
+        {
+            PerigeeException refusal = null;
+            try
+            {
+                group.onStarted();
+                refusal = consumers.endStart();
+            }
+            finally
+            {
+                started.complete(refusal);
+            }
+        }
+    }
+
+    private void report(final QueueReports reports)
+    {
+        final MessageQueueListener listener = settings.getMessageQueueListener();
+        if (null != listener && !group.isAssigned())
+        {
+            reports.check(readQueues(), listener);
+        }
+    }
+
+    private void storeOffsets()
+    {
+        if (null != localOffsets && localOffsets.isChanged() && isStoreDue.compareAndSet(false, true))
+        {
+            background.execute(() ->
+            {
+                isStoreDue.set(false);
+                localOffsets.store();
+            });
+        }
+    }
+
+    private Set<MessageQueue> readQueues()
+    {
+        final Set<MessageQueue> queues = new TreeSet<>();
+        consumers.brokers().forEach((broker) -> queues.addAll(broker.positions().keySet()));
+        return queues;
     }
 
     private long ofBroker(final MessageQueue queue, final ToLongBiFunction<BrokerConsumer, MessageQueue> request)
     {
         return call(() ->
         {
-            final BrokerConsumer broker = agent.broker(queue.getBrokerName());
+            final BrokerConsumer broker = consumers.broker(queue.getBrokerName());
             return null == broker ? BrokerConsumer.UNKNOWN : request.applyAsLong(broker, queue);
         });
     }
 
+    /** The I/O thread never waits, so the result comes soon, and an interrupt need not end the wait. */
     private <T> T call(final Supplier<T> request)
     {
-        final CompletableFuture<T> result = CompletableFuture.supplyAsync(request, agent::execute);
-        idleStrategy.wake();
-        return result.join();
+        return runner.isInCycle() ? request.get() : CompletableFuture.supplyAsync(request, this::execute).join();
     }
 
-    private TopicRoutes followRoutes(final TopicRoutes.Listener listener)
+    private void execute(final Runnable task)
     {
-        return client.followOrCreateRoutes((topic, brokers, code) ->
-        {
-            if (ErrorCode.OK == code)
-            {
-                assignment.onRoute(topic, brokers);
-            }
-            listener.onRoute(topic, brokers, code);
-        });
+        consumers.execute(task);
+        runner.wake();
     }
 
-    private List<GroupAssignment.Queue> allocate(
-        final String group,
-        final String member,
-        final List<GroupAssignment.Queue> queues,
-        final List<String> members)
+    private BrokerConsumer consume(final String brokerName, final Map<String, SubscriptionExpression> topics)
     {
-        if (null != assigned)
-        {
-            return queues.stream().filter((queue) -> assigned.contains(messageQueue(queue))).toList();
-        }
-        if (queues.get(0).topic().startsWith(Subscription.RETRY_TOPIC_PREFIX))
-        {
-            // A strategy may know the topics of the application only.
-            return GroupAssignment.averagely(group, member, queues, members);
-        }
-        try
-        {
-            final List<MessageQueue> all = queues.stream().map(RunningConsumer::messageQueue).toList();
-            return settings.getAllocateMessageQueueStrategy().allocate(group, member, all, members).stream()
-                .map((queue) ->
-                    new GroupAssignment.Queue(queue.getTopic(), queue.getBrokerName(), queue.getQueueId())).toList();
-        }
-        catch (final RuntimeException ex)
-        {
-            LOGGER.log(System.Logger.Level.ERROR, "the strategy " +
-                settings.getAllocateMessageQueueStrategy().getName() + " of group " + group +
-                " has failed: this member gets no queues of " + queues.get(0).topic(), ex);
-            return List.of();
-        }
-    }
-
-    private static MessageQueue messageQueue(final GroupAssignment.Queue queue)
-    {
-        return new MessageQueue(queue.topic(), queue.broker(), queue.queueId());
-    }
-
-    private BrokerConsumer consume(
-        final String brokerName, final Map<String, SubscriptionExpression> topics, final Set<String> newTopics)
-    {
-        final Subscription ofBroker = subscription(brokerName, topics, newTopics);
-        if (!settings.isBroadcasting())
-        {
-            ofBroker.group(settings.getConsumerGroup()).assignment(assignment);
-            if (settings.readsRetries())
-            {
-                ofBroker.retries();
-            }
-        }
-        return new BrokerConsumer(settings, topics, (listener) ->
-            client.addSubscriber(ofBroker.listener(listener)), dispatcher, localOffsets,
-            client.context().nanoClock());
-    }
-
-    private Subscription subscription(
-        final String brokerName, final Map<String, SubscriptionExpression> topics, final Set<String> newTopics)
-    {
-        final Subscription selected = new Subscription().broker(brokerName).returnsCredit(true);
-        topics.forEach((topic, expression) ->
-        {
-            selected.topic(topic).tags(expression.tags());
-            switch (settings.getConsumeFromWhere())
-            {
-                case CONSUME_FROM_FIRST_OFFSET -> selected.fromEarliest();
-                case CONSUME_FROM_TIMESTAMP -> selected.fromTime(settings.consumeTimestampMs());
-                default ->
-                {
-                    if (!newTopics.contains(topic))
-                    {
-                        selected.fromLatest(() -> subscribedMs.getOrDefault(topic, 0L));
-                    }
-                }
-            }
-        });
-        return selected;
+        final Subscription ofBroker =
+            group.at(brokerName, topics).creditBytes(limits.creditBytes(routes.queueCounts()));
+        return new BrokerConsumer(settings, topics, (listener) -> client.addSubscriber(ofBroker.listener(listener)),
+            dispatcher, limits, localOffsets, clock);
     }
 }

@@ -14,17 +14,15 @@ import java.util.Set;
 final class SubscriptionExpression
 {
     private static final String ALL = "*";
-    static final SubscriptionExpression ALL_MESSAGES = new SubscriptionExpression(ALL, Set.of(), Set.of());
+    static final SubscriptionExpression ALL_MESSAGES = new SubscriptionExpression(ALL, Set.of());
 
     private final String text;
     private final Set<String> tags;
-    private final Set<Integer> tagHashes;
 
-    private SubscriptionExpression(final String text, final Set<String> tags, final Set<Integer> tagHashes)
+    private SubscriptionExpression(final String text, final Set<String> tags)
     {
         this.text = text;
         this.tags = tags;
-        this.tagHashes = tagHashes;
     }
 
     /**
@@ -39,14 +37,12 @@ final class SubscriptionExpression
             return ALL_MESSAGES;
         }
         final Set<String> tags = new LinkedHashSet<>();
-        final Set<Integer> tagHashes = new LinkedHashSet<>();
         for (final String part : expression.split("\\|\\|"))
         {
             final String tag = part.trim();
             if (!tag.isEmpty())
             {
                 tags.add(tag);
-                tagHashes.add(tag.hashCode());
             }
         }
         if (tags.isEmpty())
@@ -54,7 +50,7 @@ final class SubscriptionExpression
             throw new MQClientException(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
                 "the subscription expression has no tag: " + expression);
         }
-        return new SubscriptionExpression(expression, tags, tagHashes);
+        return new SubscriptionExpression(expression, tags);
     }
 
     /**
@@ -86,19 +82,10 @@ final class SubscriptionExpression
         return tags.toArray(new String[0]);
     }
 
-    /**
-     * Whether the tag of a message matches, and not only its hash, which is all that the broker compares. Without a tag
-     * the hash decides.
-     */
-    boolean accepts(final String tag, final long tagHash)
-    {
-        return tags.isEmpty() || (null == tag ? tagHashes.contains((int)tagHash) : tags.contains(tag));
-    }
-
+    /** Whether the tag of a message matches. */
     boolean accepts(final MessageExt message)
     {
-        final String tag = message.getTags();
-        return accepts(tag, null == tag ? 0 : tag.hashCode());
+        return tags.isEmpty() || null != message.getTags() && tags.contains(message.getTags());
     }
 
     @Override

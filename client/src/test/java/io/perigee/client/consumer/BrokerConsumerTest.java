@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BrokerConsumerTest
@@ -34,7 +33,7 @@ class BrokerConsumerTest
     @Test
     void shouldCopyMessages() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(2, 17, TestRecords.bytes("Hello"), "k1 k2",
             Map.of("TAGS", "TagA", "UNIQ_KEY", "7F0000010C4018B4AAC2000000010000"), "TagA".hashCode()));
         agent.doWork();
@@ -47,6 +46,7 @@ class BrokerConsumerTest
         assertEquals(2, message.getQueueId());
         assertEquals(17, message.getQueueOffset());
         assertEquals(Long.toString(FakeSubscriber.MAX_OFFSET), message.getProperty("MAX_OFFSET"));
+        assertEquals("3", message.getProperty("MIN_OFFSET"));
         assertEquals(7, message.getFlag());
         assertEquals(1999, message.getBornTimestamp());
         assertEquals(2000, message.getStoreTimestamp());
@@ -54,30 +54,15 @@ class BrokerConsumerTest
         assertEquals("7F0000010C4018B4AAC2000000010000", message.getMsgId());
         assertEquals("127.0.0.1", message.getBornHostString());
         assertTrue(message.toString().startsWith("MessageExt [brokerName=broker-a, queueId=2, storeSize="));
-        assertTrue(message.toString().contains("msgId=7F00000100002A9F00000000000003F9"));
+        assertTrue(message.toString().matches(".*msgId=[0-9A-F]+00000000000003F9.*"));
         assertEquals(new MessageQueue("TopicTest", "broker-a", 2), dispatched.windows.get(0).queue());
-    }
-
-    @Test
-    void shouldCompareTagsOfEqualHash() throws Exception
-    {
-        assertEquals("Aa".hashCode(), "BB".hashCode());
-        final BrokerConsumer agent = agent("Aa || Cc");
-        subscriber.records.add(TestRecords.tagged(0, 0, "BB"));
-        subscriber.records.add(TestRecords.tagged(0, 1, "Aa"));
-        subscriber.records.add(TestRecords.record(
-            0, 2, TestRecords.bytes("hash only"), "", Map.of(), "Aa".hashCode()));
-        agent.doWork();
-
-        assertEquals(List.of(1L, 2L), dispatched.offsets());
-        assertTrue(subscriber.credits.get(0) > 0);
     }
 
     @Test
     void shouldGatherMessagesOfOneQueueUpToTheBatchSize() throws Exception
     {
         settings.setConsumeMessageBatchMaxSize(2);
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         for (int i = 0; i < 3; i++)
         {
             subscriber.records.add(TestRecords.record(0, i, "x"));
@@ -91,7 +76,7 @@ class BrokerConsumerTest
     @Test
     void shouldCommitFirstUnfinishedOffset() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         agent.doWork();
         for (int i = 0; i < 3; i++)
         {
@@ -115,7 +100,7 @@ class BrokerConsumerTest
         assertEquals(44, subscriber.commits.get(0), "a batch is committed before the interval is over");
 
         dispatched.done(34);
-        agent.close();
+        assertTrue(agent.tryClose(0));
         assertEquals(45, subscriber.commits.get(0));
         assertTrue(subscriber.isClosed);
     }
@@ -123,7 +108,7 @@ class BrokerConsumerTest
     @Test
     void shouldCommitStartOffset() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.nextOffsets.put(3, 42L);
         subscriber.listener.onQueueAcquired(FakeSubscriber.TOPIC, 3);
         nextCommit(agent);
@@ -132,53 +117,44 @@ class BrokerConsumerTest
     }
 
     @Test
-    void shouldGiveCreditUnlessTooMuchIsCached() throws Exception
+    void shouldSendBackMessagesOfOtherQueuesWhileOneCannot() throws Exception
     {
-        settings.setPullThresholdForQueue(2);
-        final BrokerConsumer agent = agent("*");
-        for (int i = 0; i < 4; i++)
+        final BrokerConsumer agent = agent();
+        subscriber.refusingQueueId = 0;
+        subscriber.records.add(TestRecords.record(0, 10, "x"));
+        subscriber.records.add(TestRecords.record(1, 20, "x"));
+        agent.doWork();
+        for (int i = 0; i < 2; i++)
         {
-            subscriber.records.add(TestRecords.record(0, i, "x"));
+            final QueueWindow window = dispatched.windows.get(i);
+            window.sendBack(new FailedMessage(window, dispatched.batches.get(i).get(0), 0, (isStored) -> {}));
         }
         agent.doWork();
-        dispatched.done(0);
-        agent.doWork();
-        assertNull(subscriber.credits.get(0));
 
-        dispatched.done(1);
-        agent.doWork();
-        assertNull(subscriber.credits.get(0));
-        dispatched.done(2);
-        agent.doWork();
-        assertEquals(3 * TestRecords.record(0, 0, "x").length(), subscriber.credits.get(0));
+        assertEquals(List.of("1010 0 16", "1020 0 16"), subscriber.sentBack);
     }
 
     @Test
-    void shouldGiveNoCreditWhileOneMessageBlocksTheQueue() throws Exception
+    void shouldCommitNoMessageThatArrivesWhileItCloses() throws Exception
     {
-        settings.setConsumeConcurrentlyMaxSpan(5);
-        final BrokerConsumer agent = agent("*");
-        for (int i = 0; i < 8; i++)
-        {
-            subscriber.records.add(TestRecords.record(0, i, "x"));
-        }
+        final BrokerConsumer agent = agent();
+        subscriber.areCommitsStored = false;
+        assertFalse(agent.tryClose(5));
+        subscriber.listener.onQueueAcquired(FakeSubscriber.TOPIC, 0);
+        subscriber.records.add(TestRecords.record(0, 10, "x"));
         agent.doWork();
-        for (int i = 1; i < 8; i++)
-        {
-            dispatched.done(i);
-        }
-        agent.doWork();
-        assertNull(subscriber.credits.get(0));
+        assertTrue(subscriber.listener.onQueueWanted(FakeSubscriber.TOPIC, 0));
+        nowNs += 5;
 
-        dispatched.done(0);
-        agent.doWork();
-        assertEquals(8 * TestRecords.record(0, 0, "x").length(), subscriber.credits.get(0));
+        assertEquals(1, warnings(() -> assertTrue(agent.tryClose(5))).size());
+        assertEquals(Map.of(), subscriber.commits);
+        assertEquals(List.of(), dispatched.batches);
     }
 
     @Test
     void shouldTakeNothingWhileSuspended() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         agent.suspend(true);
         subscriber.records.add(TestRecords.record(0, 0, "x"));
         agent.doWork();
@@ -192,7 +168,7 @@ class BrokerConsumerTest
     @Test
     void shouldDropMessagesThatACrashTookBack() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(0, 10, "x"));
         subscriber.records.add(TestRecords.record(0, 11, "x"));
         agent.doWork();
@@ -214,7 +190,7 @@ class BrokerConsumerTest
     @Test
     void shouldStillReadAQueueWhoseOffsetWasReset() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(0, 10, "x"));
         agent.doWork();
         subscriber.nextOffsets.put(0, 3L);
@@ -227,7 +203,7 @@ class BrokerConsumerTest
     @Test
     void shouldHandAQueueOverAtItsFirstUnfinishedMessage() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         for (int i = 0; i < 3; i++)
         {
             subscriber.records.add(TestRecords.record(0, 10 + i, "x"));
@@ -249,7 +225,7 @@ class BrokerConsumerTest
     @Test
     void shouldNotHoldAQueueForAListenerThatBlocks() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(0, 10, "x"));
         agent.doWork();
         assertTrue(dispatched.windows.get(0).tryBeginCall());
@@ -263,7 +239,7 @@ class BrokerConsumerTest
     @Test
     void shouldCommitPastAMessageThatTheBrokerHasTakenBack() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(0, 10, "x"));
         subscriber.records.add(TestRecords.record(0, 11, "x"));
         agent.doWork();
@@ -293,7 +269,7 @@ class BrokerConsumerTest
     @Test
     void shouldSendAMessageBackThatFailsAgainBeforeTheAnswer() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         final List<Integer> answers = new ArrayList<>();
         for (int i = 0; i < 2; i++)
         {
@@ -316,7 +292,7 @@ class BrokerConsumerTest
     @Test
     void shouldNotSendBackMessagesOfAQueueThatIsLost() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.records.add(TestRecords.record(0, 10, "x"));
         agent.doWork();
         final List<Boolean> answers = new ArrayList<>();
@@ -349,8 +325,8 @@ class BrokerConsumerTest
     {
         try
         {
-            localOffsets = LocalOffsets.open("client", "group", 60_000);
-            final BrokerConsumer first = agent("*");
+            localOffsets = LocalOffsets.open("client", "group");
+            final BrokerConsumer first = agent();
             subscriber.records.add(TestRecords.record(0, 10, "x"));
             subscriber.records.add(TestRecords.record(0, 11, "x"));
             first.doWork();
@@ -360,12 +336,12 @@ class BrokerConsumerTest
             final QueueWindow window = dispatched.windows.get(0);
             window.sendBack(new FailedMessage(window, dispatched.batches.get(0).get(0), 0, (isStored) -> {}));
             first.doWork();
-            first.close();
+            first.tryClose(0);
             localOffsets.close();
             assertEquals(Map.of(), subscriber.commits);
 
-            localOffsets = LocalOffsets.open("client", "group", 60_000);
-            agent("*");
+            localOffsets = LocalOffsets.open("client", "group");
+            agent();
             subscriber.listener.onConnected();
             localOffsets.close();
             assertEquals(new Subscriber.Position(11, FakeSubscriber.LOG_ID, FakeSubscriber.TERM),
@@ -380,7 +356,7 @@ class BrokerConsumerTest
     @Test
     void shouldWarnOfAnotherSubscriptionAfterTheStart() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         final List<String> warnings = warnings(() ->
         {
             subscriber.fault = ErrorCode.SUBSCRIPTION_DIFFERS;
@@ -397,7 +373,7 @@ class BrokerConsumerTest
     @Test
     void shouldLogOnceWhereANewGroupStarts() throws Exception
     {
-        agent("*");
+        agent();
         final List<String> texts = warnings(() ->
         {
             subscriber.listener.onGroupStarted(FakeSubscriber.TOPIC, 0, 10, 3);
@@ -412,7 +388,7 @@ class BrokerConsumerTest
     @Test
     void shouldWarnOfALostConnectionToABrokerFoundAfterTheStart() throws Exception
     {
-        agent("*");
+        agent();
 
         assertEquals(1, warnings(() -> subscriber.listener.onDisconnected(ErrorCode.SESSION_EXPIRED, "")).size());
     }
@@ -420,7 +396,7 @@ class BrokerConsumerTest
     @Test
     void shouldWarnOnceOfARefusedLease() throws Exception
     {
-        final BrokerConsumer agent = agent("*");
+        final BrokerConsumer agent = agent();
         subscriber.fault = ErrorCode.STORAGE_FULL;
 
         assertEquals(1, warnings(() -> nextCommit(agent)).size());
@@ -450,17 +426,14 @@ class BrokerConsumerTest
         agent.doWork();
     }
 
-    private BrokerConsumer agent(final String expression) throws MQClientException
+    private BrokerConsumer agent()
     {
         return new BrokerConsumer(
             settings,
-            Map.of("TopicTest", SubscriptionExpression.of(expression)),
-            (listener) ->
-            {
-                subscriber.listener = listener;
-                return subscriber;
-            },
+            Map.of("TopicTest", SubscriptionExpression.ALL_MESSAGES),
+            subscriber::reportTo,
             dispatched,
+            new CacheLimits(settings),
             localOffsets,
             () -> nowNs);
     }

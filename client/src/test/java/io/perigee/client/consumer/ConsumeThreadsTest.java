@@ -100,17 +100,25 @@ class ConsumeThreadsTest
     }
 
     @Test
-    void shouldStopWaitingWhenItIsInterrupted() throws Exception
+    void shouldWaitForListenersWhenItIsInterrupted() throws Exception
     {
         final ConsumeThreads threads = threads(LONG_MS);
-        threads.execute(this::call);
+        final Thread closer = Thread.currentThread();
+        threads.execute(() ->
+        {
+            isRunning.countDown();
+            while (!threads.isClosed() || Thread.State.TIMED_WAITING != closer.getState())
+            {
+                Thread.onSpinWait();
+            }
+            hasEnded.set(true);
+        });
         isRunning.await();
-        Thread.currentThread().interrupt();
+        closer.interrupt();
         threads.close();
 
         assertTrue(Thread.interrupted());
-        assertFalse(hasEnded.get());
-        mayEnd.countDown();
+        assertTrue(hasEnded.get());
     }
 
     @Test
@@ -143,8 +151,7 @@ class ConsumeThreadsTest
     {
         final AtomicLong nowNs = new AtomicLong();
         final TaskThreads calls = new TaskThreads(0, (task) -> new Thread(), nowNs::get);
-        final ConsumeThreads threads = new ConsumeThreads(
-            settings, SystemEpochClock.INSTANCE, nowNs::get, calls, new SteppedConsumer.Timer(nowNs::get));
+        final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get, calls);
         final List<Integer> minutes = List.of(10, 10, 16, 10);
         final List<Boolean> interrupts = new ArrayList<>();
         final MessageListenerOrderly listener = (messages, context) ->

@@ -50,13 +50,27 @@ class DefaultLitePullConsumerTest
     }
 
     @Test
+    void shouldKeepItsQueuesWhenAnAssignmentIsRefused()
+    {
+        assertEquals(Set.of(), consumer.assignment());
+        consumer.assign(Set.of(QUEUE));
+        for (final MessageQueue bad : List.of(
+            new MessageQueue("a b", "b0", 0), new MessageQueue("t", null, 0), new MessageQueue("t", "b0", -1)))
+        {
+            assertThrows(IllegalArgumentException.class, () -> consumer.assign(List.of(QUEUE, bad)));
+        }
+
+        assertEquals(Set.of(QUEUE), consumer.assignment());
+    }
+
+    @Test
     void shouldReportMisuse()
     {
         assertThrows(IllegalStateException.class, consumer::poll);
         assertThrows(IllegalStateException.class, consumer::commit);
         assertThrows(IllegalArgumentException.class, () -> consumer.assign(List.of()));
         assertThrows(IllegalArgumentException.class, () -> consumer.setSubExpressionForAssign("TopicTest", " "));
-        assertThrows(IllegalArgumentException.class, () -> consumer.commit(Map.of(QUEUE, -1L), false));
+        assertThrows(IllegalArgumentException.class, () -> consumer.commit(Map.of(QUEUE, -2L), false));
         consumer.setNamesrvAddr(null);
         assertTrue(assertThrows(MQClientException.class, consumer::start).getMessage()
             .contains("No name server address"));
@@ -86,6 +100,7 @@ class DefaultLitePullConsumerTest
             assertTrue(assertThrows(IllegalStateException.class, () -> consumer.commit(Map.of(QUEUE, 1L), false))
                 .getMessage().contains(QUEUE.toString()));
             assertThrows(IllegalStateException.class, () -> consumer.commit(Set.of(QUEUE), false));
+            consumer.commit(Map.of(QUEUE, -1L), false);
         }
         finally
         {

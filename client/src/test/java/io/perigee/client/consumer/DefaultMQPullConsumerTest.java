@@ -15,6 +15,13 @@ class DefaultMQPullConsumerTest
     private final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("group");
 
     @Test
+    void shouldReportAnInterrupt()
+    {
+        Thread.currentThread().interrupt();
+        assertThrows(InterruptedException.class, () -> consumer.pullBlockIfNotFound(QUEUE, "*", 0, 32));
+    }
+
+    @Test
     void shouldReportMisuse()
     {
         assertThrows(MQClientException.class, () -> consumer.pull(null, "*", 0, 32));

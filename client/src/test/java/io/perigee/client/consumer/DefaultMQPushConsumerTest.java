@@ -30,6 +30,8 @@ class DefaultMQPushConsumerTest
         assertEquals(1000, consumer.getPullThresholdForQueue());
         assertEquals(100, consumer.getPullThresholdSizeForQueue());
         assertEquals(2000, consumer.getConsumeConcurrentlyMaxSpan());
+        assertEquals(-1, consumer.getPullThresholdSizeForTopic());
+        assertEquals(14, consumer.getConsumeTimestamp().length());
         assertEquals(15, consumer.getConsumeTimeout());
         assertEquals(5000, consumer.getPersistConsumerOffsetInterval());
         assertEquals(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET, consumer.getConsumeFromWhere());
@@ -42,7 +44,9 @@ class DefaultMQPushConsumerTest
         consumer.setNamesrvAddr(null);
         assertFails("messageListener");
         consumer.registerMessageListener(LISTENER);
-        assertFails("subscription is empty");
+        consumer.setPullThresholdForTopic(0);
+        assertFails("pullThresholdForTopic is 0 but must be 1 or more, or -1");
+        consumer.setPullThresholdForTopic(-1);
         consumer.subscribe("TopicTest", "TagA || TagB");
         assertEquals(Map.of("TopicTest", "TagA || TagB"), consumer.getSubscription());
         consumer.setConsumeThreadMin(30);
@@ -53,6 +57,18 @@ class DefaultMQPushConsumerTest
         consumer.setConsumeTimestamp("20261217000000");
         assertFails("No name server address");
         consumer.shutdown();
+    }
+
+    @Test
+    void shouldKeepItsSubscriptionWhenAChangeIsRefused() throws Exception
+    {
+        consumer.subscribe("a", "*");
+        consumer.setSubscription(Map.of("b", "x"));
+        consumer.setSubscription(Map.of("c", "y"));
+        assertThrows(IllegalArgumentException.class, () -> consumer.setSubscription(Map.of("d", "*", "e", "||")));
+        assertThrows(MQClientException.class, () -> consumer.subscribe("c", "||"));
+
+        assertEquals(Map.of("a", "*", "c", "y"), consumer.getSubscription());
     }
 
     @Test

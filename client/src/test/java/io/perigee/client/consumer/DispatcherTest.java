@@ -24,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -43,7 +42,6 @@ class DispatcherTest
     private ConsumeThreads threads;
     private long nowNs;
     private final TaskThreads tasks = new TaskThreads(0, Thread::new, () -> nowNs);
-    private final SteppedConsumer.Timer timer = new SteppedConsumer.Timer(() -> nowNs);
 
     @AfterEach
     void after()
@@ -153,7 +151,7 @@ class DispatcherTest
         assertTrue(tasks.runNext());
         assertEquals(NEXT_OFFSET, window.commitOffset(NEXT_OFFSET));
         nowNs += TimeUnit.HOURS.toNanos(1);
-        assertEquals(1, timer.run());
+        assertEquals(1, threads.runDue());
         while (tasks.runNext())
         {
             assertEquals(1, calls.size());
@@ -234,6 +232,29 @@ class DispatcherTest
     }
 
     @Test
+    void shouldGiveUpAWholeOrderlyBatch() throws Exception
+    {
+        threads = new ConsumeThreads(settings, () -> TIME_MS, SystemNanoClock.INSTANCE);
+        final MessageDispatcher dispatcher = new OrderlyDispatcher((msgs, context) ->
+        {
+            calls.add(msgs.stream().map(MessageExt::getQueueOffset).toList().toString());
+            return 3 == msgs.get(0).getQueueOffset() ?
+                ConsumeOrderlyStatus.SUCCESS : ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+        }, threads, 3, 10, 1);
+        dispatcher.submit(window, messages(0, 4));
+        assertEquals(List.of("[0, 1, 2]", "[0, 1, 2]"), next(2));
+        for (int offset = 0; offset < 3; offset++)
+        {
+            final FailedMessage dead = next(failed);
+            assertEquals(offset, dead.message().queueOffset());
+            window.onSentBack(dead, true);
+        }
+
+        assertEquals("[3]", next());
+        awaitEmptyWindow();
+    }
+
+    @Test
     void shouldConsumeQueueInOneThreadAtATime() throws Exception
     {
         final AtomicInteger running = new AtomicInteger();
@@ -289,12 +310,9 @@ class DispatcherTest
         final BrokerConsumer broker = new BrokerConsumer(
             settings,
             Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES),
-            (listener) ->
-            {
-                subscriber.listener = listener;
-                return subscriber;
-            },
+            subscriber::reportTo,
             dispatcher,
+            new CacheLimits(settings),
             null,
             () -> nowNs);
         subscriber.records.add(TestRecords.record(0, 10, "x"));
@@ -350,7 +368,7 @@ class DispatcherTest
     /** Threads whose tasks run in the thread of the test. */
     private ConsumeThreads steppedThreads()
     {
-        threads = new ConsumeThreads(settings, () -> TIME_MS, () -> nowNs, tasks, timer);
+        threads = new ConsumeThreads(settings, () -> TIME_MS, () -> nowNs, tasks);
         return threads;
     }
 
@@ -368,11 +386,20 @@ class DispatcherTest
         return messages;
     }
 
+    /** Retries are started by the thread of the test, in the place of the I/O thread. */
+    private <T> T next(final BlockingQueue<T> queue) throws InterruptedException
+    {
+        T next;
+        while (null == (next = queue.poll(1, TimeUnit.MILLISECONDS)))
+        {
+            threads.runDue();
+        }
+        return next;
+    }
+
     private String next() throws InterruptedException
     {
-        final String call = calls.poll(5, TimeUnit.SECONDS);
-        assertNotNull(call);
-        return call;
+        return next(calls);
     }
 
     private List<String> next(final int count) throws InterruptedException

@@ -36,6 +36,8 @@ final class FakeSubscriber implements Subscriber
     final List<String> sentBack = new ArrayList<>();
     boolean isAccepting = true;
     boolean isClosed;
+    boolean areCommitsStored = true;
+    int refusingQueueId = -1;
     RuntimeException pollFailure;
     ErrorCode connectFailure = ErrorCode.OK;
     ErrorCode fault = ErrorCode.OK;
@@ -49,6 +51,12 @@ final class FakeSubscriber implements Subscriber
     {
         broker = new BrokerInfo(
             brokerName, "c", 0, 1, 4, 4, 6, new BrokerAddress(1, 2, "", "127.0.0.1", 10911, 10912));
+    }
+
+    Subscriber reportTo(final SubscriptionListener newListener)
+    {
+        listener = newListener;
+        return this;
     }
 
     @Override
@@ -100,6 +108,12 @@ final class FakeSubscriber implements Subscriber
     }
 
     @Override
+    public long minOffset(final int topicId, final int queueId)
+    {
+        return 3;
+    }
+
+    @Override
     public long maxOffset(final int topicId, final int queueId)
     {
         return MAX_OFFSET;
@@ -117,7 +131,7 @@ final class FakeSubscriber implements Subscriber
         final int topicId, final int queueId, final long position, final int delayLevel, final int maxReconsumeCount)
     {
         sentBack.add(position + " " + delayLevel + " " + maxReconsumeCount);
-        return isAccepting;
+        return isAccepting && queueId != refusingQueueId;
     }
 
     @Override
@@ -159,7 +173,7 @@ final class FakeSubscriber implements Subscriber
     @Override
     public ErrorCode fault()
     {
-        return fault;
+        return isConnected() ? fault : connectFailure;
     }
 
     @Override
@@ -182,7 +196,7 @@ final class FakeSubscriber implements Subscriber
     @Override
     public boolean areCommitsStored()
     {
-        return false;
+        return areCommitsStored;
     }
 
     @Override

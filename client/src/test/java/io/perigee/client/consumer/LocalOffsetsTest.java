@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Map;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -123,9 +124,40 @@ class LocalOffsetsTest
         }
     }
 
+    @Test
+    void shouldContinueAtTheLatestOffsetsOfAnotherAddress() throws Exception
+    {
+        store(TestRecords.TOPIC_ID);
+        Files.setLastModifiedTime(directory.resolve("127.0.0.1@a_b/group/offsets"), FileTime.fromMillis(0));
+        try (LocalOffsets offsets = LocalOffsets.open("172.17.0.1@a/b", "group"))
+        {
+            assertEquals(42, offsets.offset(QUEUE));
+            offsets.put(subscriber, new QueueWindow(QUEUE, TestRecords.TOPIC_ID, () -> true, (failed) -> {}), 50);
+        }
+        try (LocalOffsets third = LocalOffsets.open("fd00::1@a/b", "group"); LocalOffsets first = open())
+        {
+            assertEquals(50, third.offset(QUEUE));
+            assertEquals(42, first.offset(QUEUE));
+        }
+    }
+
+    @Test
+    void shouldNotTakeTheOffsetsOfAnotherInstanceOrOfARunningConsumer() throws Exception
+    {
+        store(TestRecords.TOPIC_ID);
+        try (LocalOffsets named = LocalOffsets.open("10.0.0.1@c", "group");
+            LocalOffsets running = open();
+            LocalOffsets other = LocalOffsets.open("10.0.0.1@a/b", "group"))
+        {
+            assertEquals(-1, named.offset(QUEUE));
+            assertEquals(42, running.offset(QUEUE));
+            assertEquals(-1, other.offset(QUEUE));
+        }
+    }
+
     private LocalOffsets open() throws MQClientException
     {
-        return LocalOffsets.open(CLIENT, "group", 60_000);
+        return LocalOffsets.open(CLIENT, "group");
     }
 
     private void store(final int topicId) throws MQClientException

@@ -122,32 +122,14 @@ class PollDispatcherTest
     }
 
     @Test
-    void shouldBeFullUntilMessagesArePolled()
+    void shouldFreeTheMessagesOfADroppedQueueWithoutAPoll()
     {
-        dispatcher.maxCount(2);
         submit(first, 10, 3);
-        assertTrue(dispatcher.isFull());
+        first.drop(0);
+        dispatcher.onDropped(first);
 
-        poll(true);
-        assertFalse(dispatcher.isFull());
-    }
-
-    @Test
-    void shouldTakeMoreWhenOnlyPausedQueuesHaveMessages() throws Exception
-    {
-        dispatcher.maxCount(2);
-        submit(first, 10, 3);
-        dispatcher.pause(Set.of(first.queue()));
-        final Thread poller = new Thread(() -> dispatcher.poll(2, true, TimeUnit.SECONDS.toNanos(9)));
-        poller.start();
-        while (dispatcher.isFull())
-        {
-            Thread.onSpinWait();
-        }
-        submit(second, 20, 1);
-        poller.join();
-
-        assertTrue(dispatcher.isFull());
+        assertEquals(0, first.cachedCount());
+        assertEquals(10, first.commitOffset(NEXT_OFFSET));
     }
 
     @Test

@@ -23,13 +23,13 @@ class QueueChangeMonitorTest
     void shouldReportOtherQueues() throws Exception
     {
         final QueueChangeMonitor monitor = new QueueChangeMonitor((topic) -> queues);
-        monitor.start(1);
-        monitor.register("TopicTest", (topic, changed) -> changes.add(changed));
+        monitor.register("TopicTest", (topic, changed) -> changes.add(changed), true);
+        monitor.check(Runnable::run);
         queues = Set.of(FIRST, SECOND);
+        monitor.check(Runnable::run);
         assertEquals(Set.of(FIRST, SECOND), changes.take());
         queues = Set.of(SECOND);
+        monitor.check(Runnable::run);
         assertEquals(Set.of(SECOND), changes.take());
-
-        monitor.close();
     }
 }

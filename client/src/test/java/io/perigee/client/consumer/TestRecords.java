@@ -26,11 +26,6 @@ public final class TestRecords
         return record(queueId, queueOffset, bytes(body), "", Map.of(), 0);
     }
 
-    static RecordView tagged(final int queueId, final long queueOffset, final String tag)
-    {
-        return record(queueId, queueOffset, bytes("body"), "", Map.of("TAGS", tag), tag.hashCode());
-    }
-
     public static RecordView record(
         final int queueId,
         final long queueOffset,

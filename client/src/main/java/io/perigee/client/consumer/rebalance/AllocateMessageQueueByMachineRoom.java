@@ -1,13 +1,14 @@
 package io.perigee.client.consumer.rebalance;
 
-import io.perigee.client.GroupAssignment;
 import io.perigee.common.message.MessageQueue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Divides the queues of some machine rooms. The name of a broker starts with that of its room and {@code @}.
+ * Divides the queues of some machine rooms. The name of a broker starts with that of its room and {@code @}. Each
+ * member gets consecutive queues, and the first members get one each of the last queues that are left over.
  */
 public class AllocateMessageQueueByMachineRoom extends AbstractAllocateMessageQueueStrategy
 {
@@ -17,8 +18,20 @@ public class AllocateMessageQueueByMachineRoom extends AbstractAllocateMessageQu
     public List<MessageQueue> allocate(
         final String consumerGroup, final String currentCID, final List<MessageQueue> mqAll, final List<String> cidAll)
     {
-        return check(consumerGroup, currentCID, mqAll, cidAll) ?
-            GroupAssignment.share(currentCID, mqAll.stream().filter(this::isInRoom).toList(), cidAll) : List.of();
+        final List<MessageQueue> own = new ArrayList<>();
+        if (check(consumerGroup, currentCID, mqAll, cidAll))
+        {
+            final List<MessageQueue> queues = mqAll.stream().filter(this::isInRoom).toList();
+            final int index = cidAll.indexOf(currentCID);
+            final int share = queues.size() / cidAll.size();
+            own.addAll(queues.subList(index * share, (index + 1) * share));
+            final int leftOver = share * cidAll.size() + index;
+            if (leftOver < queues.size())
+            {
+                own.add(queues.get(leftOver));
+            }
+        }
+        return own;
     }
 
     @Override

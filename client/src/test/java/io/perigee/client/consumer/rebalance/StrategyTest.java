@@ -73,6 +73,43 @@ class StrategyTest
         assertEquals(List.of(1), ids(strategy.allocate("g", "a", queues, MEMBERS)));
     }
 
+    @Test
+    void shouldGiveTheLastQueuesOfARoomToTheFirstMembers()
+    {
+        final AllocateMessageQueueByMachineRoom strategy = new AllocateMessageQueueByMachineRoom();
+        strategy.setConsumeridcs(Set.of("room1"));
+        final List<MessageQueue> queues =
+            IntStream.range(0, 5).mapToObj((id) -> new MessageQueue("t", "room1@b0", id)).toList();
+
+        assertEquals(List.of(0, 1, 4), ids(strategy.allocate("g", "a", queues, List.of("a", "b"))));
+        assertEquals(List.of(2, 3), ids(strategy.allocate("g", "b", queues, List.of("a", "b"))));
+    }
+
+    @Test
+    void shouldShareOnlyTheQueuesOfRoomsWithoutMembers()
+    {
+        final AllocateMachineRoomNearby strategy = new AllocateMachineRoomNearby(
+            new AllocateMessageQueueAveragely(), new AllocateMachineRoomNearby.MachineRoomResolver()
+            {
+                @Override
+                public String brokerDeployIn(final MessageQueue messageQueue)
+                {
+                    return messageQueue.getBrokerName();
+                }
+
+                @Override
+                public String consumerDeployIn(final String clientID)
+                {
+                    return clientID;
+                }
+            });
+        final List<MessageQueue> queues =
+            IntStream.range(0, 6).mapToObj((id) -> new MessageQueue("t", "abc".charAt(id / 2) + "", id)).toList();
+
+        assertEquals(List.of(0, 1, 2), ids(strategy.allocate("g", "a", queues, List.of("a", "c"))));
+        assertEquals(List.of(4, 5, 3), ids(strategy.allocate("g", "c", queues, List.of("a", "c"))));
+    }
+
     private static List<Integer> ids(final List<MessageQueue> queues)
     {
         return queues.stream().map(MessageQueue::getQueueId).toList();

@@ -8,22 +8,23 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class ConsumerAgentTest
+class BrokerConsumersTest
 {
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final DefaultMQPushConsumer settings = new DefaultMQPushConsumer("group");
     private final Fixture fixture = new Fixture();
@@ -38,16 +39,15 @@ class ConsumerAgentTest
     void shouldConsumeFromAllBrokers()
     {
         fixture.datagrams.brokerCount(2);
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         subscribers.get("b0").records.add(TestRecords.record(0, 5, "x"));
         subscribers.get("b1").records.add(TestRecords.record(3, 7, "x"));
-        agent.doWork();
+        consumers.doWork();
 
         assertEquals(List.of("b0", "b1"), opened);
         assertEquals(List.of(new MessageQueue(FakeSubscriber.TOPIC, "b0", 0),
             new MessageQueue(FakeSubscriber.TOPIC, "b1", 3)), consumed.stream().sorted().toList());
-        agent.onClose();
+        assertTrue(consumers.tryClose());
         assertTrue(subscribers.values().stream().allMatch((subscriber) -> subscriber.isClosed));
     }
 
@@ -55,42 +55,36 @@ class ConsumerAgentTest
     void shouldConsumeATopicThatIsCreatedLater()
     {
         fixture.datagrams.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         assertEquals(List.of(), opened);
 
         fixture.datagrams.topicStatus(ErrorCode.OK);
-        for (int i = 0; i < 10; i++)
-        {
-            fixture.clock.advanceMs(100);
-            agent.doWork();
-        }
-        assertEquals(List.of("b0 from the first message"), opened);
+        run(consumers, 1);
+        assertEquals(List.of("b0"), opened);
     }
 
     @Test
     void shouldChangeTheSubscriptionWhenTheListenerHasEnded() throws Exception
     {
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         final FakeSubscriber before = subscribers.get("b0");
         before.records.add(TestRecords.record(0, 5, "x"));
-        agent.doWork();
+        consumers.doWork();
         final QueueWindow window = windows.get(0);
         assertTrue(window.tryBeginCall());
         final Map<String, SubscriptionExpression> changed =
             Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.of("TagA"));
-        agent.execute(() -> agent.subscribe(changed));
-        agent.doWork();
+        consumers.execute(() -> consumers.subscribe(changed));
+        consumers.doWork();
         assertFalse(before.isClosed);
         assertFalse(window.tryBeginCall());
 
         window.endCall();
-        agent.doWork();
+        consumers.doWork();
         assertTrue(before.isClosed);
         assertEquals(List.of("b0", "b0"), opened);
-        agent.execute(() -> agent.subscribe(Map.of()));
-        agent.doWork();
+        consumers.execute(() -> consumers.subscribe(Map.of()));
+        consumers.doWork();
         assertTrue(subscribers.get("b0").isClosed);
         assertEquals(2, opened.size());
     }
@@ -98,20 +92,19 @@ class ConsumerAgentTest
     @Test
     void shouldContinueAssignedQueuesWhereTheyAre()
     {
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         final MessageQueue queue = new MessageQueue(FakeSubscriber.TOPIC, "b0", 2);
         final MessageQueue unknown = new MessageQueue(FakeSubscriber.TOPIC, "b1", 0);
-        agent.execute(() ->
+        consumers.execute(() ->
         {
-            agent.assign(Set.of(queue, unknown), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
-            agent.seek(queue, 42);
-            agent.seek(unknown, 43);
-            agent.assign(Set.of(queue), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES, "Other",
+            consumers.assign(Set.of(queue, unknown), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
+            consumers.seek(queue, 42);
+            consumers.seek(unknown, 43);
+            consumers.assign(Set.of(queue), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES, "Other",
                 SubscriptionExpression.ALL_MESSAGES));
         });
         final FakeSubscriber before = subscribers.get("b0");
-        agent.doWork();
+        run(consumers, 1);
 
         assertNotSame(before, subscribers.get("b0"));
         assertEquals(Map.of(2, 42L), subscribers.get("b0").nextOffsets);
@@ -120,15 +113,14 @@ class ConsumerAgentTest
     @Test
     void shouldContinueWhereTheGroupIsInAQueueThatIsAssignedAgain()
     {
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         final MessageQueue queue = new MessageQueue(FakeSubscriber.TOPIC, "b0", 2);
-        assign(agent, queue);
+        assign(consumers, queue);
         subscribers.get("b0").records.add(TestRecords.record(2, 5, "x"));
-        agent.doWork();
+        consumers.doWork();
         assertEquals(List.of(queue), consumed);
-        assign(agent, new MessageQueue("Other", "b0", 0));
-        assign(agent, queue);
+        assign(consumers, new MessageQueue("Other", "b0", 0));
+        assign(consumers, queue);
 
         assertEquals(List.of("b0", "b0", "b0"), opened);
         assertEquals(Map.of(), subscribers.get("b0").sought);
@@ -137,30 +129,73 @@ class ConsumerAgentTest
     @Test
     void shouldSeekOnlyInQueuesThatItReads()
     {
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         final FakeSubscriber subscriber = subscribers.get("b0");
         final MessageQueue queue = new MessageQueue(FakeSubscriber.TOPIC, "b0", 2);
-        assertFalse(agent.seek(queue, 42));
-        agent.doWork();
+        assertFalse(consumers.seek(queue, 42));
+        consumers.doWork();
         assertEquals(Map.of(), subscriber.sought);
         subscriber.records.add(TestRecords.record(2, 5, "x"));
-        agent.doWork();
-        assertTrue(agent.seek(queue, 42));
+        consumers.doWork();
+        assertTrue(consumers.seek(queue, 42));
 
         assertEquals(Map.of(2, 42L), subscriber.nextOffsets);
     }
 
     @Test
-    void shouldStartWithoutALostBroker()
+    void shouldStartWithoutAnyBrokerThatAnswers()
     {
         fixture.datagrams.brokerCount(2);
         connectFailures.put("b0", ErrorCode.BROKER_UNREACHABLE);
-        agent().start(TIMEOUT);
-        connectFailures.put("b1", ErrorCode.BROKER_UNREACHABLE);
+        connectFailures.put("b1", ErrorCode.NOT_LEADER);
+        final BrokerConsumers consumers = started();
 
-        assertEquals(ErrorCode.BROKER_UNREACHABLE,
-            assertThrows(PerigeeException.class, () -> agent().start(TIMEOUT)).code());
+        assertTrue(consumers.isConnecting());
+        assertNull(consumers.endStart());
+    }
+
+    @Test
+    void shouldNotStartIfAllBrokersRefuseIt()
+    {
+        fixture.datagrams.brokerCount(2);
+        connectFailures.put("b0", ErrorCode.VERSION_UNSUPPORTED);
+        assertNull(started().endStart());
+        connectFailures.put("b1", ErrorCode.VERSION_UNSUPPORTED);
+
+        assertEquals(ErrorCode.VERSION_UNSUPPORTED, started().endStart().code());
+    }
+
+    @Test
+    void shouldChangeTheSubscriptionAtOtherBrokersWhileOneStoresNoCommits() throws Exception
+    {
+        fixture.datagrams.brokerCount(2);
+        final BrokerConsumers consumers = started();
+        subscribers.get("b0").areCommitsStored = false;
+        consumers.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.of("TagA")));
+        run(consumers, 1);
+        assertEquals(List.of("b0", "b1", "b1"), opened);
+
+        run(consumers, 2);
+        assertEquals(List.of("b0", "b1", "b1", "b0"), opened);
+    }
+
+    @Test
+    void shouldLeaveABrokerThatIsGoneUntilItReturns()
+    {
+        fixture.datagrams.brokerCount(3);
+        final BrokerConsumers consumers = started();
+        final FakeSubscriber gone = subscribers.get("b2");
+        gone.connectFailure = ErrorCode.BROKER_UNREACHABLE;
+        fixture.datagrams.brokerCount(1);
+        run(consumers, 30);
+        assertFalse(gone.isClosed);
+        run(consumers, 150);
+        assertTrue(gone.isClosed);
+        assertFalse(subscribers.get("b1").isClosed, "it is still connected");
+
+        fixture.datagrams.brokerCount(3);
+        run(consumers, 40);
+        assertEquals(List.of("b0", "b1", "b2", "b2"), opened);
     }
 
     @Test
@@ -169,18 +204,22 @@ class ConsumerAgentTest
         fixture.datagrams.brokerCount(2);
         connectFailures.put("b1", ErrorCode.BROKER_UNREACHABLE);
         isMessageWaiting = true;
-        agent().start(TIMEOUT);
+        started();
 
         assertEquals(List.of(new MessageQueue(FakeSubscriber.TOPIC, "b0", 0)), consumed);
     }
 
     @Test
-    void shouldReportNameServersThatDoNotAnswerInTime()
+    void shouldConnectWhenANameServerAnswersAfterTheStart()
     {
         fixture.datagrams.server(9876, FakeDatagrams.Mode.SILENT);
+        final BrokerConsumers consumers = started();
+        assertNull(consumers.endStart());
+        assertEquals(List.of(), opened);
 
-        assertEquals(ErrorCode.NAMESERVER_UNREACHABLE,
-            assertThrows(PerigeeException.class, () -> agent().start(Duration.ZERO)).code());
+        fixture.datagrams.server(9876, FakeDatagrams.Mode.ANSWERS);
+        run(consumers, 10);
+        assertEquals(List.of("b0"), opened);
     }
 
     @Test
@@ -189,56 +228,53 @@ class ConsumerAgentTest
         fixture.datagrams.brokerCount(2);
         connectFailures.put("b1", ErrorCode.GROUP_TAKEN);
 
-        assertEquals(
-            ErrorCode.GROUP_TAKEN, assertThrows(PerigeeException.class, () -> agent().start(TIMEOUT)).code());
+        assertEquals(ErrorCode.GROUP_TAKEN, started().endStart().code());
     }
 
     @Test
     void shouldConsumeFromOtherBrokersWhileOneThrows()
     {
         fixture.datagrams.brokerCount(2);
-        final ConsumerAgent agent = agent();
-        agent.start(TIMEOUT);
+        final BrokerConsumers consumers = started();
         subscribers.get("b0").pollFailure = new PerigeeException(ErrorCode.MESSAGE_TOO_LARGE, "");
         subscribers.get("b1").records.add(TestRecords.record(3, 7, "x"));
-        assertThrows(PerigeeException.class, agent::doWork);
+        assertThrows(PerigeeException.class, consumers::doWork);
 
         assertEquals(List.of(new MessageQueue(FakeSubscriber.TOPIC, "b1", 3)), consumed);
     }
 
-    private void assign(final ConsumerAgent agent, final MessageQueue queue)
+    private void assign(final BrokerConsumers consumers, final MessageQueue queue)
     {
-        agent.assign(Set.of(queue), Map.of(queue.getTopic(), SubscriptionExpression.ALL_MESSAGES));
-        for (int i = 0; i < 10; i++)
-        {
-            fixture.clock.advanceMs(100);
-            agent.doWork();
-        }
+        consumers.assign(Set.of(queue), Map.of(queue.getTopic(), SubscriptionExpression.ALL_MESSAGES));
+        run(consumers, 1);
     }
 
-    private ConsumerAgent agent()
+    private BrokerConsumers started()
     {
         if (!fixture.context.isConcluded())
         {
             fixture.context.conclude();
         }
-        final ConsumerAgent agent = new ConsumerAgent(
-            (listener) -> new RouteQueries(fixture.context, listener), this::open, this::timeNs);
-        agent.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
-        return agent;
+        final BrokerConsumers consumers = new BrokerConsumers(
+            new SubscribedRoutes((listener) -> new RouteQueries(fixture.context, listener), fixture.clock),
+            this::open, CLOSE_TIMEOUT_NS);
+        consumers.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
+        run(consumers, 3);
+        return consumers;
     }
 
-    /** Time passes while the agent waits. */
-    private long timeNs()
+    private void run(final BrokerConsumers consumers, final int seconds)
     {
-        fixture.clock.advanceMs(100);
-        return fixture.clock.nanoTime();
+        for (int i = 0; i < 10 * seconds; i++)
+        {
+            fixture.clock.advanceMs(100);
+            consumers.doWork();
+        }
     }
 
-    private BrokerConsumer open(
-        final String brokerName, final Map<String, SubscriptionExpression> subscription, final Set<String> newTopics)
+    private BrokerConsumer open(final String brokerName, final Map<String, SubscriptionExpression> subscription)
     {
-        opened.add(brokerName + (newTopics.isEmpty() ? "" : " from the first message"));
+        opened.add(brokerName);
         final FakeSubscriber subscriber = new FakeSubscriber(brokerName);
         subscriber.connectFailure = connectFailures.getOrDefault(brokerName, ErrorCode.OK);
         subscribers.put(brokerName, subscriber);
@@ -255,6 +291,7 @@ class ConsumerAgentTest
                 windows.add(window);
                 consumed.add(window.queue());
             },
+            new CacheLimits(settings),
             null,
             fixture.clock);
     }
