@@ -1,8 +1,8 @@
 package io.perigee.protocol;
 
 /**
- * The limits of a broker that a reply can name. A reply has the status that older clients understand, and in its field
- * {@code limit} the number and the value of the limit. Numbers start at 1 and follow the order of the constants.
+ * The limits that a reply can name. It has the status that older clients understand, and in its field
+ * {@code reachedLimit} the number and the value of the limit. Numbers start at 1 and follow the order of the constants.
  */
 public enum Limit
 {
@@ -18,7 +18,11 @@ public enum Limit
     OFFSETS("perigee.broker.max.offsets", "offsets, one for each queue of each group"),
     /** Messages that wait for a retry. */
     DELAYED_MESSAGES("perigee.broker.max.delayed.messages",
-        "waiting retries, and one group half of those that the other groups leave");
+        "waiting retries, and one group half of those that the other groups leave"),
+    /** Brokers of a NameServer. */
+    REGISTERED_BROKERS("perigee.nameserver.max.brokers", "brokers"),
+    /** Topics of a NameServer. */
+    REGISTERED_TOPICS("perigee.nameserver.max.topics", "topics, each counted once for every broker");
 
     /** The field of a reply that names no limit. */
     public static final long NONE = 0;
@@ -34,7 +38,7 @@ public enum Limit
         this.counted = counted;
     }
 
-    /** Name of the broker's setting. */
+    /** Name of the server's setting. */
     public String setting()
     {
         return setting;

@@ -237,6 +237,9 @@ final class Fetch implements AutoCloseable
                     "and stop one that was removed";
                 case MEMBERS_DISAGREE -> "it has another name, or refuses this broker and prints the reason";
                 case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
+                case LIMIT_REACHED -> "it serves " + LogShipper.MAX_FETCHES + " copies of its log at once, and no " +
+                    "setting raises that; stop a slave or mirror";
+                case TOO_MANY_SESSIONS -> "it has as many sessions as its " + BrokerContext.MAX_SESSIONS + " allows";
                 default -> code.sentence();
             } + " (" + code.label() + ")");
         }

@@ -38,7 +38,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 public final class LogShipper
 {
     /** Each slave may repair damage, or still have a session that it has lost. */
-    private static final int MAX_FETCHES = 3 * BrokerContext.MAX_SLAVES;
+    static final int MAX_FETCHES = 3 * BrokerContext.MAX_SLAVES;
     private static final int BYTES_PER_TURN = 64 * 1024;
     private static final int BYTES_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + LogBytesEncoder.BLOCK_LENGTH + LogBytesEncoder.bytesHeaderLength();
