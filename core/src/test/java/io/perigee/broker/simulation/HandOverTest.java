@@ -102,6 +102,24 @@ class HandOverTest extends RaftFixture
     }
 
     @Test
+    void shouldRestartAFollowerThatHasUsedAllItsSpace()
+    {
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.DISK_RESERVE, 0L)
+            .set(JournalContext.RETENTION_LENGTH, 0L);
+        settle();
+        fill(first, 100);
+        send(1_000);
+        assertTrue(first.endPosition() < leader.endPosition());
+
+        first.die(false, 0);
+        set.await(() -> first.isReady() && obstacles(first).contains(Obstacle.DISK_FULL), "it does not start");
+
+        first.storage.capacityBytes(Long.MAX_VALUE);
+        set.verify();
+    }
+
+    @Test
     void shouldHandOverWhenTheLogIsNotPrepared()
     {
         start(AckLevel.DURABLE);
