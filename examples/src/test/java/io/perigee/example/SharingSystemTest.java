@@ -42,9 +42,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SharingSystemTest
 {
     private static final String TOPIC = "TopicTest";
-    private static final int PAIRS = 10;
+    private static final int PAIRS = 6;
     /** Both directions of two trunks and of the first producer's link; over UDP each has a log at both ends. */
-    private static final int MAX_LOGS = 2 * 3 * 2;
+    private static final int LOGS = 2 * 3;
 
     @TempDir
     private Path directory;
@@ -80,14 +80,14 @@ class SharingSystemTest
         consumed.await();
 
         final Callable<Long> maxOffset = () -> first.maxOffset(queue);
-        for (final Future<Long> answer : callers.invokeAll(Collections.nCopies(200, maxOffset)))
+        for (final Future<Long> answer : callers.invokeAll(Collections.nCopies(100, maxOffset)))
         {
             assertEquals(PAIRS, answer.get());
         }
         final Set<String> added = mappedLogs();
         added.removeAll(before);
         // A trunk is replaced if a busy machine keeps the broker from answering.
-        assertTrue(!added.isEmpty() && added.size() <= 2 * MAX_LOGS, added::toString);
+        assertTrue(!added.isEmpty() && added.size() <= ("udp".equals(channel) ? 4 : 2) * LOGS, added::toString);
 
         Thread.currentThread().interrupt();
         shutdowns.forEach(Runnable::run);

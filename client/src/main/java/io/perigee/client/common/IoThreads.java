@@ -1,5 +1,7 @@
 package io.perigee.client.common;
 
+import io.perigee.transport.DozingIdleStrategy;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,7 +14,8 @@ import java.util.concurrent.locks.LockSupport;
  * busy agent gets a thread of its own for as long as it is busy. An agent may block, as in an application's strategy or
  * in the last commit at a silent broker: then a watchdog starts another thread for the other agents.
  * <p>
- * The threads start with the first agent and end with the last one.
+ * While many agents are all idle, the process is quiet: this thread and the media driver doze, which delays the next
+ * message by some milliseconds. The threads start with the first agent and end with the last one.
  */
 final class IoThreads
 {
@@ -23,9 +26,13 @@ final class IoThreads
     private static final int ACTIVE_LOAD = 20;
     private static final int MAX_OWN_THREADS = Math.max(4, Math.min(32, Runtime.getRuntime().availableProcessors()));
     private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final int MIN_QUIET_AGENTS = 16;
+    private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
 
     /** Null without agents; guarded by the class. */
     private static IoThreads current;
+    private static volatile boolean isQuiet;
+    private static volatile boolean isStirred;
 
     private final PacedIdleStrategy idleStrategy = new PacedIdleStrategy(() -> this.isAnyExpecting);
     private final AtomicInteger ownThreadCount = new AtomicInteger();
@@ -52,8 +59,21 @@ final class IoThreads
         more[more.length - 1] = agent;
         agent.moveTo(current.idleStrategy, false);
         current.agents = more;
+        stir();
         agent.wake();
         return current;
+    }
+
+    static boolean isQuiet()
+    {
+        return isQuiet;
+    }
+
+    /** An application's thread is about to use the transport: the process is not quiet. */
+    static void stir()
+    {
+        isStirred = true;
+        isQuiet = false;
     }
 
     /** After the last agent, waits for the end of the threads. Not called by one of them. */
@@ -143,6 +163,7 @@ final class IoThreads
     {
         /** Identifies the cycle of an agent that is running; 0 between two. */
         private volatile long turn;
+        private long lastActiveNs = System.nanoTime();
 
         @Override
         public void run()
@@ -187,15 +208,42 @@ final class IoThreads
                 }
             }
             isAnyExpecting = isExpecting;
+            checkQuiet(isActive || isExpecting, nowNs);
             if (isActive)
             {
                 idleStrategy.reset();
             }
             else if (!hasWorked)
             {
-                idleStrategy.idle();
-                Thread.interrupted();
+                idle();
             }
+        }
+
+        private void checkQuiet(final boolean isActive, final long nowNs)
+        {
+            if (isActive || isStirred || ownThreadCount.get() > 0)
+            {
+                isStirred = false;
+                lastActiveNs = nowNs;
+            }
+            final boolean isQuietNow = agents.length >= MIN_QUIET_AGENTS && nowNs - lastActiveNs >= QUIET_NS;
+            if (isQuietNow != isQuiet)
+            {
+                isQuiet = isQuietNow;
+            }
+        }
+
+        private void idle()
+        {
+            if (isQuiet)
+            {
+                idleStrategy.park(DozingIdleStrategy.DOZE_NS);
+            }
+            else
+            {
+                idleStrategy.idle();
+            }
+            Thread.interrupted();
         }
     }
 }

@@ -60,11 +60,17 @@ public final class PacedIdleStrategy implements IdleStrategy
         }
         else
         {
-            parked = Thread.currentThread();
-            LockSupport.parkNanos(parkNs);
-            parked = null;
+            park(parkNs);
             parkNs = Math.min(2 * parkNs, isExpecting.getAsBoolean() ? EXPECTING_MAX_PARK_NS : MAX_PARK_NS);
         }
+    }
+
+    /** Sleep for a time, which {@link #wake()} ends. */
+    void park(final long durationNs)
+    {
+        parked = Thread.currentThread();
+        LockSupport.parkNanos(durationNs);
+        parked = null;
     }
 
     @Override
@@ -81,8 +87,8 @@ public final class PacedIdleStrategy implements IdleStrategy
     }
 
     /**
-     * Wake the thread. Called by any thread; a call just before the thread sleeps may have no effect, which costs a
-     * millisecond at most.
+     * Wake the thread. Called by any thread; a call just before the thread sleeps may have no effect, which costs one
+     * sleep at most.
      */
     public void wake()
     {

@@ -77,6 +77,7 @@ final class SharedAdmins implements Agent
     {
         final long deadlineNs = System.nanoTime() + timeoutNs;
         final Turn turn = awaitTurn(brokerName, deadlineNs);
+        IoThreads.stir();
         try
         {
             if (null == turn.admin || !turn.admin.isConnected())

@@ -24,6 +24,9 @@ final class SharedTransport
 {
     /** For the own media driver and the first links; each link checks for its own memory. */
     private static final long MIN_SHARED_MEMORY_BYTES = 24L * 1024 * 1024;
+    private static final int COUNTERS_LENGTH = 1024 * 1024;
+    /** Holds eight of the longest datagrams. */
+    private static final int TRUNK_TERM_LENGTH = 512 * 1024;
     /** The open transports by their settings, which system properties may change; guarded by the class. */
     private static final Map<List<Object>, SharedTransport> TRANSPORTS = new HashMap<>();
     private static volatile SharedTransport[] open = {};
@@ -35,7 +38,10 @@ final class SharedTransport
 
     private SharedTransport(final AeronClientContext context)
     {
-        context.driver().set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES);
+        context.set(AeronClientContext.REQUEST_TERM_LENGTH, TRUNK_TERM_LENGTH).driver()
+            .set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES)
+            .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH)
+            .isQuiet(IoThreads::isQuiet);
         this.transport = new MuxClientTransport(AeronClientTransport.launch(context), context.nanoClock());
     }
 

@@ -21,6 +21,9 @@ import java.util.Map;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
+import static io.perigee.transport.aeron.AeronClientContext.PULL_TERM_LENGTH;
+import static io.perigee.transport.aeron.AeronClientContext.REQUEST_TERM_LENGTH;
+import static io.perigee.transport.aeron.AeronClientContext.SEND_TERM_LENGTH;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IS_EXTERNAL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IS_PRE_TOUCHED;
@@ -78,7 +81,23 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     @Override
-    public synchronized ClientLink connect(final BrokerAddress address, final Lane lane)
+    public ClientLink connect(final BrokerAddress address, final Lane lane)
+    {
+        return connect(address, lane, Math.min(termLength(lane), context.get(REQUEST_TERM_LENGTH)));
+    }
+
+    @Override
+    public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
+    {
+        return connect(address, lane, termLength(lane));
+    }
+
+    private int termLength(final Lane lane)
+    {
+        return context.get(Lane.REQUEST == lane ? SEND_TERM_LENGTH : PULL_TERM_LENGTH);
+    }
+
+    private synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
     {
         links.removeIf(AeronClientLink::isClosed);
         if (isClosed)
@@ -94,8 +113,8 @@ public final class AeronClientTransport implements ClientTransport
         try
         {
             final AeronClientLink link = isIpc(address) ?
-                newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane) :
-                newLink(Media.UDP, ownConnection(), address, lane);
+                newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane, termLength) :
+                newLink(Media.UDP, ownConnection(), address, lane, termLength);
             links.add(link);
             return link;
         }
@@ -149,7 +168,11 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     private AeronClientLink newLink(
-        final Media media, final AeronConnection connection, final BrokerAddress address, final Lane lane)
+        final Media media,
+        final AeronConnection connection,
+        final BrokerAddress address,
+        final Lane lane,
+        final int termLength)
     {
         final String host = Media.IPC == media ? address.host() : Hosts.addressOf(address.host());
         if (null == host)
@@ -157,7 +180,7 @@ public final class AeronClientTransport implements ClientTransport
             return new AeronClientLink(ErrorCode.BROKER_UNREACHABLE, "the host " + address.host() + " is not known");
         }
 
-        final LinkChannels channels = new LinkChannels(context, media, address, host, lane);
+        final LinkChannels channels = new LinkChannels(context, media, address, host, lane, termLength);
         if (!connection.hasRoomFor(channels.lengthBytes()))
         {
             return new AeronClientLink(

@@ -5,8 +5,6 @@ import io.aeron.logbuffer.LogBufferDescriptor;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 
-import static io.perigee.transport.aeron.AeronClientContext.PULL_TERM_LENGTH;
-import static io.perigee.transport.aeron.AeronClientContext.SEND_TERM_LENGTH;
 import static io.perigee.transport.aeron.AeronClientContext.UDP_MTU_LENGTH;
 
 /**
@@ -26,17 +24,18 @@ final class LinkChannels
     private final int responseStreamId;
 
     /**
-     * @param host the current address of the broker's host; not used over IPC.
+     * @param host       the current address of the broker's host; not used over IPC.
+     * @param termLength of the requests.
      */
     LinkChannels(
         final AeronClientContext context,
         final Media media,
         final BrokerAddress address,
         final String host,
-        final Lane lane)
+        final Lane lane,
+        final int termLength)
     {
         this.media = media;
-        final int termLength = Lane.REQUEST == lane ? context.get(SEND_TERM_LENGTH) : context.get(PULL_TERM_LENGTH);
         lengthBytes = LogBufferDescriptor.PARTITION_COUNT * ((long)termLength + SERVER_TERM_LENGTH);
         requestChannel = Channels.clientRequests(media, host, address.requestPort())
             .termLength(termLength)

@@ -8,9 +8,11 @@ import io.aeron.driver.status.SystemCounters;
 import io.aeron.exceptions.ControlProtocolException;
 import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.DozingIdleStrategy;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.status.CountersManager;
 
@@ -43,7 +45,6 @@ public final class EmbeddedDriver implements AutoCloseable
     private static final long LAST_FRAMES_NS = TimeUnit.MILLISECONDS.toNanos(30);
     /** A UDP link opens within one or two of these intervals, and its end is detected within five. */
     private static final long STATUS_MESSAGE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int COUNTERS_LENGTH = 2 * 1024 * 1024;
     private static final int MAX_INITIAL_WINDOW_LENGTH = 256 * 1024;
     private static final int MIN_INITIAL_WINDOW_LENGTH = Limits.MAX_MTU_LENGTH;
 
@@ -152,6 +153,7 @@ public final class EmbeddedDriver implements AutoCloseable
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
         final LongSupplier traffic = () -> datagramBytes(driver.systemCounters());
+        final IdleStrategy shared = IdleStrategies.named(context.get(IDLE_STRATEGY), traffic);
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -162,7 +164,7 @@ public final class EmbeddedDriver implements AutoCloseable
             .conductorIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
             .senderIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
             .receiverIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
-            .sharedIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
+            .sharedIdleStrategy(null == context.isQuiet() ? shared : new DozingIdleStrategy(shared, context.isQuiet()))
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)
             .lowStorageWarningThreshold(0)
@@ -178,7 +180,7 @@ public final class EmbeddedDriver implements AutoCloseable
             .initialWindowLength(windowLength)
             .rejoinStream(false)
             .streamSessionLimit(sessionLimit)
-            .counterValuesBufferLength(AeronVersions.countersLength(COUNTERS_LENGTH))
+            .counterValuesBufferLength(AeronVersions.countersLength(context.get(MediaDriverContext.COUNTERS_LENGTH)))
             .useConcurrentCountersManager(true)
             .errorHandler((throwable) -> onError(throwable, errorHandler));
     }

@@ -4,6 +4,7 @@ import io.aeron.driver.MediaDriver;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
@@ -48,8 +49,11 @@ public final class MediaDriverContext extends Settings<MediaDriverContext>
     public static final Setting<Long> CLIENT_LIVENESS_TIMEOUT = internal(SECONDS.toNanos(10));
     /** Free shared memory below which an embedded driver does not start. */
     public static final Setting<Long> MIN_SHARED_MEMORY = internal(48L * 1024 * 1024);
+    /** Bytes for the values of counters, of which a link has about twelve; their labels take four times as much. */
+    public static final Setting<Integer> COUNTERS_LENGTH = internal(2 * 1024 * 1024);
 
     private Supplier<MediaDriver.Context> supplier = MediaDriver.Context::new;
+    private BooleanSupplier isQuiet;
 
     /**
      * Check all settings. A second call does nothing, so that two transports may share one context.
@@ -78,5 +82,17 @@ public final class MediaDriverContext extends Settings<MediaDriverContext>
     Supplier<MediaDriver.Context> mediaDriverContext()
     {
         return supplier;
+    }
+
+    /** Whether there are only keep-alives, so that a shared driver thread may doze; null if that is not known. */
+    public BooleanSupplier isQuiet()
+    {
+        return isQuiet;
+    }
+
+    public MediaDriverContext isQuiet(final BooleanSupplier isQuiet)
+    {
+        this.isQuiet = isQuiet;
+        return this;
     }
 }
