@@ -174,6 +174,19 @@ class ConsumerLifeSystemTest
     }
 
     @Test
+    void shouldStartWithTheQueuesThatAStrategyOfTheApplicationSelects() throws Exception
+    {
+        final DefaultLitePullConsumer consumer = lite();
+        consumer.setAllocateMessageQueueStrategy(new AllocateMessageQueueAveragely()
+        {
+        });
+        consumer.subscribe(name);
+        consumer.start();
+
+        assertEquals(Set.copyOf(queues), consumer.assignment());
+    }
+
+    @Test
     void shouldRefuseACommitPastTheEnd() throws Exception
     {
         final DefaultLitePullConsumer consumer = lite();

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * What a consumer is to its group: its topics, where it starts in them, and how it selects its queues. Makes the
@@ -25,6 +27,8 @@ final class GroupSubscription
     private static final String ASSIGNED = "ASSIGNED";
     /** Before a strategy's name: members that do not read retries cannot share a group with those that do. */
     private static final String WITHOUT_RETRIES = "WITHOUT_RETRIES ";
+    /** A queue that takes longer to get is still another member's. */
+    private static final long ACQUIRE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final ClientContext context;
     private final String group;
@@ -39,6 +43,7 @@ final class GroupSubscription
     private final Map<String, Long> subscribedMs = new HashMap<>();
     /** What all members must share; null if the application chooses the queues. */
     private Subscription shared;
+    private long changedNs;
     private boolean isStarted;
 
     /**
@@ -99,10 +104,16 @@ final class GroupSubscription
         return null == shared;
     }
 
-    /** Whether the strategy has not selected the queues yet. */
-    boolean isPending()
+    /**
+     * Whether the member is about to get queues. A strategy of the application selects them after the brokers are
+     * connected.
+     *
+     * @param read the queues that the member reads.
+     */
+    boolean awaitsQueues(final Supplier<Set<MessageQueue>> read)
     {
-        return allocation.isPending();
+        return allocation.isPending() ||
+            context.nanoClock().nanoTime() - changedNs < ACQUIRE_NS && !read.get().containsAll(allocation.selected());
     }
 
     /** A listener that reports routes to the group's assignment, and then to another listener. */
@@ -165,6 +176,7 @@ final class GroupSubscription
 
     private void onChanged()
     {
+        changedNs = context.nanoClock().nanoTime();
         assignment.change(isAssigned() ? ASSIGNED : strategyName, isAssigned() ? new Subscription() : shared);
     }
 

@@ -4,6 +4,9 @@ import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragelyByCircle;
+import io.perigee.client.consumer.rebalance.AllocateMessageQueueByConfig;
+import io.perigee.client.consumer.rebalance.AllocateMessageQueueByMachineRoom;
+import io.perigee.client.consumer.rebalance.AllocateMessageQueueConsistentHash;
 import io.perigee.common.message.MessageQueue;
 
 import java.util.ArrayList;
@@ -23,8 +26,10 @@ import java.util.concurrent.Executor;
 final class QueueAllocation implements GroupAssignment.Strategy
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
-    private static final Set<Class<?>> PLAIN_STRATEGIES =
-        Set.of(AllocateMessageQueueAveragely.class, AllocateMessageQueueAveragelyByCircle.class);
+    private static final Set<Class<?>> PLAIN_STRATEGIES = Set.of(
+        AllocateMessageQueueAveragely.class, AllocateMessageQueueAveragelyByCircle.class,
+        AllocateMessageQueueByConfig.class, AllocateMessageQueueByMachineRoom.class,
+        AllocateMessageQueueConsistentHash.class);
     /** Results of a topic that are kept: a broker that not all members reach has a list of members of its own. */
     private static final int KEPT_RESULTS = 32;
 
@@ -67,6 +72,12 @@ final class QueueAllocation implements GroupAssignment.Strategy
     boolean isPending()
     {
         return !pending.isEmpty();
+    }
+
+    /** The queues that a strategy of the application has selected last. */
+    List<MessageQueue> selected()
+    {
+        return lastResults.values().stream().flatMap(List::stream).map(QueueAllocation::messageQueue).toList();
     }
 
     @Override
@@ -115,6 +126,7 @@ final class QueueAllocation implements GroupAssignment.Strategy
         {
             ofTopic.remove(ofTopic.keySet().iterator().next());
         }
+        lastResults.put(topic, computed);
         pending.remove(question);
         whenComputed.run();
     }

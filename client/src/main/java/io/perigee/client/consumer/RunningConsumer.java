@@ -302,7 +302,8 @@ final class RunningConsumer implements Agent, AutoCloseable
         {
             final long nowNs = clock.nanoTime();
             periodic.poll(nowNs);
-            if (!isStarted() && (!consumers.isConnecting() && !group.isPending() || nowNs - startDeadlineNs >= 0))
+            if (!isStarted() &&
+                (!consumers.isConnecting() && !group.awaitsQueues(this::readQueues) || nowNs - startDeadlineNs >= 0))
             {
                 endStart();
             }
