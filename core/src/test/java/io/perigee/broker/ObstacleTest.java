@@ -77,6 +77,6 @@ class ObstacleTest
 
     private List<Obstacle> obstacles()
     {
-        return Obstacle.of(ctx.replica().obstacles);
+        return ctx.obstacles();
     }
 }

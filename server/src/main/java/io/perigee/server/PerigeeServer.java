@@ -4,14 +4,12 @@ import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.client.NameServerAddresses;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Obstacle;
 import io.perigee.server.metrics.BrokerMetrics;
 import io.perigee.server.metrics.CounterMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
@@ -73,7 +71,6 @@ public final class PerigeeServer implements AutoCloseable
     private final ServerLog log;
     private AeronServerTransport transport;
     private Broker broker;
-    private ReplicaState replica;
     private RegistrationAgent registration;
     private HttpEndpoint http;
     private volatile CommandException fault;
@@ -234,7 +231,6 @@ public final class PerigeeServer implements AutoCloseable
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
-        replica = brokerContext.replica();
 
         // Only now does the broker hold the lock of the directory. The log is closed last.
         launched.add(0, log.open(context.get(JournalContext.DIRECTORY), "perigee " + BuildVersion.current() + " pid " +
@@ -254,17 +250,18 @@ public final class PerigeeServer implements AutoCloseable
                 NameServerProcess.newNameServer(context, port, nameServer, log), registration, log.agent())));
         if (null != http)
         {
-            serveMetrics(counters, nameServer);
+            serveMetrics(brokerContext, counters, nameServer);
         }
         launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
     }
 
-    private void serveMetrics(final CounterMetrics counters, final NameServerCounters nameServer)
+    private void serveMetrics(
+        final BrokerContext brokerContext, final CounterMetrics counters, final NameServerCounters nameServer)
     {
         final BrokerMetrics metrics = new BrokerMetrics(context.get(BrokerContext.NAME), broker, counters,
             context.get(JournalContext.DIRECTORY).toFile(), driverDirectory());
-        http.serve(this::problem, (out) ->
+        http.serve(() -> problem(brokerContext), (out) ->
         {
             ProcessMetrics.write(out, nameServer);
             metrics.write(out);
@@ -274,7 +271,7 @@ public final class PerigeeServer implements AutoCloseable
     }
 
     /** Why clients cannot use this server now; null if they can. */
-    private String problem()
+    private String problem(final BrokerContext brokerContext)
     {
         if (null != fault)
         {
@@ -290,7 +287,7 @@ public final class PerigeeServer implements AutoCloseable
         {
             problems.add("the broker is reading its log");
         }
-        Obstacle.of(replica.obstacles).forEach((obstacle) -> problems.add(obstacle.sentence()));
+        brokerContext.obstacles().forEach((obstacle) -> problems.add(obstacle.sentence()));
 
         return problems.isEmpty() ? null : String.join("\n", problems);
     }

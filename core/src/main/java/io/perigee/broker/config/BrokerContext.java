@@ -12,6 +12,7 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
@@ -425,6 +426,12 @@ public final class BrokerContext extends Settings<BrokerContext>
     public ReplicaState replica()
     {
         return replica;
+    }
+
+    /** Why the broker refuses sends now. Any thread. */
+    public List<Obstacle> obstacles()
+    {
+        return Obstacle.of(replica.obstacles);
     }
 
     /** The state of the data directory. */

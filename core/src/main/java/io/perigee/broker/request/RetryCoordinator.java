@@ -6,7 +6,6 @@ import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.delay.SteadyClock;
-import io.perigee.broker.metadata.FailedMessages;
 import io.perigee.broker.metadata.Group;
 import io.perigee.broker.metadata.GroupTable;
 import io.perigee.broker.metadata.Metadata;
@@ -29,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.broker.config.BrokerContext.DELAY_LEVELS;
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
 import static io.perigee.broker.metadata.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.broker.metadata.FailedMessages.RETRY_TOPIC_PREFIX;
 import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
@@ -42,7 +42,6 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  */
 final class RetryCoordinator
 {
-    static final String RETRY_TOPIC_PREFIX = FailedMessages.RETRY_TOPIC_PREFIX;
     /** Level of the first retry, counted from 1; each further retry has the next level. */
     private static final int FIRST_LEVEL = 3;
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
