@@ -45,7 +45,7 @@ final class MessagePage
     private static final int COUNT_DEFAULT = 25;
     private static final int MAX_COUNT = 200;
     /** Each step of a search for the newest messages with a tag goes so many times as far back. */
-    private static final int SCAN_FACTOR = 8;
+    private static final int SCAN_FACTOR = 32;
     /** For the bodies of all messages of a page together, and again for their keys and properties. */
     private static final int BODY_BYTES = 256 * 1024;
     /** The console may share its heap with a broker. */
