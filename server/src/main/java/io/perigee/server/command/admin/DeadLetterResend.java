@@ -9,14 +9,14 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.session.Deadline;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.JsonText;
+import org.agrona.concurrent.IdleStrategy;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Gives a group its dead letters again, the oldest first. They go to its retry topic, so no other group gets them
@@ -26,13 +26,14 @@ import java.util.Queue;
 public final class DeadLetterResend
 {
     /** For all brokers together; the next resend continues. */
-    private static final Duration DURATION = Duration.ofSeconds(10);
+    private static final long DURATION_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final PerigeeClient client;
     private final String group;
     private final String deadLetterTopic;
     private final String retryTopic;
-    private final Deadline end;
+    private final IdleStrategy idleStrategy;
+    private final long startNs = System.nanoTime();
     private long resent;
     private long tooLarge;
     private long remaining;
@@ -47,7 +48,7 @@ public final class DeadLetterResend
         this.group = group;
         this.deadLetterTopic = Admin.DEAD_LETTER_TOPIC_PREFIX + group;
         this.retryTopic = Subscription.RETRY_TOPIC_PREFIX + group;
-        this.end = new Deadline(client.context(), DURATION);
+        this.idleStrategy = client.context().idleStrategy().get();
     }
 
     /** Resend at each broker, and return the counts as JSON. */
@@ -116,10 +117,9 @@ public final class DeadLetterResend
             subscriber.awaitConnected(Admin.TIMEOUT_DEFAULT);
             final int topicId = subscriber.topicId(deadLetterTopic);
             final Queue<StoredMessage> read = new ArrayDeque<>();
-            while (nextOffset < endOffset && !end.isOver())
+            while (nextOffset < endOffset && System.nanoTime() - startNs < DURATION_NS)
             {
-                end.checkInterrupt();
-                end.idle(publisher.poll() + subscriber.poll(
+                idle(publisher.poll() + subscriber.poll(
                     (message) -> read.add(new StoredMessage(deadLetterTopic, subscriber.broker(), message)), 1));
                 while (!read.isEmpty())
                 {
@@ -139,7 +139,7 @@ public final class DeadLetterResend
             .properties(letter.buffer(), letter.propertiesOffset(), letter.propertiesLength())
             .body(letter.buffer(), letter.bodyOffset(), letter.bodyLength());
         final String detail = "the copy of offset " + letter.queueOffset() + " of " + deadLetterTopic;
-        final Deadline deadline = new Deadline(client.context(), Admin.TIMEOUT_DEFAULT);
+        final long offeredNs = System.nanoTime();
         long result = Publisher.BACK_PRESSURED;
         status = null;
         while (null == status)
@@ -150,13 +150,26 @@ public final class DeadLetterResend
                 tooLarge++;
                 return;
             }
-            deadline.check(publisher.fault(), detail);
-            deadline.idle(publisher.poll());
+            if (System.nanoTime() - offeredNs > Admin.TIMEOUT_DEFAULT.toNanos())
+            {
+                throw new PerigeeException(
+                    ErrorCode.OK == publisher.fault() ? ErrorCode.BROKER_UNREACHABLE : publisher.fault(), detail);
+            }
+            idle(publisher.poll());
         }
         if (ErrorCode.OK != status)
         {
             throw new PerigeeException(status, detail);
         }
         resent++;
+    }
+
+    private void idle(final int workCount)
+    {
+        if (Thread.currentThread().isInterrupted())
+        {
+            throw new PerigeeException(ErrorCode.INTERRUPTED, "");
+        }
+        idleStrategy.idle(workCount);
     }
 }
