@@ -56,15 +56,16 @@ final class AeronConnection implements AutoCloseable
 
     /**
      * Longer than any step of the wall clock, with which Aeron measures it. An embedded driver is suspended together
-     * with this client, and ends with it.
+     * with this client, and ends with it. {@link DriverHeartbeat} watches that of another process.
      */
-    private static final long OUR_DRIVER_TIMEOUT_MS = TimeUnit.DAYS.toMillis(200 * 365);
+    private static final long NO_DRIVER_TIMEOUT_MS = TimeUnit.DAYS.toMillis(200 * 365);
 
     private final ReentrantLock clientLock = new ReentrantLock();
     private final String directory;
     private final long driverStartMs;
     private final Object cncFileKey;
     private final Aeron aeron;
+    private final DriverHeartbeat heartbeat;
     private final AgentRunner runner;
     private final Thread thread;
     private final boolean isPreTouched;
@@ -94,13 +95,14 @@ final class AeronConnection implements AutoCloseable
         this.isPreTouched = isPreTouched;
         driverStartMs = DriverDirectories.startTimestampMs(directory);
         cncFileKey = DriverDirectories.cncFileKey(directory);
-        final Aeron.Context context = new Aeron.Context().useConductorAgentInvoker(true);
+        final Aeron.Context context =
+            new Aeron.Context().useConductorAgentInvoker(true).driverTimeoutMs(NO_DRIVER_TIMEOUT_MS);
         if (isDriverOurs)
         {
-            context.driverTimeoutMs(OUR_DRIVER_TIMEOUT_MS).nanoClock(new StepLimitClock(SystemNanoClock.INSTANCE));
+            context.nanoClock(new StepLimitClock(SystemNanoClock.INSTANCE));
         }
 
-        aeron = Aeron.connect(context
+        aeron = DriverHeartbeat.connect(context
             .aeronDirectoryName(directory)
             .clientLock(clientLock)
             .clientName("perigee")
@@ -110,11 +112,13 @@ final class AeronConnection implements AutoCloseable
             .subscriberErrorHandler(errorHandler)
             .errorHandler((throwable) -> onError(throwable, errorHandler, lostHandler))
             .closeHandler(() -> onLost(lostHandler)));
+        heartbeat = DriverHeartbeat.of(aeron);
         runner = new AgentRunner(
             new RestingIdleStrategy(0, IDLE_SLEEP_NS, IDLE_SLEEP_NS, IDLES_BEFORE_REST, REST_NS),
             (throwable) -> onError(throwable, errorHandler, lostHandler),
             null,
-            new Conductor(isDriverOurs ? () -> checkDirectory(errorHandler, lostHandler) : () -> {}));
+            new Conductor(isDriverOurs ?
+                () -> checkDirectory(errorHandler, lostHandler) : () -> checkHeartbeat(errorHandler, lostHandler)));
         thread = AgentRunner.startOnThread(runner);
     }
 
@@ -376,6 +380,21 @@ final class AeronConnection implements AutoCloseable
         }
     }
 
+    private void checkHeartbeat(final ErrorHandler errorHandler, final Runnable lostHandler)
+    {
+        if (!isClosing && !aeron.isClosed() && heartbeat.hasEnded(CHECK_NS))
+        {
+            if (!isLost)
+            {
+                onError(new DriverTimeoutException("no heartbeat in " + directory), errorHandler, lostHandler);
+            }
+            if (!users.isAnyInBuffer())
+            {
+                aeron.close();
+            }
+        }
+    }
+
     private synchronized void onLost(final Runnable lostHandler)
     {
         if (!isClosing && !isLost)
@@ -389,13 +408,13 @@ final class AeronConnection implements AutoCloseable
     private final class Conductor implements Agent
     {
         private final ByteBuffer zeros = ByteBuffer.allocateDirect(LogBufferPreallocator.CHUNK_LENGTH);
-        private final Runnable directoryCheck;
+        private final Runnable driverCheck;
         private long lastCheckNs = System.nanoTime();
         private LogBufferPreallocator allocation;
 
-        Conductor(final Runnable directoryCheck)
+        Conductor(final Runnable driverCheck)
         {
-            this.directoryCheck = directoryCheck;
+            this.driverCheck = driverCheck;
         }
 
         @Override
@@ -405,7 +424,7 @@ final class AeronConnection implements AutoCloseable
             if (nowNs - lastCheckNs > CHECK_NS)
             {
                 lastCheckNs = nowNs;
-                directoryCheck.run();
+                driverCheck.run();
                 if (users.hasBlockedHandler())
                 {
                     giveUp("a handler was blocked beyond the end of its stream");
