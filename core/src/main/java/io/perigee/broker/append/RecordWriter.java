@@ -87,7 +87,7 @@ public final class RecordWriter
     /** Records of another leader were copied, up to a store time. */
     public void continueAfter(final long storeTimestampMs)
     {
-        lastStoreTimestampMs = storeTimestampMs;
+        lastStoreTimestampMs = Math.max(lastStoreTimestampMs, storeTimestampMs);
     }
 
     /** The last reading of the clock. Unlike the store time, it does not stand still after a step back. */
