@@ -59,7 +59,6 @@ final class HttpConnections implements AutoCloseable
         return (InetSocketAddress)listener.getLocalSocketAddress();
     }
 
-    /** No thread is interrupted: that would close the file of the log that a scrape reads. */
     @Override
     public synchronized void close()
     {

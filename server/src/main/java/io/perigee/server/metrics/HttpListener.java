@@ -54,13 +54,8 @@ public final class HttpListener
     {
         final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");
         return new CommandException(isInUse ? ErrorCode.ADDRESS_IN_USE : ErrorCode.CONFIGURATION_INVALID,
-            failure + " " + text(address.getHostString(), address.getPort()) + ": " + ex.getMessage(), hint, ex);
-    }
-
-    /** HOST:PORT as in a URL. */
-    public static String text(final String host, final int port)
-    {
-        return HostPort.text(host, port);
+            failure + " " + HostPort.text(address.getHostString(), address.getPort()) + ": " + ex.getMessage(),
+            hint, ex);
     }
 
     /** The host that a request is addressed to, in lower case; empty if it names none. */

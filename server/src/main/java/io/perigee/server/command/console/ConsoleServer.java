@@ -8,6 +8,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
+import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
@@ -94,7 +95,7 @@ public final class ConsoleServer implements AutoCloseable
         final String host =
             address.getAddress().isAnyLocalAddress() ? ConsoleOptions.LOOPBACK : address.getHostString();
 
-        return "http://" + HttpListener.text(host, address.getPort()) + "/" +
+        return "http://" + HostPort.text(host, address.getPort()) + "/" +
             (null == access.token() ? "" : "#token=" + access.token());
     }
 
