@@ -15,7 +15,8 @@ import java.util.concurrent.locks.LockSupport;
  * in the last commit at a silent broker: then a watchdog starts another thread for the other agents.
  * <p>
  * While many agents are all idle, the process is quiet: this thread and the media driver doze, which delays the next
- * message by some milliseconds. The threads start with the first agent and end with the last one.
+ * message by some milliseconds, and the agents rest for longer. The threads start with the first agent and end with the
+ * last one.
  */
 final class IoThreads
 {
@@ -89,6 +90,7 @@ final class IoThreads
             }
             isEnded = true;
             current = null;
+            isQuiet = false;
             ending = List.copyOf(started);
         }
         ending.forEach(LockSupport::unpark);

@@ -1,5 +1,6 @@
 package io.perigee.client.common;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import org.agrona.concurrent.Agent;
 
@@ -14,18 +15,21 @@ import java.util.function.BooleanSupplier;
  */
 public final class SharedAgent implements Agent
 {
-    /** Longest time between two cycles. */
+    /** Longest time between two cycles, unless the process is quiet. */
     static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** Time after work in which the agent has every cycle of its thread: replies of NameServers wake no agent. */
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_QUIET_REST_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int RESTS_PER_SESSION_TIMEOUT = 25;
     private static final long LOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReentrantLock cycle = new ReentrantLock();
     private final Agent agent;
     private final BooleanSupplier isExpecting;
     private final SharedTransport.Lease transport;
+    private final long quietRestNs;
     private volatile IoThreads threads;
     private volatile PacedIdleStrategy idleStrategy;
     private volatile boolean isWoken = true;
@@ -49,6 +53,8 @@ public final class SharedAgent implements Agent
         this.agent = agent;
         this.isExpecting = isExpecting;
         this.transport = client.context().transport() instanceof SharedTransport.Lease lease ? lease : null;
+        this.quietRestNs = Math.max(REST_NS, Math.min(
+            MAX_QUIET_REST_NS, client.context().get(ClientContext.SESSION_TIMEOUT) / RESTS_PER_SESSION_TIMEOUT));
     }
 
     /** Start the cycles, unless the agent runs or is closed. */
@@ -202,7 +208,8 @@ public final class SharedAgent implements Agent
         final boolean isAlert =
             nowNs - alertEndNs < 0 || null == transport || transport.needsPolling() || isExpecting();
         // All agents rest until the same time, so that their keep-alives wake the media drivers together.
-        dueNs = isAlert ? nowNs : nowNs + REST_NS - Math.floorMod(nowNs, REST_NS);
+        final long restNs = IoThreads.isQuiet() ? quietRestNs : REST_NS;
+        dueNs = isAlert ? nowNs : nowNs + restNs - Math.floorMod(nowNs, restNs);
     }
 
     private void end(final Runnable release)
