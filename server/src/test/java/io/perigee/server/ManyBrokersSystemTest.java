@@ -228,7 +228,7 @@ class ManyBrokersSystemTest
     private static long producerThreads()
     {
         return Thread.getAllStackTraces().keySet().stream()
-            .filter((thread) -> "perigee-producer".equals(thread.getName())).count();
+            .filter((thread) -> "perigee-io".equals(thread.getName())).count();
     }
 
     private static long sessions(final PerigeeServer broker)

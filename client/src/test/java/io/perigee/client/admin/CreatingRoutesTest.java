@@ -46,7 +46,7 @@ class CreatingRoutesTest implements TopicRoutes.Listener
     @Test
     void shouldReportAPartialRouteUntilItHasAllCreators()
     {
-        routes.add("orders");
+        routes.add("fresh");
         assertEquals(List.of(), pass(200));
 
         fixture.datagrams.topicStatus(ErrorCode.OK);
@@ -59,7 +59,7 @@ class CreatingRoutesTest implements TopicRoutes.Listener
     @Test
     void shouldReportAMissingTopicWhenItsRouteDoesNotCome()
     {
-        routes.add("orders");
+        routes.add("fresh");
 
         assertEquals(List.of("TOPIC_NOT_FOUND 0"), pass(5000));
         assertEquals(List.of("b0", "b1"), opened);
