@@ -37,6 +37,14 @@ public interface PublishedTopic
     ErrorCode fault();
 
     /**
+     * Details of the publisher's last error, such as a limit of the broker; empty if there are none.
+     */
+    default String explanation()
+    {
+        return "";
+    }
+
+    /**
      * Look the topic up again, because it has changed. Until the answer, offers to further queues are
      * {@link Publisher#NOT_CONNECTED}.
      */

@@ -66,6 +66,14 @@ public interface TopicRoutes extends AutoCloseable
     }
 
     /**
+     * Why a broker has refused to create a missing topic, for error texts; empty if none has.
+     */
+    default String explanation(final String topic)
+    {
+        return "";
+    }
+
+    /**
      * Ask, and report answers to the listener. Never waits.
      *
      * @return how much was done; 0 if nothing.

@@ -4,6 +4,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicRoutes;
 import io.perigee.client.session.RouteQueries;
 import io.perigee.protocol.ErrorCode;
@@ -82,6 +83,13 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     }
 
     @Override
+    public String explanation(final String topic)
+    {
+        final Creation creation = creations.get(topic);
+        return null == creation ? "" : creation.refusal;
+    }
+
+    @Override
     public int poll()
     {
         final int workCount = routes.poll();
@@ -157,6 +165,7 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
         /** Names of the brokers that have created the topic. */
         private final Set<String> creators = new HashSet<>();
         private final String topic;
+        private String refusal = "";
         private boolean isAnswered;
         private long answeredNs;
 
@@ -175,6 +184,24 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
 
     private record Request(Creation creation, String brokerName, AdminRequest result)
     {
+        private void report()
+        {
+            if (ErrorCode.OK == result.status())
+            {
+                creation.creators.add(brokerName);
+            }
+            else if (ErrorCode.LIMIT_REACHED == result.status() && result instanceof final PendingRequest request)
+            {
+                try
+                {
+                    PendingRequest.check(request, creation.topic);
+                }
+                catch (final PerigeeException ex)
+                {
+                    creation.refusal = "Broker " + brokerName + " has not created it: " + ex.getMessage();
+                }
+            }
+        }
     }
 
     /** Creates the topics that were waiting at its start, with one admin for each broker. */
@@ -232,8 +259,7 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
 
         private void finish(final long nowNs)
         {
-            requests.stream().filter((request) -> request.result.isDone() && ErrorCode.OK == request.result.status())
-                .forEach((request) -> request.creation.creators.add(request.brokerName));
+            requests.stream().filter((request) -> request.result.isDone()).forEach(Request::report);
             for (final Creation creation : topics)
             {
                 creation.isAnswered = true;

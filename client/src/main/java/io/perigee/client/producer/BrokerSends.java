@@ -212,9 +212,13 @@ final class BrokerSends implements AckHandler
             inFlight.put(result, send);
             send.onOffered(agent.nowNs(), publisher.lastBornTimestampMs());
         }
+        else if (Publisher.MESSAGE_TOO_LARGE == result)
+        {
+            send.completeExceptionally(SendFailure.tooLarge(send, publisher));
+        }
         else
         {
-            agent.onRefused(send, Publisher.MESSAGE_TOO_LARGE == result ? ErrorCode.MESSAGE_TOO_LARGE :
+            agent.onRefused(send,
                 Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.TOPIC_NOT_FOUND);
         }
     }

@@ -121,7 +121,7 @@ final class HeldSends implements ProducerCommand
     {
         if (!suffices(known, send) && (known.isHopeless() || send.isExpired(nowNs)))
         {
-            send.completeExceptionally(SendFailure.noRoute(route.topic(), known.fault()));
+            send.completeExceptionally(SendFailure.noRoute(route, known.fault()));
         }
         else if (send.isExpired(nowNs))
         {

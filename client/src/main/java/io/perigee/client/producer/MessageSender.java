@@ -209,7 +209,7 @@ final class MessageSender implements AutoCloseable
         final KnownQueues known = route.await(destination, timeoutNs, endsWithFault);
         if (!known.sufficeFor(destination))
         {
-            throw SendFailure.noRoute(route.topic(), known.fault());
+            throw SendFailure.noRoute(route, known.fault());
         }
         return known;
     }

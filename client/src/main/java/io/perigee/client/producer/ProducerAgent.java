@@ -170,7 +170,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
         else
         {
-            route.onNoRoute(code);
+            route.onNoRoute(code, ErrorCode.NAMESERVER_UNREACHABLE == code ?
+                "Asked " + topicRoutes.nameServers() : topicRoutes.explanation(topic));
         }
         onAnswered(route);
     }

@@ -1,5 +1,6 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.Publisher;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
@@ -56,7 +57,7 @@ final class SendFailure
     {
         if (ErrorCode.TOPIC_NOT_FOUND == code)
         {
-            return noRoute(topic, code);
+            return noRoute(topic, code, "");
         }
         final int responseCode = ResponseCode.forError(code);
         if (ErrorCode.MESSAGE_TOO_LARGE == code)
@@ -66,17 +67,28 @@ final class SendFailure
         return new MQBrokerException(responseCode, describe(code), brokerName.isEmpty() ? null : brokerName);
     }
 
+    /** The message exceeds a limit that the broker has announced. */
+    static MQClientException tooLarge(final SendOperation send, final Publisher publisher)
+    {
+        return new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has " + send.message().lengthBytes() +
+            " bytes; broker " + send.target().broker().name() + " takes a body or batch of " +
+            publisher.maxMessageLengthBytes() + ", and keys and properties of " + publisher.maxAttributesLengthBytes() +
+            " bytes: " + describe(ErrorCode.MESSAGE_TOO_LARGE));
+    }
+
     /** The transport did not take the message in time. */
     static Exception notSent(final SendOperation send, final ErrorCode connectionFault, final long nowNs)
     {
         final String topic = send.route().topic();
         if (ErrorCode.NAMESERVER_UNREACHABLE == connectionFault)
         {
-            return noRoute(topic, connectionFault);
+            return noRoute(topic, connectionFault, "");
         }
         final String broker = null == send.target() ? "the broker of " + topic : send.target().broker().name();
+        final String details =
+            ErrorCode.OK == connectionFault || null == send.target() ? "" : send.target().topic().explanation();
         return new MQClientException(stillFailed(send, broker, nowNs) +
-            (ErrorCode.OK == connectionFault ? "" : ", " + describe(connectionFault)),
+            (ErrorCode.OK == connectionFault ? "" : ", " + describe(connectionFault)) + suffix(details),
             new RemotingConnectException(broker)).setResponseCode(ClientErrorCode.CONNECT_BROKER_EXCEPTION);
     }
 
@@ -104,17 +116,28 @@ final class SendFailure
     /**
      * No queues of the topic are known.
      */
-    static MQClientException noRoute(final String topic, final ErrorCode reason)
+    static MQClientException noRoute(final TopicRoute route, final ErrorCode reason)
+    {
+        return noRoute(route.topic(), reason, route.explanation());
+    }
+
+    private static MQClientException noRoute(final String topic, final ErrorCode reason, final String details)
     {
         final int responseCode = isNameServerFault(reason) ?
             ClientErrorCode.NO_NAME_SERVER_EXCEPTION : ClientErrorCode.NOT_FOUND_TOPIC_EXCEPTION;
         return new MQClientException("No route info of this topic: " + topic +
-            (ErrorCode.OK == reason ? "" : ", " + describe(reason)), null).setResponseCode(responseCode);
+            (ErrorCode.OK == reason ? "" : ", " + describe(reason)) + suffix(details), null)
+            .setResponseCode(responseCode);
     }
 
     static String describe(final ErrorCode code)
     {
         return code.sentence() + ". " + code.hint() + " (" + code.label() + ")";
+    }
+
+    private static String suffix(final String details)
+    {
+        return details.isEmpty() ? "" : ". " + details;
     }
 
     private static String stillFailed(final SendOperation send, final String broker, final long nowNs)

@@ -25,6 +25,7 @@ final class TopicRoute implements ProducerCommand
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
     private final List<HeldSends> held = new ArrayList<>();
     private List<BrokerTopic> targets = List.of();
+    private volatile String explanation = "";
     private volatile KnownQueues known = KnownQueues.NONE;
 
     TopicRoute(final String topic)
@@ -59,6 +60,12 @@ final class TopicRoute implements ProducerCommand
     KnownQueues known()
     {
         return known;
+    }
+
+    /** Details of the last fault; empty for none. */
+    String explanation()
+    {
+        return explanation;
     }
 
     /** The sends that wait for these queues, of each producer that has some. */
@@ -168,6 +175,7 @@ final class TopicRoute implements ProducerCommand
             return;
         }
 
+        explanation = "";
         final List<BrokerTopic> newTargets = new ArrayList<>();
         for (final BrokerInfo info : found)
         {
@@ -180,8 +188,9 @@ final class TopicRoute implements ProducerCommand
     }
 
     /** There is no new route. The last one stays, unless its brokers confirm that the topic is deleted. */
-    void onNoRoute(final ErrorCode code)
+    void onNoRoute(final ErrorCode code, final String details)
     {
+        explanation = details;
         if (ErrorCode.TOPIC_NOT_FOUND == code && targets.stream().allMatch(BrokerTopic::isMissing))
         {
             replace(List.of(), false, code);

@@ -78,7 +78,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         this.context = context;
         this.connection = new Connection(context, topicName, brokerName, Connection.MASTER, this);
         this.session = connection.session();
-        this.topics = new TopicLookups(session, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
+        this.topics = new TopicLookups(connection, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
         this.copies = isIdempotent ? new SendCopies() : null;
         this.maxWindow = isIdempotent ?
             Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_UNANSWERED) : context.get(MAX_IN_FLIGHT);

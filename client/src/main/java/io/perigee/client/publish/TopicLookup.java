@@ -60,6 +60,12 @@ final class TopicLookup implements PublishedTopic
     }
 
     @Override
+    public String explanation()
+    {
+        return owner.explanation();
+    }
+
+    @Override
     public void refresh()
     {
         isOutdated = true;

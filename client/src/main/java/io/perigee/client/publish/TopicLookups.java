@@ -1,6 +1,6 @@
 package io.perigee.client.publish;
 
-import io.perigee.client.session.BrokerSession;
+import io.perigee.client.session.Connection;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.TopicReplyDecoder;
@@ -29,6 +29,7 @@ final class TopicLookups
     /** The oldest request first. */
     private final ArrayDeque<TopicLookup> failed = new ArrayDeque<>();
     private final Long2ObjectHashMap<TopicLookup> requested = new Long2ObjectHashMap<>();
+    private final Connection connection;
     private final RequestProxy requests;
     private final long intervalNs;
     private long nextLookupNs;
@@ -39,9 +40,10 @@ final class TopicLookups
     /**
      * @param intervalNs after which a topic is looked up again.
      */
-    TopicLookups(final BrokerSession session, final long intervalNs, final long nowNs)
+    TopicLookups(final Connection connection, final long intervalNs, final long nowNs)
     {
-        this.requests = new RequestProxy(session);
+        this.connection = connection;
+        this.requests = new RequestProxy(connection.session());
         this.intervalNs = intervalNs;
         this.nextLookupNs = nowNs + intervalNs;
     }
@@ -59,6 +61,11 @@ final class TopicLookups
         }
 
         return topic;
+    }
+
+    String explanation()
+    {
+        return connection.explanation();
     }
 
     /** Look all topics up again. */

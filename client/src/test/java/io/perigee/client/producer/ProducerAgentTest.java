@@ -160,6 +160,7 @@ class ProducerAgentTest
         final MQClientException ex = assertInstanceOf(MQClientException.class, failure(send));
         assertEquals(ResponseCode.MESSAGE_ILLEGAL, ex.getResponseCode());
         assertTrue(ex.getErrorMessage().contains("4 MiB"));
+        assertTrue(ex.getErrorMessage().contains("has " + send.message().lengthBytes() + " bytes; broker b0 takes"));
     }
 
     @Test
