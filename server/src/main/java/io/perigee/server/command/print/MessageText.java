@@ -17,6 +17,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Renders the fields of messages, which may contain any bytes.
@@ -30,6 +32,8 @@ public final class MessageText
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int DELETE = 0x7F;
     private static final int LAST_CONTROL = 0x9F;
+
+    private static final AtomicBoolean IS_WARNED = new AtomicBoolean();
 
     private MessageText()
     {
@@ -96,18 +100,37 @@ public final class MessageText
 
     static byte[] bodyBytes(final RecordView message)
     {
-        return bodyBytes(message, BodyCompression.MAX_LENGTH);
+        return bodyBytes(message, BodyCompression.MAX_LENGTH, MessageText::warnOnce);
     }
 
     /** The body as it was sent. One that cannot be decompressed within a length is returned as it is stored. */
     public static byte[] bodyBytes(final RecordView message, final int maxRestoredLength)
+    {
+        return bodyBytes(message, maxRestoredLength, (mark) -> {});
+    }
+
+    private static byte[] bodyBytes(
+        final RecordView message, final int maxRestoredLength, final Consumer<String> onUnrestored)
     {
         final byte[] stored = copy(message.buffer(), message.bodyOffset(), message.bodyLength());
         final String compression =
             0 == message.propertiesLength() ? null : properties(message).get(MessageConst.PROPERTY_COMPRESSED);
         final byte[] restored =
             null == compression ? null : BodyCompression.restore(stored, compression, maxRestoredLength);
+        if (null != compression && null == restored)
+        {
+            onUnrestored.accept(compression);
+        }
         return null == restored ? stored : restored;
+    }
+
+    private static void warnOnce(final String mark)
+    {
+        if (!IS_WARNED.getAndSet(true))
+        {
+            System.err.println("warning: a body cannot be decompressed, and is shown as it is stored. " +
+                BodyCompression.explainFailure(mark));
+        }
     }
 
     static Map<String, String> properties(final RecordView message)
