@@ -6,6 +6,7 @@ import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.IdentityReplyDecoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.RouteQueryDecoder;
 import io.perigee.protocol.RouteScope;
@@ -63,6 +64,8 @@ public final class NameServer implements Agent
     private final RandomGenerator random;
     private final long brokerTimeoutNs;
     private final long scanIntervalNs;
+    private final long brokerLimit;
+    private final long topicLimit;
     private long nextScanNs;
     private long nextRefusalWarningNs;
     private long nextReplacementWarningNs;
@@ -86,6 +89,8 @@ public final class NameServer implements Agent
         random = context.random();
         brokerTimeoutNs = context.get(BROKER_TIMEOUT);
         scanIntervalNs = context.get(SCAN_INTERVAL);
+        brokerLimit = Limit.REGISTERED_BROKERS.field(context.get(MAX_BROKERS));
+        topicLimit = Limit.REGISTERED_TOPICS.field(context.get(MAX_TOPICS));
         final long startNs = nanoClock.nanoTime();
         table = new BrokerTable(context.get(MAX_BROKERS), context.get(MAX_TOPICS), startNs);
         completeness = new Completeness(table, startNs, brokerTimeoutNs);
@@ -201,7 +206,7 @@ public final class NameServer implements Agent
         final BrokerEntry entry = table.findOrAdd(brokerName, brokerRegister.brokerId());
         if (null == entry)
         {
-            send(sender, reply.unregistered(correlationId, ErrorCode.LIMIT_REACHED));
+            send(sender, reply.registered(correlationId, ErrorCode.LIMIT_REACHED, brokerLimit, 0, 0, 0));
             return;
         }
 
@@ -214,7 +219,8 @@ public final class NameServer implements Agent
         topics = brokerRegister.topics();
         final ErrorCode status = register(entry, sender, address, topics);
         counters.onTableChanged(table.brokerCount(), table.topicCount());
-        send(sender, reply.registered(correlationId, status, entry.topicCount(),
+        final long reachedLimit = ErrorCode.LIMIT_REACHED == status ? topicLimit : Limit.NONE;
+        send(sender, reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
             completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs)));
         if (!entry.hasAnswered())
         {

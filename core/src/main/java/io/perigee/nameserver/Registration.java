@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.IdentityQueryDecoder;
 import io.perigee.protocol.IdentityReplyEncoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.RegisterReplyDecoder;
@@ -344,8 +345,9 @@ final class Registration implements AutoCloseable
         else if (status != lastRefusal)
         {
             lastRefusal = status;
+            final String limit = Limit.describe(reply.reachedLimit());
             errorHandler.onError(new IllegalStateException(
-                sentence(status, "rejects the broker: " + status.sentence())));
+                sentence(status, "rejects the broker: " + (limit.isEmpty() ? status.sentence() : limit))));
         }
     }
 

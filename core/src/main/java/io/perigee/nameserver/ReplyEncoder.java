@@ -5,6 +5,7 @@ import io.perigee.protocol.BrokerUnregisterDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyEncoder;
 import io.perigee.protocol.IdentityQueryEncoder;
+import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.protocol.RegisterReplyEncoder;
@@ -116,12 +117,13 @@ final class ReplyEncoder
     /** The reply to a broker that is not in the table. */
     int unregistered(final long correlationId, final ErrorCode status)
     {
-        return registered(correlationId, status, 0, 0, 0);
+        return registered(correlationId, status, Limit.NONE, 0, 0, 0);
     }
 
     int registered(
         final long correlationId,
         final ErrorCode status,
+        final long reachedLimit,
         final int topicsHeld,
         final int tableSize,
         final int beatIntervalMs)
@@ -129,6 +131,7 @@ final class ReplyEncoder
         registerReply.wrapAndApplyHeader(buffer, 0, header)
             .correlationId(correlationId)
             .status(status.status())
+            .reachedLimit(reachedLimit)
             .topicsHeld(topicsHeld)
             .brokerCount(tableSize)
             .beatIntervalMs(beatIntervalMs);

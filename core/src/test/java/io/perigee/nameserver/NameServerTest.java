@@ -417,6 +417,8 @@ class NameServerTest extends NameServerFixture
 
         assertEquals(0, first.registeredCount());
         assertEquals(0, second.registeredCount());
+        assertTrue(errors.get(0).getMessage().contains("it allows 2 topics"), errors::toString);
+        assertTrue(errors.get(1).getMessage().contains("1 brokers (perigee.nameserver.max.brokers)"), errors::toString);
         assertEquals(ErrorCode.OK, ask("two"));
         assertEquals(ErrorCode.TOPIC_NOT_FOUND, ask("three"));
         assertEquals(2, counters.topics());
