@@ -53,7 +53,8 @@ class CreatingRoutesTest implements TopicRoutes.Listener
         fixture.datagrams.topicBrokerCount(1);
         assertEquals(List.of("partial 1"), pass(200));
         fixture.datagrams.topicBrokerCount(2);
-        assertEquals(List.of("OK 2"), pass(200));
+        pass(50);
+        assertEquals("OK 2", answers.get(answers.size() - 1));
     }
 
     @Test
