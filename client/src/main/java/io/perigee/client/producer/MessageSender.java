@@ -101,9 +101,8 @@ final class MessageSender implements AutoCloseable
             final KnownQueues known = await(route, Destination.ALL, deadlineNs - clock.nanoTime(), endsWithFault);
             if (route.startWarmUp())
             {
-                final WarmUp warmUp = new WarmUp(route);
-                instance.submit(warmUp);
-                warmUp.await(deadlineNs - clock.nanoTime());
+                instance.submit(new WarmUp(route));
+                route.awaitWarmUp(deadlineNs - clock.nanoTime());
             }
             return KnownQueues.copy(known.list());
         }

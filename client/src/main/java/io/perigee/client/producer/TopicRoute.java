@@ -25,6 +25,8 @@ final class TopicRoute implements ProducerCommand
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
     private final List<HeldSends> held = new ArrayList<>();
     private List<BrokerTopic> targets = List.of();
+    /** Guarded by the lock. */
+    private boolean isWarm;
     private volatile String explanation = "";
     private volatile KnownQueues known = KnownQueues.NONE;
 
@@ -146,6 +148,38 @@ final class TopicRoute implements ProducerCommand
     boolean startWarmUp()
     {
         return isCold.getAndSet(false);
+    }
+
+    /** Called by any thread. */
+    void endWarmUp()
+    {
+        lock.lock();
+        try
+        {
+            isWarm = true;
+            changed.signalAll();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    void awaitWarmUp(final long timeoutNs) throws InterruptedException
+    {
+        long remainingNs = timeoutNs;
+        lock.lockInterruptibly();
+        try
+        {
+            while (!isWarm && remainingNs > 0)
+            {
+                remainingNs = changed.awaitNanos(remainingNs);
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     /** Whether another broker would get a message soon. */

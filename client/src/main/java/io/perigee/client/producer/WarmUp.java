@@ -1,6 +1,5 @@
 package io.perigee.client.producer;
 
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,7 +11,6 @@ final class WarmUp implements ProducerCommand
     /** From the first attempt to connect to a broker. */
     static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final CountDownLatch done = new CountDownLatch(1);
     private final TopicRoute route;
     private long startNs;
 
@@ -31,7 +29,7 @@ final class WarmUp implements ProducerCommand
     @Override
     public void abandon(final long nowNs)
     {
-        done.countDown();
+        route.endWarmUp();
     }
 
     /** Returns true when it is over. Called by the I/O thread. */
@@ -41,12 +39,7 @@ final class WarmUp implements ProducerCommand
         {
             return false;
         }
-        done.countDown();
+        route.endWarmUp();
         return true;
-    }
-
-    void await(final long timeoutNs) throws InterruptedException
-    {
-        done.await(Math.min(timeoutNs, LIMIT_NS), TimeUnit.NANOSECONDS);
     }
 }
