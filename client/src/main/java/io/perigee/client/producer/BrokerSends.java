@@ -27,8 +27,6 @@ final class BrokerSends implements AckHandler
     private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
     private final Long2ObjectHashMap<SendOperation> inFlight = new Long2ObjectHashMap<>();
     private final long openedNs;
-    /** Routes that contain the broker. */
-    private int topicCount;
     private long avoidedUntilNs;
     private boolean isAnswerDue;
     /** When the last answer came; the first send after it if none was due. */
@@ -129,19 +127,7 @@ final class BrokerSends implements AckHandler
 
     BrokerTopic addTopic(final String topic)
     {
-        topicCount++;
         return new BrokerTopic(this, publisher.addTopic(topic));
-    }
-
-    void onTopicRemoved()
-    {
-        topicCount--;
-    }
-
-    /** Whether the broker is in no route any more, and its last send has ended. */
-    boolean isUnused()
-    {
-        return 0 == topicCount && !isExpecting();
     }
 
     /** Offer a send to the transport when its turn comes. */

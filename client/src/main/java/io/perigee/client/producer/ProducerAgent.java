@@ -327,16 +327,9 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         {
             List.copyOf(held).forEach((sends) -> sends.onTick(this));
         }
-        for (int i = brokers.size() - 1; i >= 0; i--)
+        for (int i = 0; i < brokers.size(); i++)
         {
-            final BrokerSends broker = brokers.get(i);
-            broker.onTick(nowNs);
-            if (broker.isUnused())
-            {
-                brokers.remove(i);
-                brokersByName.remove(broker.name());
-                broker.close(nowNs);
-            }
+            brokers.get(i).onTick(nowNs);
         }
     }
 }

@@ -5,7 +5,9 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -23,6 +25,8 @@ final class TopicRoute implements ProducerCommand
     private final String topic;
     /** The target of each known queue. */
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
+    /** Also of brokers that have left: if one returns, later sends must wait behind those that it still has. */
+    private final Map<String, BrokerTopic> everTargeted = new HashMap<>();
     private final List<HeldSends> held = new ArrayList<>();
     private List<BrokerTopic> targets = List.of();
     /** Guarded by the lock. */
@@ -213,8 +217,8 @@ final class TopicRoute implements ProducerCommand
         final List<BrokerTopic> newTargets = new ArrayList<>();
         for (final BrokerInfo info : found)
         {
-            final BrokerTopic old = target(info.name());
-            final BrokerTopic target = null == old ? brokers.apply(info.name()).addTopic(topic) : old;
+            final BrokerTopic target =
+                everTargeted.computeIfAbsent(info.name(), (name) -> brokers.apply(name).addTopic(topic));
             target.onRoute(info);
             newTargets.add(target);
         }
@@ -273,7 +277,6 @@ final class TopicRoute implements ProducerCommand
 
     private void replace(final List<BrokerTopic> newTargets, final boolean isComplete, final ErrorCode fault)
     {
-        targets.stream().filter((old) -> !newTargets.contains(old)).forEach((old) -> old.broker().onTopicRemoved());
         targets = newTargets;
         final boolean isAnyWritable = targets.stream().anyMatch((target) -> target.queueCount(true) > 0);
         final List<MessageQueue> queues = new ArrayList<>();

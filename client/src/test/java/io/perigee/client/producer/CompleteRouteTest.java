@@ -100,15 +100,33 @@ class CompleteRouteTest
     }
 
     @Test
-    void shouldRemoveAndCloseABrokerThatIsGone()
+    void shouldRemoveABrokerThatIsGone()
     {
         pass(100);
         fixture.datagrams.brokerCount(2);
         pass(61_000);
 
         assertEquals(List.of("b0", "b1"), brokers());
-        assertTrue(publishers.get("b2").isClosed);
-        assertFalse(publishers.get("b1").isClosed);
+    }
+
+    @Test
+    void shouldKeepTheOrderAtABrokerThatLeavesAndReturns() throws Exception
+    {
+        pass(100);
+        final FakePublisher hung = publishers.get("b2");
+        hung.isTakingNothing = true;
+        send(key(8));
+        send(key(9));
+        pass(10);
+        agent.onRoute(TOPIC, List.of(publishers.get("b0").broker()), ErrorCode.OK);
+        pass(10);
+        agent.onRoute(TOPIC, publishers.values().stream().map(FakePublisher::broker).toList(), ErrorCode.OK);
+        send(key(10));
+        pass(10);
+        hung.isTakingNothing = false;
+        pass(10);
+
+        assertEquals(List.of(0, 1, 2), hung.taken.stream().map(FakePublisher.Taken::queueId).toList());
     }
 
     @Test
