@@ -202,6 +202,8 @@
           <configuration>
             <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
             <forkCount>${test.forks}</forkCount>
+            <!-- The same order everywhere, and one that starts the slowest classes early. -->
+            <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
               <!-- Each fork has 1,000 ports of its own. -->
               <free.ports.first>1${surefire.forkNumber}000</free.ports.first>
