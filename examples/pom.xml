@@ -33,5 +33,27 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- The simulator, for the tests of the classic API. -->
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-core</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-journal</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-transport-aeron</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -1,0 +1,213 @@
+package io.perigee.classic;
+
+import io.perigee.broker.simulation.TestCluster;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.consumer.DefaultLitePullConsumer;
+import io.perigee.client.consumer.DefaultMQPullConsumer;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.common.consumer.ConsumeFromWhere;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * The clients of one test, with a topic at all brokers and a producer. Clients wait longer than by default, because
+ * the machine may be busy.
+ */
+final class Application implements AutoCloseable
+{
+    static final int QUEUES_OF_A_BROKER = 4;
+    static final int TIMEOUT_MS = 20_000;
+
+    final TestCluster cluster;
+    final String topic;
+    final String group;
+    /** Those of the topic, in the order that selectors must see. */
+    final List<MessageQueue> queues;
+    /** Of the default listener of all consumers. */
+    final Inbox inbox = new Inbox();
+    final DefaultMQProducer producer;
+
+    private final Deque<Runnable> shutdowns = new ArrayDeque<>();
+    private int sentCount;
+
+    Application(final TestCluster cluster, final String name)
+    {
+        this.cluster = cluster;
+        topic = name + "-topic";
+        group = name + "-group";
+        queues = queues(topic, QUEUES_OF_A_BROKER);
+        producer = newProducer();
+    }
+
+    static void await(final String what, final Callable<Boolean> condition)
+    {
+        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        MQClientException lastFailure = null;
+        while (System.nanoTime() - deadlineNs < 0)
+        {
+            try
+            {
+                if (condition.call())
+                {
+                    return;
+                }
+            }
+            catch (final MQClientException ex)
+            {
+                lastFailure = ex;
+            }
+            catch (final Exception ex)
+            {
+                throw new AssertionError(what, ex);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        throw new AssertionError("not within " + TIMEOUT_MS + " ms: " + what, lastFailure);
+    }
+
+    /** Calls a shutdown on an interrupted thread, and checks that the thread is still interrupted. */
+    static void interrupted(final Runnable shutdown)
+    {
+        Thread.currentThread().interrupt();
+        try
+        {
+            shutdown.run();
+        }
+        finally
+        {
+            assertTrue(Thread.interrupted(), "the interrupt was swallowed");
+        }
+    }
+
+    void start() throws MQClientException
+    {
+        producer.start();
+        producer.createTopic("", topic, QUEUES_OF_A_BROKER, null);
+    }
+
+    List<MessageQueue> queues(final String ofTopic, final int countOfABroker)
+    {
+        return cluster.topology().brokerNames().stream().flatMap((broker) ->
+            IntStream.range(0, countOfABroker).mapToObj((id) -> new MessageQueue(ofTopic, broker, id))).toList();
+    }
+
+    MessageQueue firstQueue()
+    {
+        return queues.get(0);
+    }
+
+    /** At another broker than the first queue, if there are several. */
+    MessageQueue lastQueue()
+    {
+        return queues.get(queues.size() - 1);
+    }
+
+    /** Not started. It shares no routes with other producers. */
+    DefaultMQProducer newProducer()
+    {
+        final DefaultMQProducer added = connect(new DefaultMQProducer("producers"));
+        added.setInstanceName(group + "-" + shutdowns.size());
+        added.setSendMsgTimeout(TIMEOUT_MS);
+        shutdowns.push(added::shutdown);
+
+        return added;
+    }
+
+    /** Not started. It reads from the first offset into the inbox. */
+    DefaultMQPushConsumer newConsumer(final String expression) throws MQClientException
+    {
+        final DefaultMQPushConsumer added = connect(new DefaultMQPushConsumer(group));
+        added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        added.subscribe(topic, expression);
+        added.registerMessageListener(inbox);
+        shutdowns.push(added::shutdown);
+
+        return added;
+    }
+
+    /** Not started. It reads from the first offset. */
+    DefaultLitePullConsumer newLitePullConsumer()
+    {
+        final DefaultLitePullConsumer added = connect(new DefaultLitePullConsumer(group));
+        added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        shutdowns.push(added::shutdown);
+
+        return added;
+    }
+
+    /** Not started. */
+    DefaultMQPullConsumer newPullConsumer()
+    {
+        final DefaultMQPullConsumer added = connect(new DefaultMQPullConsumer(group));
+        shutdowns.push(added::shutdown);
+
+        return added;
+    }
+
+    /** With a body that no other message has. */
+    Message newMessage()
+    {
+        return new Message(topic, String.format("m%05d", sentCount++).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the body. */
+    String send(final Message message, final MessageQueue queue) throws Exception
+    {
+        assertEquals(queue, producer.send(message, queue).getMessageQueue());
+
+        return Inbox.text(message);
+    }
+
+    /** Returns the bodies, which are sorted. */
+    List<String> send(final MessageQueue queue, final int count) throws Exception
+    {
+        final List<String> bodies = new ArrayList<>();
+        while (bodies.size() < count)
+        {
+            bodies.add(send(newMessage(), queue));
+        }
+
+        return bodies;
+    }
+
+    /** Returns the bodies, which are sorted. */
+    List<String> sendToEachQueue(final int count) throws Exception
+    {
+        final List<String> bodies = new ArrayList<>();
+        for (final MessageQueue queue : queues)
+        {
+            bodies.addAll(send(queue, count));
+        }
+
+        return bodies;
+    }
+
+    @Override
+    public void close()
+    {
+        shutdowns.forEach(Runnable::run);
+    }
+
+    private <T extends MQAdminMethods> T connect(final T client)
+    {
+        cluster.connect(client);
+        client.setMqClientApiTimeout(TIMEOUT_MS);
+
+        return client;
+    }
+}

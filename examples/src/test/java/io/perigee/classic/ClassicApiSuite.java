@@ -1,0 +1,92 @@
+package io.perigee.classic;
+
+import io.perigee.broker.simulation.PacedCluster;
+import io.perigee.broker.simulation.TestCluster;
+import io.perigee.client.ClientContext;
+import io.perigee.client.consumer.DefaultMQPullConsumer;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.sim.Seeds;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+
+/**
+ * All behaviours against one cluster. Each test has topics and groups of its own.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(90)
+abstract class ClassicApiSuite
+    implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour
+{
+    private static final String PROBE = "probe";
+
+    /** It also keeps the media driver of the clients running between tests. */
+    private final DefaultMQPullConsumer probe = new DefaultMQPullConsumer(PROBE);
+    private TestCluster cluster;
+    private Application app;
+    private int testCount;
+    private boolean isBroken;
+
+    /** With the seed 1, or that of {@code -Dperigee.sim.seed}. */
+    static TestCluster simulate(final TestCluster.Topology topology)
+    {
+        return new PacedCluster(topology, Long.getLong(Seeds.SEED_PROP_NAME, 1));
+    }
+
+    abstract TestCluster launch(Path directory);
+
+    @Override
+    public Application app()
+    {
+        return app;
+    }
+
+    @BeforeAll
+    void startCluster(@TempDir final Path directory) throws MQClientException
+    {
+        System.setProperty(ClientContext.NAMESERVER_TIMEOUT.name(), Application.TIMEOUT_MS + "ms");
+        cluster = launch(directory);
+        cluster.connect(probe);
+        probe.start();
+    }
+
+    @BeforeEach
+    void startApplication() throws MQClientException
+    {
+        assumeFalse(isBroken, "the cluster has failed in an earlier test");
+        isBroken = true;
+        // The test before this one may have restarted the NameServers.
+        Application.await("all brokers are registered", () ->
+        {
+            probe.createTopic("", PROBE, 1, null);
+            return cluster.topology().brokerNames().size() == probe.fetchSubscribeMessageQueues(PROBE).size();
+        });
+        isBroken = false;
+        app = new Application(cluster, "test-" + ++testCount);
+        app.start();
+    }
+
+    @AfterEach
+    void stopApplication()
+    {
+        CloseHelper.close(app);
+        cluster.check();
+    }
+
+    @AfterAll
+    void stopCluster()
+    {
+        probe.shutdown();
+        System.clearProperty(ClientContext.NAMESERVER_TIMEOUT.name());
+        CloseHelper.close(cluster);
+    }
+}

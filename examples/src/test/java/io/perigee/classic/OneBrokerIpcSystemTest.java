@@ -1,0 +1,17 @@
+package io.perigee.classic;
+
+import io.perigee.broker.simulation.TestCluster;
+import io.perigee.transport.aeron.ChannelPreference;
+import org.junit.jupiter.api.Tag;
+
+import java.nio.file.Path;
+
+@Tag("system")
+class OneBrokerIpcSystemTest extends ClassicApiSuite
+{
+    @Override
+    TestCluster launch(final Path directory)
+    {
+        return new RealCluster(TestCluster.Topology.ONE_BROKER, ChannelPreference.IPC, directory);
+    }
+}

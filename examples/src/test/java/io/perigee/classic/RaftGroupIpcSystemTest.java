@@ -1,0 +1,18 @@
+package io.perigee.classic;
+
+import io.perigee.broker.simulation.TestCluster;
+import io.perigee.transport.aeron.ChannelPreference;
+import org.junit.jupiter.api.Tag;
+
+import java.nio.file.Path;
+
+@Tag("system")
+@Tag("long")
+class RaftGroupIpcSystemTest extends ClassicApiSuite
+{
+    @Override
+    TestCluster launch(final Path directory)
+    {
+        return new RealCluster(TestCluster.Topology.RAFT_GROUP, ChannelPreference.IPC, directory);
+    }
+}

@@ -1,0 +1,219 @@
+package io.perigee.classic;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.simulation.TestCluster;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.journal.JournalContext;
+import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.FreePorts;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
+
+import java.io.Writer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Servers with real Aeron and real files, in the test's process.
+ */
+final class RealCluster implements TestCluster
+{
+    private static final String HOST = "127.0.0.1";
+    private static final int PORTS_OF_A_BROKER = 2;
+
+    private final Topology topology;
+    private final ChannelPreference channel;
+    private final Path directory;
+    private final int firstPort;
+    private final List<Node> nodes = new ArrayList<>();
+    private NameServerProcess nameServer;
+
+    /** Returns when all brokers are ready. */
+    RealCluster(final Topology topology, final ChannelPreference channel, final Path directory)
+    {
+        this.topology = topology;
+        this.channel = channel;
+        this.directory = directory;
+        firstPort = FreePorts.find(HOST, 1 + PORTS_OF_A_BROKER * topology.processNames().size());
+        startNameServer();
+        IntStream.range(0, topology.processNames().size()).forEach((index) -> nodes.add(new Node(index)));
+        try
+        {
+            awaitReady();
+        }
+        catch (final AssertionError error)
+        {
+            close();
+            throw error;
+        }
+    }
+
+    @Override
+    public Topology topology()
+    {
+        return topology;
+    }
+
+    @Override
+    public void connect(final MQAdminMethods client)
+    {
+        client.setNamesrvAddr(nameServers());
+    }
+
+    @Override
+    public void restartNameServers()
+    {
+        nameServer.close();
+        startNameServer();
+    }
+
+    @Override
+    public void restartBroker()
+    {
+        awaitReady();
+        final int index = Topology.RAFT_GROUP == topology ?
+            Math.max(0, nodes.get(0).server.broker().leaderId() - 1) : topology.processNames().indexOf("b0");
+        nodes.get(index).close();
+        System.clearProperty(AeronClientContext.CHANNEL.name());
+        nodes.set(index, new Node(index));
+        awaitReady();
+    }
+
+    @Override
+    public void check()
+    {
+        for (final Node node : nodes)
+        {
+            if (node.end.isDone())
+            {
+                throw new AssertionError(
+                    "broker " + node.index + " has ended", node.end.handle((none, failure) -> failure).join());
+            }
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        System.clearProperty(AeronClientContext.CHANNEL.name());
+        nodes.forEach((node) -> node.isClosed = true);
+        nodes.forEach(Node::close);
+        nameServer.close();
+    }
+
+    private String nameServers()
+    {
+        return HOST + ":" + firstPort;
+    }
+
+    private void startNameServer()
+    {
+        nameServer = NameServerProcess.launch(
+            new PerigeeServerContext().set(PerigeeServerContext.PORT, firstPort), Writer.nullWriter());
+    }
+
+    /** Only then is the channel of clients set, because the links between members would take it, too. */
+    private void awaitReady()
+    {
+        Application.await("all brokers are ready", () ->
+        {
+            check();
+            return nodes.stream().allMatch(Node::isReady);
+        });
+        System.setProperty(AeronClientContext.CHANNEL.name(), AeronClientContext.CHANNEL.format(channel));
+    }
+
+    private int port(final int index)
+    {
+        return firstPort + 1 + PORTS_OF_A_BROKER * index;
+    }
+
+    private PerigeeServerContext context(final int index)
+    {
+        final PerigeeServerContext context = new PerigeeServerContext()
+            .set(JournalContext.DIRECTORY, directory.resolve("broker-" + index))
+            .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
+            .set(PerigeeServerContext.NAMESERVERS, nameServers())
+            .set(PerigeeServerContext.BROKER_PORT, port(index))
+            .set(BrokerContext.NAME, topology.processNames().get(index))
+            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
+            .set(BrokerContext.DELAY_LEVELS, DELAYS_NS);
+        if (Topology.RAFT_GROUP != topology)
+        {
+            return context.set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);
+        }
+
+        return context
+            .set(BrokerContext.MEMBER_ID, index + 1)
+            .set(BrokerContext.MEMBERS, IntStream.range(0, topology.processNames().size())
+                .mapToObj((member) -> (member + 1) + "=" + HOST + ":" + port(member)).collect(Collectors.joining(",")))
+            .set(BrokerContext.ELECTION_TIMEOUT, TimeUnit.SECONDS.toNanos(1));
+    }
+
+    /** Runs a broker as its command does: a new member starts once more, with the log of its leader. */
+    private final class Node
+    {
+        private final int index;
+        private final CompletableFuture<Void> end;
+        private volatile PerigeeServer server;
+        private volatile boolean isClosed;
+
+        private Node(final int index)
+        {
+            this.index = index;
+            end = CompletableFuture.runAsync(this::run, (task) -> new Thread(task, "broker-" + index).start());
+        }
+
+        private boolean isReady()
+        {
+            final PerigeeServer current = server;
+
+            return null != current && null == current.fault() && current.isReady() &&
+                (!current.isMember() || 0 != current.broker().leaderId());
+        }
+
+        private void close()
+        {
+            isClosed = true;
+            end.exceptionally((failure) -> null).join();
+        }
+
+        private void run()
+        {
+            while (!isClosed)
+            {
+                try (PerigeeServer launched = PerigeeServer.launch(context(index).cancellation(() -> isClosed)))
+                {
+                    server = launched;
+                    while (!isClosed)
+                    {
+                        if (null != launched.fault())
+                        {
+                            throw launched.fault();
+                        }
+                        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+                    }
+                }
+                catch (final CommandException ex)
+                {
+                    if (ErrorCode.ROLE_CHANGED != ex.code())
+                    {
+                        throw ex;
+                    }
+                }
+            }
+        }
+    }
+}
