@@ -48,7 +48,7 @@ public record FileBudget(long limit)
     }
 
     /**
-     * Lower the default number of sessions to what the limit allows. A number that the operator has chosen stays.
+     * Lower the default number of sessions to what the limit allows. Any other number stays.
      *
      * @throws CommandException if the limit is too low for a broker.
      */
