@@ -34,10 +34,11 @@ final class ProductionCode
         "io.perigee.client.admin..")
         .as("layers of the client");
 
-    /** The layer between the journal and real files, and the offsets that a client stores itself. */
+    /** The layer between the journal and real files, the offsets that a client stores, and its host's devices. */
     static final DescribedPredicate<JavaClass> FILE_ACCESS = topLevelNames("io.perigee.journal.storage.",
         Set.of("FileStorageIo", "MappedStorageFile", "StorageErrors"))
         .or(topLevelNames("io.perigee.client.consumer.", Set.of("LocalOffsets")))
+        .or(topLevelNames("io.perigee.common.message.", Set.of("HostAddress")))
         .as("file access");
 
     /**

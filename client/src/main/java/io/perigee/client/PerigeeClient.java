@@ -209,6 +209,7 @@ public final class PerigeeClient implements AutoCloseable
         finally
         {
             context.release();
+            RecordCaches.clear();
         }
     }
 }
