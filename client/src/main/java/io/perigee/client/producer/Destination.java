@@ -42,6 +42,12 @@ interface Destination
         return false;
     }
 
+    /** This destination as it is now, for a choice after the call has returned and the caller has gone on. */
+    default Destination snapshot()
+    {
+        return this;
+    }
+
     static Destination queue(final MessageQueue queue)
     {
         return new Destination()
@@ -57,24 +63,56 @@ interface Destination
             {
                 return null == queue || hasBrokerOf(queue, partial);
             }
+
+            @Override
+            public Destination snapshot()
+            {
+                return null == queue ? this : Destination.queue(new MessageQueue(queue));
+            }
         };
     }
 
     static Destination selected(final MessageQueueSelector selector, final Message message, final Object arg)
     {
-        return (topic, queues) ->
+        return new Destination()
         {
-            final MessageQueue queue;
-            try
+            @Override
+            public MessageQueue queue(final String topic, final List<MessageQueue> queues) throws MQClientException
             {
-                queue = selector.select(KnownQueues.copy(queues), message, arg);
+                final MessageQueue queue;
+                try
+                {
+                    queue = selector.select(KnownQueues.copy(queues), message, arg);
+                }
+                catch (final RuntimeException ex)
+                {
+                    throw new MQClientException("select message queue threw exception.", ex);
+                }
+                return check(queue, topic, queues);
             }
-            catch (final RuntimeException ex)
+
+            @Override
+            public Destination snapshot()
             {
-                throw new MQClientException("select message queue threw exception.", ex);
+                final Message copy = copy(message);
+                return selected(selector, copy, arg == message ? copy : arg);
             }
-            return check(queue, topic, queues);
         };
+    }
+
+    /** An instance of a subclass is not copied, because a selector may cast it. */
+    private static Message copy(final Message message)
+    {
+        if (Message.class != message.getClass())
+        {
+            return message;
+        }
+        final Message copy = new Message();
+        copy.setTopic(message.getTopic());
+        copy.setFlag(message.getFlag());
+        copy.setBody(message.getBody());
+        copy.getProperties().putAll(message.getProperties());
+        return copy;
     }
 
     private static MessageQueue check(final MessageQueue queue, final String topic, final List<MessageQueue> queues)

@@ -15,7 +15,7 @@ public interface MessageQueueSelector
      *
      * @param mqs all queues of the topic, sorted by broker name and queue id; a copy that may be changed.
      * @param msg that is sent.
-     * @param arg what the caller of send gave.
+     * @param arg what the caller of send gave; it must not change before an asynchronous send has ended.
      * @return one of the queues.
      */
     MessageQueue select(List<MessageQueue> mqs, Message msg, Object arg);

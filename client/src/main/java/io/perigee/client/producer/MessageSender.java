@@ -192,7 +192,7 @@ final class MessageSender implements AutoCloseable
         final int number = null == queue ? NEXT_QUEUE.get().getAndIncrement() : 0;
         final SendOperation send =
             new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
-        return isDecided ? send : send.decideLater(destination);
+        return isDecided ? send : send.decideLater(destination.snapshot());
     }
 
     private void start(final SendOperation send)

@@ -148,6 +148,22 @@ class MessageSenderTest
     }
 
     @Test
+    void shouldSelectByTheMessageAsItWasAtTheCall() throws Exception
+    {
+        start(true);
+        final Outcomes outcomes = new Outcomes();
+        final Message reused = new Message("TopicTest", BODY);
+        final MessageQueueSelector byKey = (queues, msg, arg) -> queues.get(Integer.parseInt(msg.getKeys()));
+        reused.setKeys("1");
+        final Destination deferred = Destination.selected(byKey, reused, null).snapshot();
+        sender.sendAsync(reused, Destination.selected(byKey, reused, null), TIMEOUT_MS, outcomes);
+        reused.setKeys("2");
+
+        assertEquals(1, ((SendResult)outcomes.next()).getMessageQueue().getQueueId());
+        assertEquals(1, deferred.queue("TopicTest", sender.queues("TopicTest", TIMEOUT_MS, true)).getQueueId());
+    }
+
+    @Test
     void shouldWrapOnlyARefusalThatOutlastsTheRetries()
     {
         publisher.status = ErrorCode.STORAGE_FULL;
