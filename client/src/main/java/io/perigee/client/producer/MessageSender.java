@@ -19,6 +19,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A running producer, as the threads of the application use it: encodes messages, finds their queues, bounds the sends
@@ -215,9 +216,29 @@ final class MessageSender implements AutoCloseable
 
     private void execute(final Runnable callback)
     {
+        final Executor executor = callbackExecutor;
+        if (callbackThreads == executor)
+        {
+            executor.execute(callback);
+            return;
+        }
+
+        // An executor may run a task in its caller, which would stall the I/O of all clients.
+        final AtomicReference<Thread> caller = new AtomicReference<>(Thread.currentThread());
         try
         {
-            callbackExecutor.execute(callback);
+            executor.execute(() ->
+            {
+                if (Thread.currentThread() == caller.get())
+                {
+                    callbackThreads.execute(callback);
+                }
+                else
+                {
+                    callback.run();
+                }
+            });
+            caller.set(null);
         }
         catch (final RejectedExecutionException ex)
         {

@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -161,6 +163,21 @@ class MessageSenderTest
 
         assertEquals(1, ((SendResult)outcomes.next()).getMessageQueue().getQueueId());
         assertEquals(1, deferred.queue("TopicTest", sender.queues("TopicTest", TIMEOUT_MS, true)).getQueueId());
+    }
+
+    @Test
+    void shouldNotCallBackInTheIoThreadIfTheExecutorRunsTasksInItsCaller() throws Exception
+    {
+        start(true);
+        final ThreadPoolExecutor inCaller = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), (task, executor) -> task.run());
+        inCaller.shutdown();
+        sender.callbackExecutor(inCaller);
+        final Outcomes outcomes = new Outcomes();
+        sender.sendAsync(new Message("TopicTest", BODY), Destination.ANY, TIMEOUT_MS, outcomes);
+
+        assertInstanceOf(SendResult.class, outcomes.next());
+        assertEquals("PerigeeCallback", outcomes.threadName);
     }
 
     @Test
@@ -341,10 +358,12 @@ class MessageSenderTest
     private static final class Outcomes implements SendCallback
     {
         private final BlockingQueue<Object> queue = new ArrayBlockingQueue<>(10);
+        private volatile String threadName;
 
         @Override
         public void onSuccess(final SendResult sendResult)
         {
+            threadName = Thread.currentThread().getName();
             queue.add(sendResult);
         }
 
