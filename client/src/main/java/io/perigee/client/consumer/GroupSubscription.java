@@ -98,6 +98,11 @@ final class GroupSubscription
         List.copyOf(subscribedMs.keySet()).forEach((topic) -> onSubscribed(topic, nowMs, nowNs));
     }
 
+    void poll(final long nowNs)
+    {
+        allocation.retryFailed(nowNs);
+    }
+
     /** Whether the application chooses the queues. */
     boolean isAssigned()
     {

@@ -15,8 +15,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Selects the queues of a member with the strategy of its consumer. A strategy may be code of the application, which
@@ -32,6 +34,7 @@ final class QueueAllocation implements GroupAssignment.Strategy
         AllocateMessageQueueConsistentHash.class);
     /** Results of a topic that are kept: a broker that not all members reach has a list of members of its own. */
     private static final int KEPT_RESULTS = 32;
+    private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(3);
 
     private record Question(String member, List<GroupAssignment.Queue> queues, List<String> members)
     {
@@ -45,7 +48,9 @@ final class QueueAllocation implements GroupAssignment.Strategy
     private final Map<String, Map<Question, List<GroupAssignment.Queue>>> results = new HashMap<>();
     private final Map<String, List<GroupAssignment.Queue>> lastResults = new HashMap<>();
     private final Set<Question> pending = new HashSet<>();
+    private final Set<Question> failed = new HashSet<>();
     private Set<MessageQueue> assigned;
+    private long lastRetryNs;
 
     /**
      * @param whenComputed runs in the I/O thread when {@link #allocate} has another result.
@@ -66,6 +71,21 @@ final class QueueAllocation implements GroupAssignment.Strategy
     void assign(final Set<MessageQueue> queues)
     {
         assigned = queues;
+    }
+
+    /** Ask a strategy of the application again, at intervals, where it has failed. */
+    void retryFailed(final long nowNs)
+    {
+        if (failed.isEmpty())
+        {
+            lastRetryNs = nowNs;
+        }
+        else if (nowNs - lastRetryNs >= RETRY_INTERVAL_NS)
+        {
+            results.values().forEach((ofTopic) -> ofTopic.keySet().removeAll(failed));
+            failed.clear();
+            whenComputed.run();
+        }
     }
 
     /** Whether a result of the strategy is missing. */
@@ -100,7 +120,7 @@ final class QueueAllocation implements GroupAssignment.Strategy
         final Question question = new Question(member, queues, members);
         if (PLAIN_STRATEGIES.contains(strategy.getClass()))
         {
-            return compute(group, question);
+            return Objects.requireNonNullElse(compute(group, question), List.of());
         }
         final List<GroupAssignment.Queue> result = resultsOf(topic).get(question);
         if (null != result)
@@ -120,13 +140,18 @@ final class QueueAllocation implements GroupAssignment.Strategy
 
     private void onComputed(final String topic, final Question question, final List<GroupAssignment.Queue> computed)
     {
+        final List<GroupAssignment.Queue> result = Objects.requireNonNullElse(computed, List.of());
+        if (null == computed)
+        {
+            failed.add(question);
+        }
         final Map<Question, List<GroupAssignment.Queue>> ofTopic = resultsOf(topic);
-        ofTopic.put(question, computed);
+        ofTopic.put(question, result);
         if (ofTopic.size() > KEPT_RESULTS)
         {
             ofTopic.remove(ofTopic.keySet().iterator().next());
         }
-        lastResults.put(topic, computed);
+        lastResults.put(topic, result);
         pending.remove(question);
         whenComputed.run();
     }
@@ -136,7 +161,7 @@ final class QueueAllocation implements GroupAssignment.Strategy
         return results.computeIfAbsent(topic, (name) -> new LinkedHashMap<>(KEPT_RESULTS, 1, true));
     }
 
-    /** Any thread. The strategy gets lists of its own, which it may sort. */
+    /** Any thread. The strategy gets lists of its own, which it may sort. Returns null if it fails. */
     private List<GroupAssignment.Queue> compute(final String group, final Question question)
     {
         try
@@ -151,7 +176,7 @@ final class QueueAllocation implements GroupAssignment.Strategy
         {
             LOGGER.log(System.Logger.Level.ERROR, "the strategy " + strategy.getName() + " of group " + group +
                 " has failed: this member gets no queues of " + question.queues.get(0).topic(), ex);
-            return List.of();
+            return null;
         }
     }
 

@@ -302,6 +302,7 @@ final class RunningConsumer implements Agent, AutoCloseable
         {
             final long nowNs = clock.nanoTime();
             periodic.poll(nowNs);
+            group.poll(nowNs);
             if (!isStarted() &&
                 (!consumers.isConnecting() && !group.awaitsQueues(this::readQueues) || nowNs - startDeadlineNs >= 0))
             {

@@ -11,6 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -49,6 +51,30 @@ class QueueAllocationTest
         assertFalse(allocation.isPending());
         assertTrue(background.isEmpty());
         assertEquals(2, changeCount);
+    }
+
+    @Test
+    void shouldAskAStrategyAgainThatHasFailed()
+    {
+        final AtomicBoolean isBroken = new AtomicBoolean(true);
+        final QueueAllocation allocation = new QueueAllocation(new AllocateMessageQueueAveragely()
+        {
+            @Override
+            public List<MessageQueue> allocate(
+                final String group, final String member, final List<MessageQueue> all, final List<String> members)
+            {
+                return isBroken.getAndSet(false) ? null : all;
+            }
+        }, Runnable::run, Runnable::run, () -> changeCount++);
+        allocation.retryFailed(0);
+        assertEquals(List.of(), allocation.allocate("g", "a", QUEUES, List.of("a")));
+        allocation.retryFailed(1);
+        assertEquals(List.of(), allocation.allocate("g", "a", QUEUES, List.of("a")));
+        assertEquals(1, changeCount);
+
+        allocation.retryFailed(TimeUnit.SECONDS.toNanos(3));
+        assertEquals(2, changeCount);
+        assertEquals(QUEUES, allocation.allocate("g", "a", QUEUES, List.of("a")));
     }
 
     @Test
