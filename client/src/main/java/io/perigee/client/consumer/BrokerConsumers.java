@@ -159,6 +159,7 @@ final class BrokerConsumers
         {
             return false;
         }
+        seeks.remove(queue);
         if (!trySeek(queue, queueOffset))
         {
             seeks.put(queue, queueOffset);
