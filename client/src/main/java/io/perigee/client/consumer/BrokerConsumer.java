@@ -166,7 +166,7 @@ final class BrokerConsumer implements SubscriptionListener
             failedMessages.send(subscriber);
         }
         if (State.SENDING_BACK == state &&
-            (!failedMessages.areSent() || clock.nanoTime() - stateSinceNs >= handOverTimeoutNs))
+            (!failedMessages.hasUnanswered() || clock.nanoTime() - stateSinceNs >= handOverTimeoutNs))
         {
             flush();
             queues.close();

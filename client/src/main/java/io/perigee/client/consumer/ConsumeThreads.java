@@ -24,7 +24,7 @@ final class ConsumeThreads implements AutoCloseable
     private static final int MAX_REPLACED_THREADS = 256;
     private static final long SLOW_CHECK_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     /** Longer than the rest of an idle agent between two cycles. */
-    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(60);
+    private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private record Delayed(Runnable task, long dueNs)
     {

@@ -50,7 +50,7 @@ final class FailedMessages
     }
 
     /** Whether the broker has not answered for some. */
-    boolean areSent()
+    boolean hasUnanswered()
     {
         return !sent.isEmpty();
     }

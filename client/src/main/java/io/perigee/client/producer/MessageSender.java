@@ -287,8 +287,6 @@ final class MessageSender implements AutoCloseable
 
     private static Thread newCallbackThread(final Runnable task)
     {
-        final Thread thread = new Thread(task, "PerigeeCallback");
-        thread.setDaemon(true);
-        return thread;
+        return new Thread(task, "PerigeeCallback");
     }
 }
