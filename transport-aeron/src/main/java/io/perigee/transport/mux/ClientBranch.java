@@ -1,9 +1,13 @@
 package io.perigee.transport.mux;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameHandler;
 import org.agrona.DirectBuffer;
+
+import java.nio.ByteOrder;
 
 /**
  * The client's end of a branch. Its frames always pass through the backlog: a handler never runs while its thread holds
@@ -86,7 +90,12 @@ final class ClientBranch extends Branch implements ClientLink
         {
             backlog.add(buffer, offset, length);
         }
-        wake.run();
+        // A keep-alive can wait for the owner's next poll.
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH || KeepAliveDecoder.TEMPLATE_ID !=
+            buffer.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), ByteOrder.LITTLE_ENDIAN))
+        {
+            wake.run();
+        }
     }
 
     /** The branch closes when its backlog is read. */
