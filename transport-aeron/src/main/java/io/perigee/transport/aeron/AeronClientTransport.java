@@ -18,6 +18,7 @@ import org.agrona.CloseHelper;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
@@ -97,7 +98,16 @@ public final class AeronClientTransport implements ClientTransport
         return context.get(Lane.REQUEST == lane ? SEND_TERM_LENGTH : PULL_TERM_LENGTH);
     }
 
-    private synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
+    /** The look-up of a remote host may take seconds, so it is done without the lock. */
+    private ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
+    {
+        final boolean isRemote = ChannelPreference.UDP == context.get(CHANNEL) || !mayShareClock(address);
+        final String resolved = isRemote ? Hosts.addressOf(address.host()) : null;
+        return connect(address, () -> isRemote ? resolved : Hosts.addressOf(address.host()), lane, termLength);
+    }
+
+    private synchronized ClientLink connect(
+        final BrokerAddress address, final Supplier<String> host, final Lane lane, final int termLength)
     {
         links.removeIf(AeronClientLink::isClosed);
         if (isClosed)
@@ -113,8 +123,9 @@ public final class AeronClientTransport implements ClientTransport
         try
         {
             final AeronClientLink link = isIpc(address) ?
-                newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane, termLength) :
-                newLink(Media.UDP, ownConnection(), address, lane, termLength);
+                newLink(
+                    Media.IPC, connection(address.driverDirectory(), false), address, address::host, lane, termLength) :
+                newLink(Media.UDP, ownConnection(), address, host, lane, termLength);
             links.add(link);
             return link;
         }
@@ -171,10 +182,11 @@ public final class AeronClientTransport implements ClientTransport
         final Media media,
         final AeronConnection connection,
         final BrokerAddress address,
+        final Supplier<String> resolvedHost,
         final Lane lane,
         final int termLength)
     {
-        final String host = Media.IPC == media ? address.host() : Hosts.addressOf(address.host());
+        final String host = resolvedHost.get();
         if (null == host)
         {
             return new AeronClientLink(ErrorCode.BROKER_UNREACHABLE, "the host " + address.host() + " is not known");

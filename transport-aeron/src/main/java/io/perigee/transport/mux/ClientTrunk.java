@@ -5,6 +5,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import org.agrona.DirectBuffer;
@@ -211,7 +212,7 @@ final class ClientTrunk implements FrameHandler
     private void abandon(final ClientBranch branch)
     {
         branch.explain(ErrorCode.BROKER_UNREACHABLE,
-            "the broker did not answer at " + address.host() + ":" + address.requestPort());
+            "the broker did not answer at " + HostPort.text(address.host(), address.requestPort()));
         branch.close();
         branch.wake();
     }

@@ -4,6 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.NanoClock;
 
@@ -25,6 +26,7 @@ public final class MuxClientTransport implements ClientTransport
     private final NanoClock clock;
     /** By host and port. A restarted broker, which may be newer, has another address. */
     private final Map<String, BrokerAddress> withoutTrunks = new ConcurrentHashMap<>();
+    private final Map<String, Object> locks = new ConcurrentHashMap<>();
     private volatile ClientTrunk[] trunks = {};
 
     /**
@@ -51,11 +53,21 @@ public final class MuxClientTransport implements ClientTransport
     /**
      * Start to open a link, without waiting.
      *
-     * @param wake is called by any thread when a branch has connected, has got a frame, or has ended.
+     * @param wake is called by any thread when a branch has connected, has ended, or has got a frame other than a
+     *             keep-alive.
      */
-    public synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final Runnable wake)
+    public ClientLink connect(final BrokerAddress address, final Lane lane, final Runnable wake)
     {
-        final String name = address.host() + ":" + address.requestPort();
+        final String name = HostPort.text(address.host(), address.requestPort());
+        // A slow look-up of one broker's host must not delay the links to other brokers.
+        synchronized (locks.computeIfAbsent(name, (key) -> new Object()))
+        {
+            return connect(name, address, lane, wake);
+        }
+    }
+
+    private ClientLink connect(final String name, final BrokerAddress address, final Lane lane, final Runnable wake)
+    {
         if (address.equals(withoutTrunks.get(name)))
         {
             return transport.connect(address, lane);
@@ -76,9 +88,14 @@ public final class MuxClientTransport implements ClientTransport
         }
         final ClientTrunk trunk = new ClientTrunk(address, lane, link, clock, () -> withoutTrunks.put(name, address));
         final ClientBranch branch = trunk.tryOpen(wake);
+        add(trunk);
+        return branch;
+    }
+
+    private synchronized void add(final ClientTrunk trunk)
+    {
         trunks = Stream.concat(Arrays.stream(trunks).filter((other) -> !other.hasEnded()), Stream.of(trunk))
             .toArray(ClientTrunk[]::new);
-        return branch;
     }
 
     @Override
