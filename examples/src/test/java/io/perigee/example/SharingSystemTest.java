@@ -84,6 +84,11 @@ class SharingSystemTest
         {
             assertEquals(PAIRS, answer.get());
         }
+        final String id = first.send(new Message(TOPIC, new byte[1])).getOffsetMsgId();
+        for (int i = 0; i < 20; i++)
+        {
+            assertEquals(PAIRS, first.viewMessage(id).getQueueOffset());
+        }
         final Set<String> added = mappedLogs();
         added.removeAll(before);
         // A trunk is replaced if a busy machine keeps the broker from answering.

@@ -52,9 +52,7 @@ final class IoThreads
     {
         if (null == current)
         {
-            current = new IoThreads();
-            current.startRounds();
-            current.start("perigee-io-watchdog", current::watch);
+            current = launch();
         }
         final SharedAgent[] more = Arrays.copyOf(current.agents, current.agents.length + 1);
         more[more.length - 1] = agent;
@@ -63,6 +61,22 @@ final class IoThreads
         stir();
         agent.wake();
         return current;
+    }
+
+    private static IoThreads launch()
+    {
+        final IoThreads threads = new IoThreads();
+        try
+        {
+            threads.startRounds(0);
+            threads.start("perigee-io-watchdog", threads::watch);
+            return threads;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            threads.isEnded = true;
+            throw ex;
+        }
     }
 
     static boolean isQuiet()
@@ -109,10 +123,9 @@ final class IoThreads
         }
     }
 
-    private void startRounds()
+    private void startRounds(final int firstIndex)
     {
-        rounds = new Rounds();
-        start("perigee-io", rounds);
+        start("perigee-io", new Rounds(firstIndex));
     }
 
     private void watch()
@@ -122,12 +135,22 @@ final class IoThreads
         {
             LockSupport.parkNanos(WATCH_INTERVAL_NS);
             Thread.interrupted();
-            final long turn = rounds.turn;
-            if (0 != turn && turn == lastTurn)
-            {
-                startRounds();
-            }
+            final Rounds watched = rounds;
+            final long turn = null == watched ? 0 : watched.turn;
+            final boolean isBlocked = 0 != turn && turn == lastTurn;
             lastTurn = turn;
+            try
+            {
+                if (isBlocked)
+                {
+                    startRounds(watched.index + 1);
+                }
+            }
+            catch (final OutOfMemoryError ex)
+            {
+                // The system has no more threads. The blocked one stays in charge until a later attempt.
+                lastTurn = 0;
+            }
         }
     }
 
@@ -163,13 +186,23 @@ final class IoThreads
     /** Gives each agent without a thread of its own its turn, until the watchdog replaces it. */
     private final class Rounds implements Runnable
     {
+        /** Rounds start after the agent that has blocked the last thread. */
+        private final int firstIndex;
         /** Identifies the cycle of an agent that is running; 0 between two. */
         private volatile long turn;
+        /** Of the agent that has the turn. */
+        private int index;
         private long lastActiveNs = System.nanoTime();
+
+        Rounds(final int firstIndex)
+        {
+            this.firstIndex = firstIndex;
+        }
 
         @Override
         public void run()
         {
+            rounds = this;
             while (isCurrent())
             {
                 round();
@@ -189,11 +222,14 @@ final class IoThreads
             turn = 0;
             boolean isActive = false;
             boolean isExpecting = false;
-            for (final SharedAgent agent : agents)
+            final SharedAgent[] all = agents;
+            for (int i = 0; i < all.length; i++)
             {
+                index = (firstIndex + i) % all.length;
+                final SharedAgent agent = all[index];
                 if (agent.isDue(nowNs))
                 {
-                    turn = nowNs | 1;
+                    turn = nowNs + 2L * i | 1;
                     final int workCount = agent.doWork(nowNs);
                     turn = 0;
                     if (!isCurrent())

@@ -107,7 +107,7 @@ public final class SharedAgent implements Agent
             isClosing = true;
             if (isFirst && null != threads)
             {
-                closer = ClientThreads.start(agent.roleName() + "-close", () -> end(release));
+                closer = tryStartCloser(release);
             }
             thread = closer;
         }
@@ -190,6 +190,24 @@ public final class SharedAgent implements Agent
     {
         idleStrategy = newIdleStrategy;
         hasOwnThread = isOwnThread;
+    }
+
+    /** Returns null if the system has no more threads, and the caller has to close the agent. */
+    private Thread tryStartCloser(final Runnable release)
+    {
+        try
+        {
+            return ClientThreads.start(agent.roleName() + "-close", () -> end(release));
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            if (isInCycle())
+            {
+                isClosing = false;
+                throw ex;
+            }
+            return null;
+        }
     }
 
     private void onCycle(final int workCount, final long nowNs)

@@ -102,10 +102,26 @@ public final class TaskThreads implements Executor
         }
         else if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
         {
-            final Thread added = factory.newThread(this::run);
-            added.setDaemon(false);
-            added.setContextClassLoader(classLoader);
-            added.start();
+            startThread();
+        }
+    }
+
+    /** If the system has no more threads, the next task tries again. */
+    private void startThread()
+    {
+        try
+        {
+            final Thread thread = factory.newThread(this::run);
+            thread.setDaemon(false);
+            thread.setContextClassLoader(classLoader);
+            thread.start();
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            if (0 == threadCount.decrementAndGet())
+            {
+                throw ex;
+            }
         }
     }
 
