@@ -216,5 +216,9 @@ public enum TraceKind
     /** A member has found its vote file damaged. */
     VOTE_DAMAGED,
     /** A leader has answered a query. */
-    LINEARIZABLE_READ
+    LINEARIZABLE_READ,
+    /** A producer has chosen the queue of a key that another one has used, and no broker has left since. */
+    KEY_SHARED,
+    /** The start of a new group has returned. */
+    GROUP_STARTED
 }

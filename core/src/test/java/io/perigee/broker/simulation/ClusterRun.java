@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * One run of a seed: three brokers, two NameServers, ten producers and a group of three consumers, first with faults,
- * then without, until all messages were read.
+ * One run of a seed: three brokers, two NameServers, ten producers, a group of three consumers and two groups that
+ * start later, first with faults, then without, until all messages were read. In a third of the runs no fault hits a
+ * broker.
  */
 final class ClusterRun implements SeedRunner.Run
 {
@@ -26,7 +28,7 @@ final class ClusterRun implements SeedRunner.Run
 
     private static final long MIN_EVENTS = 5_000;
     private static final long MIN_ACKNOWLEDGED = 200;
-    private static final long FAULTY_MIN_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FAULTY_MIN_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long FAULTY_BUDGET_NS = TimeUnit.SECONDS.toNanos(600);
     /** Time after the last fault in which every send succeeds, and all routes become complete. */
     private static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(5);
@@ -34,6 +36,12 @@ final class ClusterRun implements SeedRunner.Run
     /** Messages of a backlog that the group must consume within the time of each wait. */
     private static final long MIN_CONSUMED = 100;
     private static final int CONSUMERS = 3;
+    private static final int NEW_GROUPS = 2;
+    private static final long NEW_GROUP_MIN_NS = TimeUnit.MILLISECONDS.toNanos(1_200);
+    private static final long NEW_GROUP_MAX_NS = TimeUnit.MILLISECONDS.toNanos(2_500);
+    /** Longer than a start waits for a broker. */
+    private static final long LATE_BROKER_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final long NAMESERVER_DOWN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Simulation simulation;
     private final BrokerSwarm swarm;
@@ -43,6 +51,7 @@ final class ClusterRun implements SeedRunner.Run
     private final Int2ObjectHashMap<BrokerRules> rules = new Int2ObjectHashMap<>();
     private final List<SimulatedProducer> producers = new ArrayList<>();
     private final GroupHistory group;
+    private final List<ClusterNewGroup> newGroups = new ArrayList<>();
     private final FaultPlan faults;
     private int nextClient = 1;
 
@@ -65,9 +74,12 @@ final class ClusterRun implements SeedRunner.Run
             groupRules.put("b" + i, ofBroker.groups());
         }
 
+        final RandomGenerator random = simulation.random("cluster");
+        final boolean areBrokersSteady = 0 == random.nextInt(3);
+        final ClusterKeys keys = new ClusterKeys(simulation.trace(), areBrokersSteady);
         while (producers.size() < swarm.publisherCount())
         {
-            producers.add(new SimulatedProducer(simulation, network, swarm, history, nextClient++));
+            producers.add(new SimulatedProducer(simulation, network, swarm, history, keys, nextClient++));
         }
 
         group = new GroupHistory(
@@ -78,7 +90,13 @@ final class ClusterRun implements SeedRunner.Run
             clients.add(new SimulatedConsumer(simulation, network, swarm, group, groupRules, nextClient++));
         }
 
-        faults = new FaultPlan(simulation, network, swarm, FaultPlan.OF_CLUSTER, brokers, nameServers, clients);
+        while (newGroups.size() < NEW_GROUPS)
+        {
+            addNewGroup(random, nameServers);
+        }
+        clients.addAll(newGroups);
+        faults = new FaultPlan(simulation, network, swarm,
+            areBrokersSteady ? FaultPlan.OF_STEADY_BROKERS : FaultPlan.OF_CLUSTER, brokers, nameServers, clients);
     }
 
     /** Number of a queue among those of all brokers. */
@@ -119,6 +137,7 @@ final class ClusterRun implements SeedRunner.Run
         brokers.forEach(SimulatedBroker::stopStalls);
         network.settings(network.settings().healed());
 
+        awaitWithoutFaults(() -> newGroups.stream().allMatch(ClusterNewGroup::isStarted), "a group does not start");
         producers.forEach((producer) -> producer.finish(LAST_MESSAGES, RECOVERY_NS));
         awaitWithoutFaults(() -> producers.stream().allMatch(SimulatedProducer::isDone), "some producer still waits");
         final int queueCount = BROKERS * swarm.queueCount();
@@ -134,8 +153,30 @@ final class ClusterRun implements SeedRunner.Run
             awaitWithoutFaults(() -> isConsumed.getAsBoolean() || group.consumedCount() >= nextCount,
                 "not everything was consumed", group);
         }
+        for (final ClusterNewGroup newGroup : newGroups)
+        {
+            awaitWithoutFaults(newGroup::hasAll, "a group has skipped messages:", newGroup);
+        }
         new DeadLetterReader(simulation, network, swarm, group, nextClient++);
         awaitWithoutFaults(group::hasAllDeadLetters, "dead letters are missing", group);
+    }
+
+    /** Half of the groups start while all NameServers restart, or just after that. Some reach a broker only late. */
+    private void addNewGroup(final RandomGenerator random, final List<SimulatedNameServer> nameServers)
+    {
+        final long startNs = random.nextLong(NEW_GROUP_MIN_NS, NEW_GROUP_MAX_NS);
+        final ClusterNewGroup added = new ClusterNewGroup(simulation, network, swarm, history, startNs, nextClient++);
+        newGroups.add(added);
+        if (0 == random.nextInt(4))
+        {
+            network.partition(
+                added.process().address(), brokers.get(random.nextInt(BROKERS)).address(), startNs + LATE_BROKER_NS);
+        }
+        if (random.nextBoolean())
+        {
+            simulation.queue().scheduleAt(startNs - random.nextLong(3 * NAMESERVER_DOWN_NS),
+                () -> nameServers.forEach((nameServer) -> nameServer.crash(NAMESERVER_DOWN_NS)));
+        }
     }
 
     private void read()

@@ -14,8 +14,9 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 class ClusterSimulationTest
 {
-    private static final int SEEDS = 24;
-    private static final int REPEATED_SEEDS = 2;
+    private static final int SEEDS_FOR_ALL_KINDS = 24;
+    private static final int SEEDS = Seeds.count(12, 100);
+    private static final int REPEATED_SEEDS = Seeds.count(1, 2);
     private static final Set<TraceKind> KINDS = EnumSet.of(
         TraceKind.BROKER_STARTED, TraceKind.BROKER_KILLED, TraceKind.BROKER_POWER_LOST, TraceKind.BROKER_CLOSED,
         TraceKind.BROKER_DIED_ANSWERING, TraceKind.BROKER_HUNG, TraceKind.BROKER_CUT_OFF, TraceKind.TERM_ENDED,
@@ -25,14 +26,14 @@ class ClusterSimulationTest
         TraceKind.ACKNOWLEDGED, TraceKind.OUTCOME_UNKNOWN, TraceKind.REFUSED, TraceKind.REPEATED,
         TraceKind.DUPLICATE_SUPPRESSED, TraceKind.SEND_MOVED, TraceKind.ROUTE_CHANGED, TraceKind.READ,
         TraceKind.QUEUE_RELEASED, TraceKind.QUEUE_TAKEN_OVER, TraceKind.MESSAGE_FAILED, TraceKind.MESSAGE_RETRIED,
-        TraceKind.DEAD_LETTER);
+        TraceKind.DEAD_LETTER, TraceKind.KEY_SHARED, TraceKind.GROUP_STARTED);
 
     @Test
     void shouldKeepItsPromisesUnderFaults()
     {
         final Occurrences occurrences =
             SeedRunner.run(ClusterSimulationTest.class, Seeds.all(SEEDS), ClusterRun::new);
-        if (occurrences.runCount() >= SEEDS)
+        if (occurrences.runCount() >= SEEDS_FOR_ALL_KINDS)
         {
             assertEquals(List.of(), occurrences.missing(KINDS), "these kinds of events never occurred");
         }

@@ -32,6 +32,10 @@ final class FaultPlan
         Fault.LOSE_LINK, Fault.CLOG_LINK, Fault.BROKER_DIES, Fault.BROKER_DIES_ANSWERING, Fault.BROKER_IS_CLOSED,
         Fault.TERM_ENDS, Fault.CLIENT_DIES, Fault.CLIENT_IS_CLOSED, Fault.NAMESERVER_STOPS, Fault.CLIENT_HANGS,
         Fault.BROKER_HANGS, Fault.CLIENT_IS_CUT_OFF, Fault.BROKER_IS_CUT_OFF);
+    /** None of them takes a broker out of the routes. */
+    static final Set<Fault> OF_STEADY_BROKERS = EnumSet.of(
+        Fault.LOSE_LINK, Fault.CLOG_LINK, Fault.CLIENT_DIES, Fault.CLIENT_IS_CLOSED, Fault.NAMESERVER_DIES,
+        Fault.NAMESERVER_STOPS, Fault.CLIENT_HANGS, Fault.CLIENT_IS_CUT_OFF);
 
     private final Simulation simulation;
     private final SimulatedNetwork network;

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * A producer for several brokers. It sends in bursts, half of the messages to a given queue, the others to any.
+ * A producer for several brokers. It sends in bursts, half of the messages to the queue of a key, the others to any.
  */
 final class SimulatedProducer implements ClientProcess.Program, FaultPlan.Client
 {
@@ -43,6 +43,7 @@ final class SimulatedProducer implements ClientProcess.Program, FaultPlan.Client
     private final Simulation simulation;
     private final BrokerSwarm swarm;
     private final History history;
+    private final ClusterKeys keys;
     private final ClientProcess process;
     private final RandomGenerator random;
     private final List<Pending> pending = new ArrayList<>();
@@ -60,11 +61,13 @@ final class SimulatedProducer implements ClientProcess.Program, FaultPlan.Client
         final SimulatedNetwork network,
         final BrokerSwarm swarm,
         final History history,
+        final ClusterKeys keys,
         final int number)
     {
         this.simulation = simulation;
         this.swarm = swarm;
         this.history = history;
+        this.keys = keys;
         sender = number * MAX_LIVES;
         process = new ClientProcess(simulation, network, swarm, "producer-" + number, number, this);
         random = process.random();
@@ -159,7 +162,8 @@ final class SimulatedProducer implements ClientProcess.Program, FaultPlan.Client
         final boolean isLarge = random.nextDouble() < swarm.largeProbability();
         final int bodyLength = random.nextInt(
             MessageContent.MIN_BODY_LENGTH, isLarge ? swarm.maxBodyLength() / 2 : swarm.smallBodyLength());
-        final MessageQueue queue = random.nextBoolean() ? queues.get(random.nextInt(queues.size())) : null;
+        final MessageQueue queue =
+            random.nextBoolean() ? keys.select(process.actor(), queues, random.nextInt(ClusterKeys.COUNT)) : null;
         final long timeoutNs = 0 == successNs ? random.nextLong(TIMEOUT_MIN_NS, TIMEOUT_MAX_NS) : successNs;
         final long id = history.sent().add(0, 0, bodyLength);
         history.sent().onSent(id);
