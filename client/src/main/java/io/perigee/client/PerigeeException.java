@@ -55,7 +55,7 @@ public class PerigeeException extends RuntimeException
         {
             case NAMESERVER_UNREACHABLE, TOPIC_NOT_FOUND, TOPIC_NAME_INVALID, QUEUE_NOT_FOUND, GROUP_TAKEN,
                 SUBSCRIPTION_DIFFERS, GROUP_NAME_INVALID, VERSION_UNSUPPORTED, TOO_MANY_SESSIONS, LIMIT_REACHED,
-                REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL -> true;
+                REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL, LIBRARY_UNSUPPORTED -> true;
             default -> false;
         };
     }

@@ -218,11 +218,12 @@ final class BrokerConsumers
         isSuspended = isToBeSuspended;
     }
 
-    /** NameServers and topics may come later, and members with another subscription may leave. */
+    /** NameServers and topics may come later, members with another subscription may leave, and memory may be freed. */
     private static boolean isRefusal(final ErrorCode code)
     {
         return PerigeeException.isFinal(code) && ErrorCode.NAMESERVER_UNREACHABLE != code &&
-            ErrorCode.TOPIC_NOT_FOUND != code && ErrorCode.SUBSCRIPTION_DIFFERS != code;
+            ErrorCode.TOPIC_NOT_FOUND != code && ErrorCode.SUBSCRIPTION_DIFFERS != code &&
+            ErrorCode.SHARED_MEMORY_TOO_SMALL != code;
     }
 
     private int runTasks()

@@ -155,6 +155,14 @@ class BrokerConsumersTest
     }
 
     @Test
+    void shouldStartWhileSharedMemoryIsShort()
+    {
+        connectFailures.put("b0", ErrorCode.SHARED_MEMORY_TOO_SMALL);
+
+        assertNull(started().endStart());
+    }
+
+    @Test
     void shouldNotStartIfAllBrokersRefuseIt()
     {
         fixture.datagrams.brokerCount(2);
