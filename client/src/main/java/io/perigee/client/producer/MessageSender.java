@@ -1,11 +1,14 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.common.TaskThreads;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
@@ -110,7 +113,8 @@ final class MessageSender implements AutoCloseable
         catch (final InterruptedException ex)
         {
             Thread.currentThread().interrupt();
-            throw new MQClientException("interrupted while waiting for the route of " + topic, ex);
+            throw MQAdminMethods.failure(
+                new PerigeeException(ErrorCode.INTERRUPTED, "waiting for the route of " + topic, ex));
         }
     }
 
