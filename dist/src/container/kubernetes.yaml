@@ -158,7 +158,7 @@ spec:
       volumes:
         - name: settings
           configMap: {name: perigee}
-        # 16 MiB, and about 15 MiB for each client process. A pod has 64 MiB without this volume.
+        # 16 MiB, and about 13 MiB for each client process. A pod has 64 MiB without this volume.
         - name: shm
           emptyDir: {medium: Memory, sizeLimit: 1Gi}
         - name: tmp
