@@ -118,13 +118,13 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public ErrorCode fault()
     {
-        return ErrorCode.OK == connection.fault() ? refusals.fault() : connection.fault();
+        return isConnected && ErrorCode.OK == connection.fault() ? refusals.fault() : connection.fault();
     }
 
     @Override
     public String faultDetail()
     {
-        return ErrorCode.OK == connection.fault() ? refusals.faultDetail() : connection.explanation();
+        return isConnected && ErrorCode.OK == connection.fault() ? refusals.faultDetail() : connection.explanation();
     }
 
     @Override
