@@ -17,7 +17,9 @@ import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
@@ -48,6 +50,8 @@ public final class AeronClientTransport implements ClientTransport
     private final ArrayList<AeronConnection> replaced = new ArrayList<>();
     private final ArrayList<AeronClientLink> links = new ArrayList<>();
     private final Map<String, String> wayByBroker = new HashMap<>();
+    /** Of all drivers that were joined: clients of the process may still have the route of an earlier one. */
+    private final Set<String> usedDirectories = new HashSet<>();
     private EmbeddedDriver ownDriver;
     private boolean isClosed;
 
@@ -234,6 +238,10 @@ public final class AeronClientTransport implements ClientTransport
         }
 
         log(null != obstacle && isSameHost && ChannelPreference.AUTO == preference, address, obstacle);
+        if (null == obstacle)
+        {
+            usedDirectories.add(address.driverDirectory());
+        }
         return null == obstacle;
     }
 
@@ -244,13 +252,13 @@ public final class AeronClientTransport implements ClientTransport
      */
     private boolean hasLostSharedMemory(final BrokerAddress address)
     {
-        return sharedMemory(address).equals(wayByBroker.get(name(address))) &&
+        return usedDirectories.contains(address.driverDirectory()) &&
             !DriverDirectories.isPresent(address.driverDirectory());
     }
 
     private void log(final boolean isUnexpected, final BrokerAddress address, final String obstacle)
     {
-        final String way = null == obstacle ? sharedMemory(address) : UDP_WAY + obstacle;
+        final String way = null == obstacle ? "shared memory in " + address.driverDirectory() : UDP_WAY + obstacle;
         final String before = wayByBroker.put(name(address), way);
         if (!way.equals(before))
         {
@@ -263,11 +271,6 @@ public final class AeronClientTransport implements ClientTransport
     private static String name(final BrokerAddress address)
     {
         return HostPort.text(address.host(), address.requestPort());
-    }
-
-    private static String sharedMemory(final BrokerAddress address)
-    {
-        return "shared memory in " + address.driverDirectory();
     }
 
     private AeronConnection connection(final String directory, final boolean isOurs)
