@@ -386,7 +386,8 @@ final class AeronConnection implements AutoCloseable
         {
             if (!isLost)
             {
-                onError(new DriverTimeoutException("no heartbeat in " + directory), errorHandler, lostHandler);
+                errorHandler.onError(new TransportException(ErrorCode.DRIVER_LOST, reason + ": " + directory));
+                onLost(lostHandler);
             }
             if (!users.isAnyInBuffer())
             {
