@@ -184,6 +184,12 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
 
     private record Request(Creation creation, String brokerName, AdminRequest result)
     {
+        private boolean isAnswered()
+        {
+            return result.isDone() && ErrorCode.BROKER_UNREACHABLE != result.status() &&
+                ErrorCode.OUTCOME_UNKNOWN != result.status();
+        }
+
         private void report()
         {
             if (ErrorCode.OK == result.status())
@@ -250,7 +256,8 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
                 doneCount = count;
                 deadlineNs = clock.nanoTime() + TIMEOUT_NS;
             }
-            if (count > 0 && count == requests.size() || nowNs - deadlineNs >= 0)
+            if (count > 0 && count == requests.size() && requests.stream().anyMatch(Request::isAnswered) ||
+                nowNs - deadlineNs >= 0)
             {
                 finish(nowNs);
             }
@@ -259,14 +266,25 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
 
         private void finish(final long nowNs)
         {
-            requests.stream().filter((request) -> request.result.isDone()).forEach(Request::report);
+            final List<Request> answered = requests.stream().filter(Request::isAnswered).toList();
+            close();
+            topics.forEach((creation) -> creation.refusal = "");
+            answered.forEach(Request::report);
             for (final Creation creation : topics)
             {
-                creation.isAnswered = true;
-                creation.answeredNs = nowNs;
-                routes.refresh(creation.topic);
+                if (answered.stream().anyMatch((request) -> creation == request.creation))
+                {
+                    creation.isAnswered = true;
+                    creation.answeredNs = nowNs;
+                    routes.refresh(creation.topic);
+                }
+                else if (creation == creations.get(creation.topic))
+                {
+                    creation.refusal = "No broker has answered whether it creates the topic; they are asked again.";
+                    waiting.add(creation);
+                    listener.onRoute(creation.topic, List.of(), ErrorCode.TOPIC_NOT_FOUND);
+                }
             }
-            close();
         }
 
         private void close()

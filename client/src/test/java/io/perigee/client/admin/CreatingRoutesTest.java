@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class CreatingRoutesTest implements TopicRoutes.Listener
 {
     private final Fixture fixture = new Fixture();
     private final List<String> answers = new ArrayList<>();
     private final List<String> opened = new ArrayList<>();
+    private String answeringBroker = "b0";
     private PerigeeClient client;
     private TopicRoutes routes;
 
@@ -66,11 +68,27 @@ class CreatingRoutesTest implements TopicRoutes.Listener
         assertEquals(List.of("b0", "b1"), opened);
     }
 
+    @Test
+    void shouldAskAgainIfNoBrokerHasAnswered()
+    {
+        answeringBroker = "silent";
+        routes.add("fresh");
+        assertEquals(List.of("TOPIC_NOT_FOUND 0"), pass(2500));
+        assertTrue(routes.explanation("fresh").startsWith("No broker has answered"));
+
+        answeringBroker = "b0";
+        pass(2000);
+        assertEquals(List.of("b0", "b1", "b0", "b1", "b0", "b1"), opened);
+        assertEquals("", routes.explanation("fresh"));
+        pass(5000);
+        assertEquals(6, opened.size());
+    }
+
     /** The one fake broker answers for all names. */
     private Admin admin(final String brokerName)
     {
         opened.add(brokerName);
-        return client.admin("b0");
+        return client.admin(answeringBroker);
     }
 
     /** The different answers in a time. */
