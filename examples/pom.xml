@@ -18,6 +18,8 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.compiler.level>1</test.compiler.level>
+    <!-- Several threads step the simulated brokers in turn, which the Disruptor asserts against. -->
+    <argLine>-da:com.lmax.disruptor...</argLine>
   </properties>
 
   <dependencies>
