@@ -85,8 +85,14 @@ class ConsumerLifeSystemTest
     void shouldSubscribeAfterTheStart() throws Exception
     {
         send("old");
+        final long sentMs = System.currentTimeMillis();
         final DefaultMQPushConsumer consumer = push(new DefaultMQPushConsumer(name));
         consumer.start();
+        // The start is found by store time, to within a round trip.
+        while (System.currentTimeMillis() - sentMs < 500)
+        {
+            producer.maxOffset(queues.get(0));
+        }
         consumer.subscribe(name, "*");
         send("new");
 
