@@ -53,6 +53,7 @@ class ManyBrokersCommandSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldUseAllBrokers() throws Exception
     {
         shouldCreateTopics();

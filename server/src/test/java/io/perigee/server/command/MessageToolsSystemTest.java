@@ -181,6 +181,7 @@ class MessageToolsSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldEndAReplayWhoseTopicIsDeleted() throws Exception
     {
         run("first\n", "pub deleted");

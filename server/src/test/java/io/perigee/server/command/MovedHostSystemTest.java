@@ -45,6 +45,7 @@ class MovedHostSystemTest
 
     /** The master acknowledges only if its slave has found it again. Members of a Raft group use the same sessions. */
     @Test
+    @Tag("long")
     void shouldFollowMasterWithSlaveAndSubscriber() throws Exception
     {
         final ChildCommand master = startMasterAt("127.0.0.2");

@@ -47,6 +47,7 @@ class ReplicationSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldReplaceADeadMasterAndKeepWhatOnlyItHad() throws Exception
     {
         final ChildCommand master = startMaster();
@@ -73,6 +74,7 @@ class ReplicationSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldPromoteAMirrorOnlyIfItIsNamed() throws Exception
     {
         final ChildCommand master = startMaster();
