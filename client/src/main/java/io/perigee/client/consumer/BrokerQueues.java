@@ -32,6 +32,7 @@ final class BrokerQueues implements MessageHandler
     private final Consumer<FailedMessage> failedMessages;
     private final int batchMaxSize;
     private final MessageReader reader = new MessageReader();
+    private final UnsafeBuffer heldBuffer = new UnsafeBuffer(0, 0);
     private final RecordView heldView = new RecordView();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
     /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
@@ -197,7 +198,8 @@ final class BrokerQueues implements MessageHandler
         QueueIntake.HeldRecord record;
         while (null != (record = intake.release(nowNs)))
         {
-            admit(intake.window(), heldView.wrap(new UnsafeBuffer(record.bytes()), 0), record.whenDone());
+            heldBuffer.wrap(record.bytes());
+            admit(intake.window(), heldView.wrap(heldBuffer, 0), record.whenDone());
             count++;
         }
         submitBatch();
