@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 public final class DozingIdleStrategy implements IdleStrategy
 {
     /** Time of one rest. */
-    public static final long DOZE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    public static final long DOZE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final IdleStrategy awake;
     private final BooleanSupplier isQuiet;
