@@ -119,7 +119,7 @@ final class NameServerExperiment implements Experiment
         {
             final DefaultMQProducer producer = new DefaultMQProducer("new");
             producer.setNamesrvAddr(cluster.nameServers());
-            producer.setInstanceName("new"); // otherwise it shares what the others know
+            producer.setMaxMessageSize(producer.getMaxMessageSize() - 1); // otherwise it shares the others' routes
             try
             {
                 producer.start();
