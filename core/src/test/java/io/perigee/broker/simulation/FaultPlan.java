@@ -25,6 +25,7 @@ final class FaultPlan
     private static final long PARTITION_MAX_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long NAMESERVER_RESTART_MAX_NS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long NAMESERVER_STOP_MAX_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final long NAMESERVER_PERIOD_NS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_WEIGHT = 10;
 
     static final Set<Fault> OF_ONE_BROKER = EnumSet.range(Fault.LOSE_LINK, Fault.TERM_ENDS);
@@ -150,8 +151,8 @@ final class FaultPlan
             case CLIENT_IS_CLOSED -> anyClient().close();
             case SNAPSHOT_ROTS -> broker.damageSnapshot();
             case QUEUE_ROTS -> broker.damageQueue();
-            case NAMESERVER_DIES -> anyNameServer().crash(lasting(NAMESERVER_RESTART_MAX_NS));
-            case NAMESERVER_STOPS -> anyNameServer().crash(lasting(NAMESERVER_STOP_MAX_NS));
+            case NAMESERVER_DIES -> crashNameServer(NAMESERVER_RESTART_MAX_NS);
+            case NAMESERVER_STOPS -> crashNameServer(NAMESERVER_STOP_MAX_NS);
             case BROKER_HANGS -> broker.hang(lasting(hangNs()));
             case CLIENT_HANGS -> hangClient(lasting(hangNs()));
             case CLIENT_IS_CUT_OFF -> cutOff(anyClient().process(), broker);
@@ -163,6 +164,15 @@ final class FaultPlan
     {
         endNs = Math.max(endNs, simulation.nowNs() + durationNs);
         return durationNs;
+    }
+
+    /** Spares every second period: a NameServer that never outlives its warm-up gives no complete route. */
+    private void crashNameServer(final long maxDownNs)
+    {
+        if (0 == simulation.nowNs() / NAMESERVER_PERIOD_NS % 2)
+        {
+            anyNameServer().crash(lasting(maxDownNs));
+        }
     }
 
     private long hangNs()
