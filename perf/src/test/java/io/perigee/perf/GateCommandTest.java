@@ -168,7 +168,7 @@ class GateCommandTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ack-ipc", "e2e-ipc", "throughput-ipc"})
+    @ValueSource(strings = {"ack-ipc", "e2e-ipc", "throughput-ipc", "throughput-classic"})
     void shouldReadTheReadyScenarios(final String name)
     {
         assertEquals(name, Scenario.read(Path.of("gate", name + ".conf"), RigLoad::new).name());
