@@ -20,6 +20,7 @@ import io.perigee.faultlab.memory.CorruptionCommand;
 import io.perigee.faultlab.memory.CrashImagesCommand;
 import io.perigee.faultlab.memory.EioCommand;
 import io.perigee.faultlab.mutants.MutantsCommand;
+import io.perigee.faultlab.scale.ScaleCommand;
 import io.perigee.perf.process.Shutdown;
 import io.perigee.server.terminal.ExitCode;
 import picocli.CommandLine;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Spec;
         RecoveryCommand.class,
         ReplicationCommand.class,
         CorruptionCommand.class,
+        ScaleCommand.class,
         SimulationCommand.class,
         SteadyCommand.class,
         UdpCommand.class},
