@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;
@@ -307,6 +308,7 @@ public interface Admin extends AutoCloseable
      * @param address  HOST:PORT of a member that is added; otherwise empty.
      * @return the state of the member that has answered.
      */
+    @Internal
     MemberState members(int action, int memberId, String address);
 
     /**

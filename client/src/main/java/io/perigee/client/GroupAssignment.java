@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.client.start.TopicStart;
 
 import java.util.ArrayList;
@@ -108,18 +109,21 @@ public final class GroupAssignment
     }
 
     /** Identity of the member at all brokers, more than 0. */
+    @Internal
     public long memberId()
     {
         return memberId;
     }
 
     /** Equal for members that may share a group. */
+    @Internal
     public long subscriptionHash()
     {
         return subscriptionHash;
     }
 
     /** Equal for members with the same tags, and not only the same hashes of them; more than 0. */
+    @Internal
     public long tagsHash()
     {
         return tagsHash;
@@ -132,24 +136,28 @@ public final class GroupAssignment
      *
      * @param nowNs by the {@link ClientContext#nanoClock()} of the subscribers.
      */
+    @Internal
     public void onSubscribed(final String topic, final long nowNs)
     {
         start(topic).onExpected(nowNs, nowNs);
     }
 
     /** The start of the group in a topic, for the subscribers of this member. */
+    @Internal
     public TopicStart start(final String topic)
     {
         return starts.computeIfAbsent(topic, (name) -> new TopicStart(memberId));
     }
 
     /** Rises when {@link #isOwn} may have another result. */
+    @Internal
     public long version()
     {
         return version;
     }
 
     /** The {@link #version()} after the last change of the members. */
+    @Internal
     public long membersVersion()
     {
         return membersVersion;
@@ -158,6 +166,7 @@ public final class GroupAssignment
     /**
      * A broker has accepted this member, or has refused it because members with another subscription are there.
      */
+    @Internal
     public void onJoinAnswered(final String broker, final boolean isAccepted)
     {
         final Boolean before = acceptanceByBroker.put(broker, isAccepted);
@@ -173,6 +182,7 @@ public final class GroupAssignment
      *
      * @return null if this member may join at all brokers.
      */
+    @Internal
     public String refusingBroker()
     {
         final Map.Entry<String, Boolean> first = acceptanceByBroker.firstEntry();
@@ -184,6 +194,7 @@ public final class GroupAssignment
      *
      * @param members names by id.
      */
+    @Internal
     public void onMembers(final String broker, final Map<Long, String> members)
     {
         if (!members.equals(membersByBroker.put(broker, members)))
@@ -194,6 +205,7 @@ public final class GroupAssignment
     }
 
     /** A broker is not connected: the members of the group are known from the others. */
+    @Internal
     public void onBrokerLost(final String broker)
     {
         separateBrokers.remove(broker);
@@ -209,6 +221,7 @@ public final class GroupAssignment
      *
      * @param queueIds of the queues that the group reads; none if the broker does not have the topic any more.
      */
+    @Internal
     public void onQueues(final String broker, final String topic, final int[] queueIds)
     {
         final Map<String, int[]> byBroker = queuesByTopic.computeIfAbsent(topic, (name) -> new HashMap<>());
@@ -222,6 +235,7 @@ public final class GroupAssignment
     /**
      * NameServers have reported the brokers of a topic. Those that are connected have reported their queues themselves.
      */
+    @Internal
     public void onRoute(final String topic, final List<BrokerInfo> brokers)
     {
         final Set<String> names = new HashSet<>();
@@ -242,6 +256,7 @@ public final class GroupAssignment
     }
 
     /** Whether this member is to read a queue. */
+    @Internal
     public boolean isOwn(final String broker, final String topic, final int queueId)
     {
         if (isStale)
@@ -255,6 +270,7 @@ public final class GroupAssignment
     }
 
     /** Whether all known members are members at a broker, too. Others could not read its queues yet. */
+    @Internal
     public boolean isComplete(final String broker)
     {
         final Map<Long, String> ofBroker = membersByBroker.get(broker);
@@ -262,6 +278,7 @@ public final class GroupAssignment
     }
 
     /** Set whether only the members at a broker get its queues, because others do not reach it. */
+    @Internal
     public void separate(final String broker, final boolean isSeparate)
     {
         if (isSeparate ? separateBrokers.add(broker) : separateBrokers.remove(broker))
@@ -278,6 +295,7 @@ public final class GroupAssignment
     }
 
     /** An equal share of consecutive queues for each member; the first members get what is left over. */
+    @Internal
     public static <Q> List<Q> share(final String member, final List<Q> queues, final List<String> members)
     {
         final int index = members.indexOf(member);

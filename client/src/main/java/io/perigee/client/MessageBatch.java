@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.BatchEntry;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -117,6 +118,7 @@ public final class MessageBatch
     /**
      * Holds the batch from its first byte on.
      */
+    @Internal
     public DirectBuffer buffer()
     {
         return buffer;

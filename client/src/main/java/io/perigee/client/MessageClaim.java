@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SendEncoder;
 import org.agrona.MutableDirectBuffer;
@@ -100,6 +101,7 @@ public final class MessageClaim
     /**
      * Open the claim. Called by its publisher.
      */
+    @Internal
     public void wrap(
         final Owner newOwner,
         final MutableDirectBuffer claimedBuffer,
@@ -140,6 +142,7 @@ public final class MessageClaim
     /**
      * Ends the claims of a publisher.
      */
+    @Internal
     public interface Owner
     {
         /**

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 
 import java.net.InetSocketAddress;
@@ -9,6 +10,7 @@ import java.util.List;
 /**
  * Parses the addresses of NameServers.
  */
+@Internal
 public final class NameServerAddresses
 {
     private static final int PORT_DEFAULT = 9876;

@@ -1,10 +1,12 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 
 /**
  * Checks names before they are sent: a longer one may not fit a frame. The broker checks their characters.
  */
+@Internal
 public final class Names
 {
     private static final int MAX_LENGTH = 255;

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.common.message.MessageConst;
 import io.perigee.protocol.ErrorCode;
 
@@ -280,6 +281,7 @@ public final class Subscription
     /**
      * The selected topics.
      */
+    @Internal
     public List<TopicFilter> topics()
     {
         return topics;

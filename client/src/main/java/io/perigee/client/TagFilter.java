@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
@@ -14,6 +15,7 @@ import java.util.Collection;
  * Selects messages by their tag, without allocation. Different tags can have the same hash, so it compares the property
  * {@code TAGS}; the hash alone decides only for a message whose publisher has set nothing else. Any thread.
  */
+@Internal
 public final class TagFilter
 {
     private static final byte[] PROPERTY = MessageConst.PROPERTY_TAGS.getBytes(StandardCharsets.UTF_8);

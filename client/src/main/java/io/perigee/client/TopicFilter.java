@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import org.agrona.collections.IntArrayList;
 
 import java.util.Collections;
@@ -11,6 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * The part of a topic that a {@link Subscription} selects.
  */
+@Internal
 public final class TopicFilter
 {
     /** Start at the first message that is stored. */

@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.List;
  * Routes are complete unless they are reported as partial, and sorted by the names of the brokers. A broker stays in a
  * route until complete answers have lacked it for that interval, so that its restart changes nothing.
  */
+@Internal
 public interface TopicRoutes extends AutoCloseable
 {
     /**

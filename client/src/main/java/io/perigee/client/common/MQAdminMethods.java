@@ -10,6 +10,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.QueryResult;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Validators;
+import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.MessageDecoder;
 import io.perigee.common.message.MessageExt;
@@ -36,6 +37,7 @@ import java.util.function.UnaryOperator;
  * What producers and consumers have in common: the methods of {@link MQAdmin}, and a low-latency client made from their
  * settings. Not meant for applications.
  */
+@Internal
 public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
@@ -47,6 +49,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * Set where the context of this client comes from, before the start. For tests with their own network or clocks.
      */
+    @Internal
     public final void contextSource(final Supplier<ClientContext> source)
     {
         contextSource = source;
@@ -162,6 +165,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
      * @param offsetMsgId log and position, in hexadecimal.
      * @throws PerigeeException if the id is not valid, there is no such message (any more), or no answer.
      */
+    @Internal
     public static StoredMessage storedMessage(final Admin admin, final String offsetMsgId)
     {
         final MessageId id;
@@ -179,6 +183,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     /**
      * RocketMQ's exception for ours, with the code's sentence, hint and label.
      */
+    @Internal
     public static MQClientException failure(final PerigeeException ex)
     {
         final ErrorCode code = ex.code();

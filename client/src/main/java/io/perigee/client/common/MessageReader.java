@@ -1,6 +1,7 @@
 package io.perigee.client.common;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.annotation.Internal;
 import io.perigee.common.compression.BodyCompression;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientExt;
@@ -18,6 +19,7 @@ import java.util.zip.CRC32;
 /**
  * Makes RocketMQ's messages of records: a copy. Belongs to one thread. Not meant for applications.
  */
+@Internal
 public final class MessageReader
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");

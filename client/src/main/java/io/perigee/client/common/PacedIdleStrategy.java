@@ -1,5 +1,6 @@
 package io.perigee.client.common;
 
+import io.perigee.client.annotation.Internal;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.locks.LockSupport;
@@ -10,6 +11,7 @@ import java.util.function.BooleanSupplier;
  * takes longer than a message through the broker. Then they sleep: briefly while an answer is expected, otherwise up to
  * a millisecond, which {@link #wake()} ends.
  */
+@Internal
 public final class PacedIdleStrategy implements IdleStrategy
 {
     private static final long POLL_NS = 250_000;

@@ -2,6 +2,7 @@ package io.perigee.client.common;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.annotation.Internal;
 import org.agrona.concurrent.Agent;
 
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,7 @@ import java.util.function.BooleanSupplier;
  * be in different threads. An idle agent has a cycle every {@link #REST_NS}, when frames arrive for it, and after
  * {@link #wake()}. Not meant for applications.
  */
+@Internal
 public final class SharedAgent implements Agent
 {
     /** Longest time between two cycles, unless the process is quiet. */

@@ -1,5 +1,6 @@
 package io.perigee.client.common;
 
+import io.perigee.client.annotation.Internal;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -17,6 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * to sleep wakes first. Threads start on demand and end after a minute without tasks; after a second if many
  * threads of the process sleep.
  */
+@Internal
 public final class TaskThreads implements Executor
 {
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);

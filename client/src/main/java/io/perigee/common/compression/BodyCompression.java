@@ -1,6 +1,7 @@
 package io.perigee.common.compression;
 
 import com.github.luben.zstd.Zstd;
+import io.perigee.client.annotation.Internal;
 import net.jpountz.lz4.LZ4Factory;
 
 import java.util.Arrays;
@@ -12,6 +13,7 @@ import java.util.zip.Inflater;
  * Compresses and restores message bodies. A compressed body needs a mark, which names the algorithm and the original
  * length, as in {@code LZ4:12345}. Not meant for applications.
  */
+@Internal
 public final class BodyCompression
 {
     /** Longest body that any broker accepts. */

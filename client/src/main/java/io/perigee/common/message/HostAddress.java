@@ -1,5 +1,7 @@
 package io.perigee.common.message;
 
+import io.perigee.client.annotation.Internal;
+
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -16,6 +18,7 @@ import java.util.List;
  * The address of this host in client ids and message ids. It does not depend on the order in which interfaces are
  * listed, and stays when a bridge or a tunnel is added. Not meant for applications.
  */
+@Internal
 public final class HostAddress
 {
     /**

@@ -1,0 +1,4 @@
+/**
+ * Annotations that describe the API.
+ */
+package io.perigee.client.annotation;
