@@ -218,7 +218,10 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
           <configuration>
+            <!-- The commit can change while the classes do not. -->
+            <forceCreation>true</forceCreation>
             <archive>
+              <manifestFile>${project.build.directory}/commit.mf</manifestFile>
               <manifest>
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
@@ -336,6 +339,26 @@
                   <message>jqwik's terms do not fit; org.lz4 is unmaintained; the -all jars carry a second Agrona.</message>
                 </bannedDependencies>
               </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>bash</executable>
+              <arguments>
+                <argument>${root.dir}/scripts/manifest.sh</argument>
+              </arguments>
+              <outputFile>${project.build.directory}/commit.mf</outputFile>
             </configuration>
           </execution>
         </executions>

@@ -45,34 +45,34 @@
             <goals>
               <goal>java</goal>
             </goals>
+            <configuration>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <includePluginDependencies>true</includePluginDependencies>
+              <mainClass>uk.co.real_logic.sbe.SbeTool</mainClass>
+              <systemProperties>
+                <systemProperty>
+                  <key>sbe.output.dir</key>
+                  <value>${project.build.directory}/generated-sources/sbe</value>
+                </systemProperty>
+                <systemProperty>
+                  <key>sbe.target.language</key>
+                  <value>Java</value>
+                </systemProperty>
+                <systemProperty>
+                  <key>sbe.validation.stop.on.error</key>
+                  <value>true</value>
+                </systemProperty>
+                <systemProperty>
+                  <key>sbe.validation.warnings.fatal</key>
+                  <value>true</value>
+                </systemProperty>
+              </systemProperties>
+              <arguments>
+                <argument>${project.basedir}/src/main/resources/perigee-protocol.xml</argument>
+              </arguments>
+            </configuration>
           </execution>
         </executions>
-        <configuration>
-          <includeProjectDependencies>false</includeProjectDependencies>
-          <includePluginDependencies>true</includePluginDependencies>
-          <mainClass>uk.co.real_logic.sbe.SbeTool</mainClass>
-          <systemProperties>
-            <systemProperty>
-              <key>sbe.output.dir</key>
-              <value>${project.build.directory}/generated-sources/sbe</value>
-            </systemProperty>
-            <systemProperty>
-              <key>sbe.target.language</key>
-              <value>Java</value>
-            </systemProperty>
-            <systemProperty>
-              <key>sbe.validation.stop.on.error</key>
-              <value>true</value>
-            </systemProperty>
-            <systemProperty>
-              <key>sbe.validation.warnings.fatal</key>
-              <value>true</value>
-            </systemProperty>
-          </systemProperties>
-          <arguments>
-            <argument>${project.basedir}/src/main/resources/perigee-protocol.xml</argument>
-          </arguments>
-        </configuration>
         <dependencies>
           <dependency>
             <groupId>uk.co.real-logic</groupId>

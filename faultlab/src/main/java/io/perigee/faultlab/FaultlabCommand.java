@@ -22,6 +22,7 @@ import io.perigee.faultlab.memory.EioCommand;
 import io.perigee.faultlab.mutants.MutantsCommand;
 import io.perigee.faultlab.scale.ScaleCommand;
 import io.perigee.perf.process.Shutdown;
+import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.ExitCode;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -86,7 +87,7 @@ public final class FaultlabCommand implements Runnable
 
     public static CommandLine newCommandLine()
     {
-        return new CommandLine(new FaultlabCommand())
+        return BuildVersion.addTo(new CommandLine(new FaultlabCommand()))
             .setUsageHelpWidth(HELP_WIDTH)
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))

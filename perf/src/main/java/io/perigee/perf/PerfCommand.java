@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Shutdown;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.UserErrors;
 import picocli.CommandLine;
@@ -49,9 +50,7 @@ public final class PerfCommand implements Runnable
 
     static CommandLine newCommandLine()
     {
-        final CommandLine commandLine = new CommandLine(new PerfCommand());
-        setVersion(commandLine);
-        return commandLine
+        return BuildVersion.addTo(new CommandLine(new PerfCommand()))
             .setUsageHelpWidth(HELP_WIDTH)
             .setParameterExceptionHandler((exception, args) -> onUsage(exception))
             .setExecutionExceptionHandler((exception, failed, parsed) -> onFailure(exception, failed));
@@ -79,12 +78,5 @@ public final class PerfCommand implements Runnable
         err.println("error " + ErrorCode.COMMAND_INVALID.label() + ": " + UserErrors.sentence(exception));
         err.println("  See '" + failed.qualifiedName() + " --help'.");
         return failed.exitCodeOnInvalidInput();
-    }
-
-    private static void setVersion(final CommandLine commandLine)
-    {
-        final String version = PerfCommand.class.getPackage().getImplementationVersion();
-        commandLine.getCommandSpec().version("perigee " + (null == version ? "development" : version));
-        commandLine.getSubcommands().values().forEach(PerfCommand::setVersion);
     }
 }

@@ -14,6 +14,8 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
  */
 public final class ProcessMetrics
 {
+    private static final String COMMIT = BuildVersion.commit();
+
     private ProcessMetrics()
     {
     }
@@ -24,7 +26,8 @@ public final class ProcessMetrics
     public static void write(final MetricsWriter out, final NameServerCounters nameServer)
     {
         out.metric("perigee_build_info", "Version of the server.").series()
-            .label("version", BuildVersion.current()).label("java", Runtime.version().toString()).value(1);
+            .label("version", BuildVersion.current()).label("java", Runtime.version().toString())
+            .label("commit", COMMIT).value(1);
         out.metric("process_start_time_seconds", "Start of the process, since 1970.").series()
             .value(MILLISECONDS.toNanos(ManagementFactory.getRuntimeMXBean().getStartTime()));
         ProcessHandle.current().info().totalCpuDuration().ifPresent((cpu) ->

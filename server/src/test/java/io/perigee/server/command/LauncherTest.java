@@ -44,6 +44,14 @@ class LauncherTest
         }
     }
 
+    @Test
+    void shouldAnswerVersionInPlaceOfJmh() throws IOException
+    {
+        install();
+        assertTrue(start("jmh", "-V").endsWith(" io.perigee.perf.PerfCommand -V"));
+        assertTrue(start("jmh", "-v").endsWith(" org.openjdk.jmh.Main -v"));
+    }
+
     /** The verbs that start a media driver. */
     private static List<String> serverVerbs()
     {
@@ -71,10 +79,11 @@ class LauncherTest
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
     }
 
-    private String start(final String verb) throws IOException
+    private String start(final String... arguments) throws IOException
     {
         final ProcessBuilder builder =
-            new ProcessBuilder("bash", directory.resolve("scripts/perigee").toString(), verb).redirectErrorStream(true);
+            new ProcessBuilder("bash", directory.resolve("scripts/perigee").toString()).redirectErrorStream(true);
+        builder.command().addAll(List.of(arguments));
         builder.environment().put("JAVA_HOME", directory.resolve("java").toString());
         builder.environment().put("PERIGEE_ACCESS", "group");
         builder.environment().remove("PERIGEE_JVM_OPTS");
