@@ -17,15 +17,20 @@ is_out_of_date()
 build()
 {
     local -r root="$1" target="$2" module="$3"
-    local stamp log
+    local stamp log account_home options=(-q -B -Dstyle.color=never -DskipTests)
     printf 'perigee: building, because sources are new or changed ...\n' >&2
     find_build_tools
     stamp="$(mktemp "$root/$module/target/stamp.XXXXXX")"
     log="$root/$module/target/build.log"
-    # Running servers keep the old jars open; the build must create new files.
-    rm -rf "$target"
-    if ! (umask 022 && cd "$root" && mvn -q -B -Dstyle.color=never -DskipTests package -pl "$module" -am) \
-        < /dev/null > "$log" 2>&1
+    # Running servers keep the old jars open; the build must create new files. Older versions kept data there.
+    rm -rf "${target:?}"/{.built,bin,lib,perf}
+    # Maven keeps its downloads in the home directory of the account, whatever HOME says.
+    account_home="$(getent passwd "$UID" | cut -d: -f6)" || true
+    if [[ ! -w "$account_home" && ! -d "$account_home/.m2" && "${MAVEN_OPTS:-}" != *maven.repo.local* ]]
+    then
+        options+=("-Dmaven.repo.local=$root/target/repository")
+    fi
+    if ! (umask 022 && cd "$root" && mvn "${options[@]}" package -pl "$module" -am) < /dev/null > "$log" 2>&1
     then
         rm -f "$stamp"
         tail -n 40 "$log" >&2
