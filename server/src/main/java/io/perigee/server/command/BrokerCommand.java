@@ -52,7 +52,7 @@ final class BrokerCommand implements Callable<Integer>
 
     @Option(
         names = "--data", paramLabel = "DIR",
-        description = "Data directory. Default: data/NAME, or data/NAME-ROLE, of the checkout or distribution.")
+        description = "Data directory. Default: NAME, or NAME-ROLE, in " + DefaultDirectories.USUAL + ".")
     private Path dataDirectory;
 
     @Option(
@@ -84,7 +84,7 @@ final class BrokerCommand implements Callable<Integer>
 
     @Option(
         names = "--id", paramLabel = "ID",
-        description = "Id of this member. The list has its host and port; its data is in data/NAME-ID by default.")
+        description = "Id of this member. The list has its host and port; its data directory is NAME-ID by default.")
     private Integer memberId;
 
     @Option(
@@ -112,9 +112,9 @@ final class BrokerCommand implements Callable<Integer>
         applyRole(context);
         applyMember(context);
         final ReplicaRole configured = context.get(BrokerContext.ROLE);
-        ServerOptions.applyDirectory(context, dataDirectory, "data/" + context.get(BrokerContext.NAME) +
+        ServerOptions.applyDirectory(context, dataDirectory, context.get(BrokerContext.NAME) +
             (0 == context.get(BrokerContext.MEMBER_ID) ? "" : "-" + context.get(BrokerContext.MEMBER_ID)) +
-            (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)));
+            (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)), terminal);
 
         return ServerOptions.run(context, terminal, (server) -> null);
     }

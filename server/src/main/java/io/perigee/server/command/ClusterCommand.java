@@ -196,7 +196,7 @@ final class ClusterCommand implements Callable<Integer>
             throw new CommandException(
                 ErrorCode.COMMAND_INVALID, "--replicas is 1 to " + Members.MAX_COUNT + ", not " + replicas);
         }
-        new FileStorageIo().createDirectories(directory.path(), false);
+        new FileStorageIo().createDirectories(directory.path(terminal), false);
         try (LocalCluster cluster = open(directory, true))
         {
             if (cluster.servers().isEmpty())
@@ -213,7 +213,7 @@ final class ClusterCommand implements Callable<Integer>
             print(cluster, output);
             if (!output.isJson())
             {
-                printNextCommands(cluster, directory.path());
+                printNextCommands(cluster, directory.path(terminal));
             }
             return ExitCode.OK;
         }
@@ -373,7 +373,7 @@ final class ClusterCommand implements Callable<Integer>
 
     private LocalCluster open(final DirectoryOption directory, final boolean isChanged)
     {
-        return new LocalCluster(directory.path(), isChanged, terminal.shutdownSignal());
+        return new LocalCluster(directory.path(terminal), isChanged, terminal.shutdownSignal());
     }
 
     private static void checkCount(final String option, final Integer count)
@@ -391,12 +391,16 @@ final class ClusterCommand implements Callable<Integer>
         @Option(
             names = "--dir", paramLabel = "DIR",
             description = "Directory of the cluster: its logs, its data, and the file that lists its servers. " +
-                "Default: data/cluster of the checkout or distribution.")
+                "Default: " + DefaultDirectories.USUAL + "/cluster.")
         private Path directory;
 
-        private Path path()
+        private Path path(final Terminal terminal)
         {
-            return null == directory ? ServerOptions.inHome("data/cluster") : directory;
+            if (null == directory)
+            {
+                directory = ServerOptions.defaultDirectory("cluster", terminal);
+            }
+            return directory;
         }
     }
 

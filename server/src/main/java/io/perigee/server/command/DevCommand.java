@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 import static io.perigee.journal.JournalContext.ACCEPT_LOSS_FROM;
-import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.server.PerigeeServerContext.PORT;
 
 /**
@@ -41,7 +40,7 @@ final class DevCommand implements Callable<Integer>
 
     @Option(
         names = "--data", paramLabel = "DIR",
-        description = "Data directory. Default: data/dev of the checkout or distribution.")
+        description = "Data directory. Default: " + DefaultDirectories.USUAL + "/dev.")
     private Path dataDirectory;
 
     @Option(
@@ -74,7 +73,7 @@ final class DevCommand implements Callable<Integer>
     {
         final PerigeeServerContext context = options.newContext()
             .topic(TOPIC, QUEUE_COUNT);
-        ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
+        ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, ACCEPT_LOSS_FROM, acceptLossFrom);
         acceptAnyFileSystem(context, terminal);

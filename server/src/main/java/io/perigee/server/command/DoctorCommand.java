@@ -19,8 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import static io.perigee.journal.JournalContext.DIRECTORY;
-
 /**
  * {@code perigee doctor}: checks whether this machine fits a broker, and which servers it reaches.
  */
@@ -37,7 +35,7 @@ final class DoctorCommand implements Callable<Integer>
 
     @Option(
         names = "--data", paramLabel = "DIR",
-        description = "Data directory to check. Default: data/dev of the checkout or distribution.")
+        description = "Data directory to check. Default: " + DefaultDirectories.USUAL + "/dev.")
     private Path dataDirectory;
 
     DoctorCommand(final Terminal terminal)
@@ -52,7 +50,7 @@ final class DoctorCommand implements Callable<Integer>
         try (PerigeeClient perigee = client.connect())
         {
             final PerigeeServerContext context = new PerigeeServerContext();
-            ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
+            ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
             findings.addAll(new MachineChecks(context).run());
             findings.add(LogoutCheck.run());
             findings.addAll(new DiskChecks(context).run());

@@ -126,23 +126,32 @@ final class ServerOptions
     }
 
     /**
-     * Set the data directory. A default does not lie below the current directory: a start from another one must find
-     * the same data.
+     * Set the data directory.
      *
      * @param given       by an option; null if it was not.
-     * @param defaultText if neither an option nor a setting names the directory.
+     * @param defaultName of the directory, if neither an option nor a setting names one.
      */
-    static void applyDirectory(final PerigeeServerContext context, final Path given, final String defaultText)
+    static void applyDirectory(
+        final PerigeeServerContext context, final Path given, final String defaultName, final Terminal terminal)
     {
-        final Path configured = context.get(JournalContext.DIRECTORY);
-        final boolean isConfigured = !JournalContext.DIRECTORY.defaultText().equals(configured.toString());
-        context.set(JournalContext.DIRECTORY, null != given ? given : isConfigured ? configured : inHome(defaultText));
+        if (null != given)
+        {
+            context.set(JournalContext.DIRECTORY, given);
+        }
+        else if (null == System.getProperty(JournalContext.DIRECTORY.name()))
+        {
+            context.set(JournalContext.DIRECTORY, defaultDirectory(defaultName, terminal));
+        }
+        else if (JournalContext.DIRECTORY.defaultText().equals(context.get(JournalContext.DIRECTORY).toString()))
+        {
+            // Version 0.2 read this value as "not set".
+            apply(context, JournalContext.DIRECTORY, DefaultDirectories.ofThisProcess().findFormer(defaultName));
+        }
     }
 
-    /** A path in the checkout or distribution. */
-    static Path inHome(final String path)
+    static Path defaultDirectory(final String name, final Terminal terminal)
     {
-        return Path.of(System.getProperty("perigee.home", "")).resolve(path);
+        return DefaultDirectories.ofThisProcess().find(name, (warning) -> terminal.err().println("warning " + warning));
     }
 
     /**

@@ -52,7 +52,7 @@ final class SupportBundleCommand implements Callable<Integer>
 
     @Option(
         names = "--data", paramLabel = "DIR",
-        description = "Data directory. Default: that of --config, or data/dev of the checkout or distribution.")
+        description = "Data directory. Default: that of --config, or " + DefaultDirectories.USUAL + "/dev.")
     private Path dataDirectory;
 
     @Option(names = "--out", paramLabel = "FILE", description = "File to create. Default: perigee-support-TIME.zip.")
@@ -69,7 +69,7 @@ final class SupportBundleCommand implements Callable<Integer>
     {
         final boolean areSettingsValid = loadSettings();
         final PerigeeServerContext context = new PerigeeServerContext();
-        ServerOptions.applyDirectory(context, dataDirectory, DIRECTORY.defaultText());
+        ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
         final String data = context.get(DIRECTORY).toString();
         final List<String> secrets = Stream.of(BrokerContext.ADMIN_TOKEN, ClientContext.ADMIN_TOKEN)
             .map((secret) -> System.getProperty(secret.name(), "")).toList();
