@@ -1,94 +1,176 @@
 package io.perigee.protocol;
 
 import org.junit.jupiter.api.Test;
-import org.w3c.dom.Document;
 import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
+import org.w3c.dom.Node;
 
 import javax.xml.parsers.DocumentBuilderFactory;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Compares docs/protocol.md with what the code speaks.
+ * Generates docs/protocol-reference.md from the schema, {@link ErrorCode} and {@link Limit}, and compares the page with
+ * the result.
  */
 class ProtocolPageTest
 {
-    private final String page;
+    private static final Path PAGE = Path.of("..", "docs", "protocol-reference.md");
+    private static final List<String> SESSION_FIELDS = List.of("sessionId", "sequence");
+    private static final String INTRODUCTION = """
+        # Error codes and frames
 
-    ProtocolPageTest() throws Exception
-    {
-        page = Files.readString(Path.of("..", "docs", "protocol.md"));
-    }
+        `ProtocolPageTest` generates this page from `ErrorCode` and the
+        [SBE schema](../transport-aeron/src/main/resources/perigee-protocol.xml). [The protocol](protocol.md) explains
+        how the frames are used.
 
-    @Test
-    void shouldDescribeEveryFrameWithTheOffsetsOfItsFields() throws Exception
-    {
-        final Document schema;
-        try (InputStream in = getClass().getResourceAsStream("/perigee-protocol.xml"))
-        {
-            assertNotNull(in);
-            schema = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(in);
-        }
-        final NodeList messages = schema.getElementsByTagName("sbe:message");
-        assertTrue(messages.getLength() > 20);
-        for (int i = 0; i < messages.getLength(); i++)
-        {
-            final Element message = (Element)messages.item(i);
-            final String title = "### " + message.getAttribute("id") + " " + message.getAttribute("name") + "\n";
-            final int begin = page.indexOf(title);
-            assertTrue(begin > 0, () -> "docs/protocol.md lacks " + title);
-            final int end = page.indexOf("\n### ", begin);
-            shouldList(message, page.substring(begin, end < 0 ? page.length() : end));
-        }
-    }
+        ## Error codes
+
+        The number of a code is the `status` in frames; 0 means success.
+
+        | code | meaning and fix |
+        |---|---|
+        """;
+    private static final String FRAMES = """
+
+        ## Frames
+
+        The schema has id %s and version %s. Each field is listed with its offset in the fixed block, or in a row of its
+        group. A **session frame** starts with `sessionId` and `sequence`, each an int64.
+        """;
 
     @Test
-    void shouldNameEveryStatus()
+    void shouldDescribeEveryErrorAndFrame() throws Exception
+    {
+        final StringBuilder page = new StringBuilder(INTRODUCTION);
+        appendErrors(page);
+        appendFrames(page);
+        if (Boolean.getBoolean("write.docs"))
+        {
+            Files.writeString(PAGE, page);
+        }
+        assertEquals(page.toString(), Files.readString(PAGE), "docs/protocol-reference.md is not up to date. This " +
+            "writes it: mvn test -pl transport-aeron -am -Dtest=ProtocolPageTest " +
+            "-Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
+    }
+
+    private static void appendErrors(final StringBuilder page)
     {
         for (final ErrorCode code : ErrorCode.values())
         {
-            final String row = "| " + code.status() + " | `" + code.name() + "` | " + code.sentence() + " |";
-            assertTrue(page.contains(row), () -> "docs/protocol.md lacks " + row);
-        }
-    }
-
-    /** A bar in a description must not begin a cell. */
-    private static String escaped(final String text)
-    {
-        return text.replace("|", "\\|");
-    }
-
-    private static void shouldList(final Element message, final String section)
-    {
-        int offset = 0;
-        for (int i = 0; i < message.getChildNodes().getLength(); i++)
-        {
-            if (message.getChildNodes().item(i) instanceof Element child)
+            if (ErrorCode.OK != code && code == ErrorCode.of(code.status()))
             {
-                final String name = "`" + child.getAttribute("name") + "`";
-                if ("field".equals(child.getTagName()))
-                {
-                    final String type = child.getAttribute("type");
-                    final String row = "| " + offset + " | " + type + " | " + name + " | " +
-                        escaped(child.getAttribute("description"));
-                    assertTrue(section.contains(row), () -> section + " lacks " + row);
-                    offset += switch (type)
-                    {
-                        case "int64" -> Long.BYTES;
-                        case "clusterName" -> BrokerRegisterDecoder.clusterLength();
-                        default -> Integer.BYTES;
-                    };
-                }
-                else
-                {
-                    assertTrue(section.contains(name), () -> section + " lacks " + name);
-                }
+                final String text = sentence(code.sentence()) + " " + code.hint();
+                page.append("| %s `%s` | %s |\n".formatted(code.label(), code.name(), text.replace("|", "\\|")));
             }
         }
+
+        page.append("\nThe field `reachedLimit` of a reply names a limit by its number:\n\n");
+        for (final Limit limit : Limit.values())
+        {
+            page.append(limit.field(0) >> Integer.SIZE).append(". `").append(limit.setting()).append("`\n");
+        }
+    }
+
+    private static void appendFrames(final StringBuilder page) throws Exception
+    {
+        final Element schema;
+        try (InputStream in = ProtocolPageTest.class.getResourceAsStream("/perigee-protocol.xml"))
+        {
+            schema = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(in).getDocumentElement();
+        }
+        page.append(FRAMES.formatted(schema.getAttribute("id"), schema.getAttribute("version")));
+
+        final List<Element> frames = children(schema).stream()
+            .filter((child) -> "sbe:message".equals(child.getTagName()))
+            .sorted(Comparator.comparing((frame) -> Integer.valueOf(frame.getAttribute("id"))))
+            .toList();
+        assertTrue(frames.size() > 20);
+        for (final Element frame : frames)
+        {
+            appendFrame(page, frame);
+        }
+    }
+
+    private static void appendFrame(final StringBuilder page, final Element frame) throws ReflectiveOperationException
+    {
+        final String name = frame.getAttribute("name");
+        final List<Element> fields = children(frame);
+        final boolean isOfSession = SESSION_FIELDS.equals(
+            fields.stream().limit(SESSION_FIELDS.size()).map((field) -> field.getAttribute("name")).toList());
+        final int length = blockLength(fields);
+        final Class<?> decoder = Class.forName("io.perigee.protocol." + name + "Decoder");
+        assertEquals(decoder.getField("BLOCK_LENGTH").getInt(null), length, name);
+
+        final String kind = (isOfSession ? "Session frame, " : "") + length + " bytes" + since(frame) + ".";
+        page.append("\n### ").append(frame.getAttribute("id")).append(' ').append(name).append("\n\n")
+            .append((sentence(frame.getAttribute("description")) + " " + kind).strip()).append('\n');
+        final int first = isOfSession ? SESSION_FIELDS.size() : 0;
+        if (first < fields.size())
+        {
+            appendFields(page.append('\n'), fields, first, "");
+        }
+    }
+
+    private static void appendFields(
+        final StringBuilder page, final List<Element> fields, final int first, final String indent)
+    {
+        for (int i = first; i < fields.size(); i++)
+        {
+            final Element field = fields.get(i);
+            final String type = switch (field.getTagName())
+            {
+                case "field" -> blockLength(fields.subList(0, i)) + " " + field.getAttribute("type");
+                case "group" -> "group of " + blockLength(children(field)) + "-byte rows";
+                default -> field.getAttribute("type");
+            };
+            final String description = field.getAttribute("description");
+            page.append(indent).append("- ").append(type).append(" `").append(field.getAttribute("name")).append('`')
+                .append(since(field)).append(description.isEmpty() ? "" : ": " + description).append('\n');
+            appendFields(page, children(field), 0, indent + "  ");
+        }
+    }
+
+    private static int blockLength(final List<Element> fields)
+    {
+        return fields.stream()
+            .filter((field) -> "field".equals(field.getTagName()))
+            .mapToInt((field) -> switch (field.getAttribute("type"))
+            {
+                case "int32" -> Integer.BYTES;
+                case "int64" -> Long.BYTES;
+                case "clusterName" -> BrokerRegisterDecoder.clusterLength();
+                default -> throw new AssertionError("no length for the type " + field.getAttribute("type"));
+            })
+            .sum();
+    }
+
+    private static String since(final Element element)
+    {
+        return element.hasAttribute("sinceVersion") ? " (since " + element.getAttribute("sinceVersion") + ")" : "";
+    }
+
+    private static String sentence(final String text)
+    {
+        return text.isEmpty() ? "" : Character.toUpperCase(text.charAt(0)) + text.substring(1) + ".";
+    }
+
+    private static List<Element> children(final Element parent)
+    {
+        final List<Element> children = new ArrayList<>();
+        for (Node node = parent.getFirstChild(); null != node; node = node.getNextSibling())
+        {
+            if (node instanceof Element child)
+            {
+                children.add(child);
+            }
+        }
+        return children;
     }
 }
