@@ -25,7 +25,7 @@ import static io.perigee.server.command.console.ConsoleFixture.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Writes the pictures of docs/console.md, after a minute of load. It runs only when it is named, as that page shows.
+ * Writes the pictures of docs/console.md, after a minute of load. It runs only when -Dtest names it.
  */
 class ConsoleScreenshots
 {

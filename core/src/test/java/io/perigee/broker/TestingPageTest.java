@@ -18,17 +18,17 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Compares the table of planted bugs in docs/guarantees.md with the patches and the experiments that they name.
+ * Compares the table of planted bugs in docs/testing.md with the patches and the experiments that they name.
  */
-class GuaranteesPageTest
+class TestingPageTest
 {
     private static final Path ROOT = Path.of("..");
-    private static final Path PAGE = ROOT.resolve("docs/guarantees.md");
-    private static final String TABLE_HEADER = "| found by | planted bug | patch |\n| --- | --- | --- |\n";
+    private static final Path PAGE = ROOT.resolve("docs/testing.md");
+    private static final String TABLE_HEADER = "| found by | patches |\n|---|---|\n";
     private static final String SUFFIX = ".patch";
     private static final String CAUGHT_BY = "# caught by: ";
     private static final String SIMULATION = "BrokerSimulationTest";
-    private static final Pattern ROW = Pattern.compile("\\| `([\\w-]+)` \\| [^|]+ \\| ([^|]+) \\|");
+    private static final Pattern ROW = Pattern.compile("\\| `([\\w-]+)` \\| ([^|]+) \\|");
     private static final Pattern PATCH = Pattern.compile("`([\\w-]+)`");
 
     @Test
@@ -43,7 +43,7 @@ class GuaranteesPageTest
     {
         final String page = Files.readString(PAGE);
         final int begin = page.indexOf(TABLE_HEADER);
-        assertTrue(begin > 0, "docs/guarantees.md lacks the table of planted bugs");
+        assertTrue(begin > 0, "docs/testing.md lacks the table of planted bugs");
         final String rows = page.substring(begin + TABLE_HEADER.length(), page.indexOf("\n\n", begin));
         final Map<String, String> bugs = new TreeMap<>();
         for (final String row : rows.split("\n"))
