@@ -103,12 +103,18 @@ class PerfCommandTest
     @Test
     void shouldDocumentEveryOption() throws IOException
     {
-        final String page = Files.readString(Path.of("..", "docs", "commands.md"));
-        final String section = page.substring(page.indexOf("\n## perf\n"), page.indexOf("\n## Environment\n"));
         final Set<String> missing = new TreeSet<>();
-        commandLine.getSubcommands().values().forEach((command) ->
-            command.getCommandSpec().options().forEach((option) -> missing.add(option.longestName())));
-        missing.removeIf((name) -> section.contains("`" + name) || "--help".equals(name) || "--version".equals(name));
+        for (final CommandLine command : commandLine.getSubcommands().values())
+        {
+            final boolean isGate = Set.of("gate", "calibrate").contains(command.getCommandName());
+            final String file = isGate ? "perf-gate.md" : "performance.md";
+            final String page = Files.readString(Path.of("..", "docs", file));
+            final String section = page.substring(page.indexOf("\n## Options\n") + 1).split("\n## ")[0];
+            command.getCommandSpec().options().stream()
+                .filter((option) -> !option.usageHelp() && !option.versionHelp())
+                .filter((option) -> !section.contains("`" + option.longestName()))
+                .forEach((option) -> missing.add(file + " lacks " + option.longestName()));
+        }
         assertEquals(Set.of(), missing);
     }
 
