@@ -82,7 +82,8 @@ class ConfigFileTest
             assertThrows(CommandException.class, () -> load("server.conf", INTERVAL + " = soon"));
 
         assertEquals("in " + directory.resolve("server.conf") + ": " + INTERVAL +
-            " is soon, but must be a duration from 1us to 24h; the default is 20ms", failure.getMessage());
+            " is soon, but must be a duration from 1us to 24h; the default is 20ms.  The units are ns, us, ms, s, " +
+            "m, h and d", failure.getMessage());
     }
 
     @Test

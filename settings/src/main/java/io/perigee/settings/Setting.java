@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -17,13 +18,38 @@ import java.util.stream.Collectors;
  */
 public final class Setting<T>
 {
+    /**
+     * Reads a text. A warning is a predicate, whose subject is the name of the setting.
+     *
+     * @param <T> of the value.
+     */
+    private interface Parser<T>
+    {
+        T parse(String text, Consumer<String> warnings);
+    }
+
+    /** Why a text is no value, as such a predicate. */
+    static final class Flaw extends IllegalArgumentException
+    {
+        private static final long serialVersionUID = 1L;
+
+        Flaw(final String predicate)
+        {
+            super(predicate);
+        }
+    }
+
+    private static final Parser<String> SECRET = TypedText::secret;
+
     private final String name;
     private final T defaultValue;
     private final String meaning;
     private final String expected;
     private final Predicate<T> isValid;
-    private final Function<String, T> parser;
+    private final Parser<T> parser;
     private final Function<T, String> printer;
+    private Unit unit = Unit.ONE;
+    private Setting<T> former;
 
     private Setting(
         final String name,
@@ -31,7 +57,7 @@ public final class Setting<T>
         final String meaning,
         final String expected,
         final Predicate<T> isValid,
-        final Function<String, T> parser,
+        final Parser<T> parser,
         final Function<T, String> printer)
     {
         this.name = name;
@@ -49,6 +75,15 @@ public final class Setting<T>
     {
         return number(name, Unit.ONE, Math::toIntExact,
             Integer.toString(defaultValue), Integer.toString(min), Integer.toString(max), meaning);
+    }
+
+    /** A share from 1 to 100, with or without its sign. */
+    public static Setting<Integer> percent(final String name, final int defaultValue, final String meaning)
+    {
+        final Setting<Integer> count = count(name, defaultValue, 1, 100, meaning);
+        return new Setting<>(name, defaultValue, meaning, "a percentage from 1 to 100", count.isValid,
+            (text, warnings) -> count.parser.parse(TypedText.unquote(text).replaceFirst("%$", ""), warnings),
+            count.printer);
     }
 
     /** Bytes, less than 2 GiB. */
@@ -71,7 +106,7 @@ public final class Setting<T>
     {
         final Setting<Integer> size = size(name, defaultText, min, max, meaning);
         return new Setting<>(name, size.defaultValue, meaning, "a power of two from " + min + " to " + max,
-            size.isValid.and((value) -> 1 == Integer.bitCount(value)), size.parser, size.printer);
+            size.isValid.and((value) -> 1 == Integer.bitCount(value)), size.parser, size.printer).in(Unit.BYTE);
     }
 
     /** A time in nanoseconds. */
@@ -86,12 +121,13 @@ public final class Setting<T>
         final String name, final String defaultText, final String min, final String max, final String meaning)
     {
         final Setting<Long> one = duration(name, min, min, max, meaning);
-        final Function<String, List<Long>> parser =
-            (text) -> Arrays.stream(text.trim().split("[ ,]+(?=\\d)")).map(one.parser).toList();
+        final Function<String, List<Long>> parser = (text) ->
+            Arrays.stream(TypedText.unquote(text).split("[\\s\\h,;]+(?=\\d|$)")).map(Unit.NANOSECOND::parse).toList();
         return new Setting<>(name, parser.apply(defaultText), meaning,
             "durations from " + min + " to " + max + ", separated by blanks",
-            (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid), parser,
-            (values) -> values.stream().map(one.printer).collect(Collectors.joining(" ")));
+            (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid),
+            (text, warnings) -> parser.apply(text),
+            (values) -> values.stream().map(one.printer).collect(Collectors.joining(" "))).in(Unit.NANOSECOND);
     }
 
     /** A constant of an enum, written in lower case. */
@@ -101,7 +137,7 @@ public final class Setting<T>
         final Class<E> type = defaultValue.getDeclaringClass();
         final String names = Arrays.stream(type.getEnumConstants()).map(Enum::name).collect(Collectors.joining(", "));
         return new Setting<>(name, defaultValue, meaning, "one of " + names.toLowerCase(Locale.ROOT), (value) -> true,
-            (text) -> Enum.valueOf(type, text.toUpperCase(Locale.ROOT)),
+            (text, warnings) -> Enum.valueOf(type, TypedText.unquote(text).toUpperCase(Locale.ROOT)),
             (value) -> value.name().toLowerCase(Locale.ROOT));
     }
 
@@ -123,13 +159,20 @@ public final class Setting<T>
         final String expected,
         final String meaning)
     {
-        return new Setting<>(name, defaultValue, meaning, expected, isValid, (text) -> text, (value) -> value);
+        return new Setting<>(name, defaultValue, meaning, expected, isValid, TypedText::text, (value) -> value);
+    }
+
+    /** Texts with commas between them; semicolons and blanks separate them, too. */
+    public static Setting<String> list(final String name, final String defaultValue, final String meaning)
+    {
+        return new Setting<>(name, defaultValue, meaning, "a list", (value) -> true,
+            (text, warnings) -> TypedText.list(TypedText.text(text, warnings)), (value) -> value);
     }
 
     /** A text that is not printed; an empty one if it is not set. */
     public static Setting<String> secret(final String name, final String meaning)
     {
-        return new Setting<>(name, "", meaning, "a text", (value) -> true, (text) -> text,
+        return new Setting<>(name, "", meaning, "a text", (value) -> true, SECRET,
             (value) -> value.isEmpty() ? "" : "***");
     }
 
@@ -137,7 +180,14 @@ public final class Setting<T>
     public static Setting<Path> path(final String name, final String defaultText, final String meaning)
     {
         return new Setting<>(name, Path.of(defaultText), meaning, "a path", (value) -> !value.toString().isEmpty(),
-            Path::of, Path::toString);
+            TypedText::path, Path::toString);
+    }
+
+    /** A file or directory as a text; an empty one if it is not set. */
+    public static Setting<String> optionalPath(final String name, final String meaning)
+    {
+        return new Setting<>(name, "", meaning, "a path", (value) -> true,
+            (text, warnings) -> TypedText.path(text, warnings).toString(), (value) -> value);
     }
 
     /** A value that programs and tests may set and operators cannot: it has no name. */
@@ -157,11 +207,50 @@ public final class Setting<T>
     {
         final long lowest = unit.parse(min);
         final long highest = unit.parse(max);
-        return new Setting<>(name, type.apply(unit.parse(defaultText)), meaning,
+        final NumberParser numbers = new NumberParser(name, unit, unit.parse(defaultText), lowest, highest);
+        return new Setting<N>(name, type.apply(numbers.defaultValue()), meaning,
             unit.quantity() + " from " + min + " to " + max,
             (value) -> value.longValue() >= lowest && value.longValue() <= highest,
-            (text) -> type.apply(unit.parse(text)),
-            (value) -> unit.format(value.longValue()));
+            (text, warnings) -> type.apply(numbers.parse(text, warnings)),
+            (value) -> unit.format(value.longValue())).in(unit);
+    }
+
+    private Setting<T> in(final Unit valueUnit)
+    {
+        unit = valueUnit;
+        return this;
+    }
+
+    /** The same setting, which also reads a name of {@link FormerSettings}. Its own name wins. */
+    @SuppressWarnings("unchecked")
+    public Setting<T> formerly(final String formerName)
+    {
+        final Setting<?> old = FormerSettings.find(formerName);
+        if (null == old || old.defaultValue.getClass() != defaultValue.getClass())
+        {
+            throw new IllegalArgumentException(formerName + " is not a former setting of this type");
+        }
+        final Setting<T> successor = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
+        successor.former = (Setting<T>)old;
+        return successor.in(unit);
+    }
+
+    /** The name that it had in version 0.1; null if it had no other. */
+    public String formerName()
+    {
+        return null == former ? null : former.name;
+    }
+
+    /** Whether its value is not to be shown, and each of its characters counts. */
+    public boolean isSecret()
+    {
+        return SECRET == parser;
+    }
+
+    /** Whether a system property has a value for it. */
+    public boolean isConfigured()
+    {
+        return null != name && null != System.getProperty(name) || null != former && former.isConfigured();
     }
 
     /** Name of the system property, and of the key in a file; null if operators cannot set it. */
@@ -195,14 +284,31 @@ public final class Setting<T>
      */
     public T parse(final String text)
     {
+        return parse(text, SettingWarnings::log);
+    }
+
+    /**
+     * The same with a receiver of warnings: sentences about a text that may not be read as it was meant.
+     *
+     * @throws IllegalArgumentException if it is not valid, with a message for the operator.
+     */
+    public T parse(final String text, final Consumer<String> warnings)
+    {
         final T value;
         try
         {
-            value = parser.apply(text);
+            value = text.isEmpty() && FormerSettings.wasOptional(name) ?
+                defaultValue : parser.parse(text, (predicate) -> warnings.accept(name + " " + predicate));
+        }
+        catch (final Flaw flaw)
+        {
+            throw new IllegalArgumentException(name + " is " + text + ", which " + flaw.getMessage(), flaw);
         }
         catch (final ArithmeticException | IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException(objection(text), ex);
+            final boolean isForm = Unit.ONE != unit && ex instanceof NumberFormatException;
+            throw new IllegalArgumentException(
+                objection(TypedText.strip(text)) + (isForm ? ".  The units are " + unit.suffixes() : ""), ex);
         }
         check(value);
 
@@ -221,7 +327,13 @@ public final class Setting<T>
     T configuredValue()
     {
         final String text = null == name ? null : System.getProperty(name);
-        return null == text ? defaultValue : parse(text);
+        return null != text ? parse(text) : isConfigured() ? former.configuredValue() : defaultValue;
+    }
+
+    /** The setting by which an operator can set this one; null if there is none. */
+    Setting<T> named()
+    {
+        return null != name ? this : isConfigured() ? former : null;
     }
 
     private String objection(final String text)

@@ -112,6 +112,7 @@ public abstract class Settings<C extends Settings<C>>
             throw new IllegalStateException("context already concluded");
         }
         isConcluded = true;
+        FormerSettings.warnOfIgnoredProperties();
         declared.forEach(this::check);
     }
 
@@ -134,14 +135,15 @@ public abstract class Settings<C extends Settings<C>>
     @Override
     public final String toString()
     {
-        return declared.stream().filter((setting) -> null != setting.name()).map(this::text)
+        return declared.stream().filter((setting) -> null != setting.named()).map(this::text)
             .filter((text) -> !text.isEmpty()).collect(Collectors.joining(" "));
     }
 
     private <T> String text(final Setting<T> setting)
     {
-        final String value = setting.format(get(setting));
-        return setting.defaultText().equals(value) ? "" : setting + "=" + value;
+        final Setting<T> named = setting.named();
+        final String value = named.format(get(setting));
+        return named.defaultText().equals(value) ? "" : named + "=" + value;
     }
 
     private <T> void check(final Setting<T> setting)

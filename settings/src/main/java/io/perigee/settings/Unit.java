@@ -1,36 +1,47 @@
 package io.perigee.settings;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * What a number counts, with the suffixes that it is written with. Settings and options share this parser.
+ * What a number counts, with the suffixes that it is written with. Settings, options and scenarios share this parser.
  */
 public enum Unit
 {
-    ONE("a number", Map.of("", 1L), Map.of()),
-    BYTE("a size",
+    ONE("a number", "", Map.of("", 1L), Map.of()),
+    BYTE("a size", "k, m, g and t",
         Map.of("", 1L, "k", 1L << 10, "m", 1L << 20, "g", 1L << 30),
         Map.of(
-            "b|bytes?", 1L, "ki?b|ki|kibibytes?", 1L << 10, "mi?b|mi|mebibytes?", 1L << 20,
-            "gi?b|gi|gibibytes?", 1L << 30, "ti?b?|tebibytes?", 1L << 40)),
-    NANOSECOND("a duration",
+            "b|bytes?", 1L, "ki?b|ki|ki(bi|lo)bytes?", 1L << 10, "mi?b|mi|me(bi|ga)bytes?", 1L << 20,
+            "gi?b|gi|gi(bi|ga)bytes?", 1L << 30, "ti?b?|te(bi|ra)bytes?", 1L << 40)),
+    NANOSECOND("a duration", "ns, us, ms, s, m, h and d",
         Map.of("ns", 1L, "us", 1_000L, "ms", 1_000_000L, "s", 1_000_000_000L, "h", 3_600_000_000_000L),
         Map.of(
-            "nano(s|seconds?)?", 1L, "micro(s|seconds?)?", 1_000L, "milli(s|seconds?)?", 1_000_000L,
-            "sec(onds?)?", 1_000_000_000L, "m|min(utes?)?", 60_000_000_000L, "hours?", 3_600_000_000_000L,
-            "d|days?", 86_400_000_000_000L));
+            "nano(s|seconds?)?", 1L, "[\u00b5\u03bc]s|micro(s|seconds?)?", 1_000L,
+            "msecs?|milli(s|seconds?)?", 1_000_000L, "sec(ond)?s?", 1_000_000_000L,
+            "m|min(ute)?s?", 60_000_000_000L, "h(ou)?rs?", 3_600_000_000_000L, "d|days?", 86_400_000_000_000L));
 
     private static final String ZERO = "0";
+    /** Commas group digits only where no suffix follows: 1,500s may be one and a half seconds. */
+    private static final Pattern FORM = Pattern.compile(
+        "([+-]?(?:[1-9]\\d{0,2}(?:,\\d{3}){1,6}$|(?:\\p{Nd}[\\p{Nd}_]*(?:\\.\\d*)?|\\.\\d+)(?:[eE][+-]?\\d{1,2})?))" +
+        "\\h*(\\p{L}*)");
 
     private final String quantity;
+    private final String suffixes;
     private final Map<String, Long> factors;
     /** Patterns of suffixes that are read, but not printed. */
     private final Map<String, Long> synonyms;
 
-    Unit(final String quantity, final Map<String, Long> factors, final Map<String, Long> synonyms)
+    Unit(
+        final String quantity, final String suffixes, final Map<String, Long> factors, final Map<String, Long> synonyms)
     {
         this.quantity = quantity;
+        this.suffixes = suffixes;
         this.factors = factors;
         this.synonyms = synonyms;
     }
@@ -40,24 +51,41 @@ public enum Unit
         return quantity;
     }
 
+    /** The usual suffixes, for a message. */
+    String suffixes()
+    {
+        return suffixes;
+    }
+
     /** Throws an {@link ArithmeticException} or {@link NumberFormatException} if the text is no such quantity. */
     public long parse(final String text)
     {
-        if (ZERO.equals(text))
+        return parse(text, "");
+    }
+
+    /**
+     * The same where a number alone has a unit.
+     *
+     * @param plainSuffix of a number that has none, such as {@code s}.
+     */
+    public long parse(final String text, final String plainSuffix)
+    {
+        final Matcher parts = FORM.matcher(TypedText.strip(text));
+        if (!parts.matches())
+        {
+            throw new NumberFormatException(text);
+        }
+        final BigDecimal number = new BigDecimal(parts.group(1).replaceAll("[_,]", ""));
+        if (0 == number.signum() && parts.group(2).isEmpty())
         {
             return 0;
         }
-        int end = text.length();
-        while (end > 0 && Character.isLetter(text.charAt(end - 1)))
-        {
-            end--;
-        }
-        final String suffix = text.substring(end).toLowerCase(Locale.ROOT);
-        final long factor = factors.containsKey(suffix) ? factors.get(suffix) : synonyms.entrySet().stream()
-            .filter((synonym) -> suffix.matches(synonym.getKey())).findAny()
-            .orElseThrow(() -> new NumberFormatException(text)).getValue();
+        final long factor = factor(parts.group(2).isEmpty() ? plainSuffix : parts.group(2).toLowerCase(Locale.ROOT));
+        final BigDecimal value = number.multiply(BigDecimal.valueOf(factor));
 
-        return Math.multiplyExact(Long.parseLong(text.substring(0, end).stripTrailing()), factor);
+        // Few fractions of a power of two are whole: 0.1g is rounded.
+        final boolean isRounded = BYTE == this && factor > 1 && value.compareTo(BigDecimal.ONE) > 0;
+        return (isRounded ? value.setScale(0, RoundingMode.DOWN) : value).longValueExact();
     }
 
     /** The value with the largest suffix that loses nothing. */
@@ -68,5 +96,12 @@ public enum Unit
             .max(Map.Entry.comparingByValue())
             .map((suffix) -> value / suffix.getValue() + suffix.getKey())
             .orElseThrow();
+    }
+
+    private long factor(final String suffix)
+    {
+        return factors.containsKey(suffix) ? factors.get(suffix) : synonyms.entrySet().stream()
+            .filter((synonym) -> suffix.matches(synonym.getKey())).findAny()
+            .orElseThrow(() -> new NumberFormatException(suffix)).getValue();
     }
 }

@@ -78,7 +78,8 @@ class SettingsTest
     @Test
     void shouldExplainWhatIsWrong()
     {
-        assertInvalid(NAME + " is soon, but must be a duration from 1ms to 1h; the default is 1s",
+        assertInvalid(NAME + " is soon, but must be a duration from 1ms to 1h; the default is 1s.  The units are " +
+            "ns, us, ms, s, m, h and d",
             () -> duration(NAME, "1s", "1ms", "1h", "").parse("soon"));
         assertInvalid(NAME + " is 2h, but must be a duration from 1ms to 1h; the default is 1s",
             () -> duration(NAME, "1s", "1ms", "1h", "").parse("2h"));

@@ -1,0 +1,52 @@
+package io.perigee.settings;
+
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the value of a numeric setting, also in the forms and bounds of version 0.1.
+ *
+ * @param name         of the setting.
+ * @param unit         of its values.
+ * @param defaultValue of the setting.
+ * @param lowest       value.
+ * @param highest      value.
+ */
+record NumberParser(String name, Unit unit, long defaultValue, long lowest, long highest)
+{
+    private static final Pattern DIGITS = Pattern.compile("\\d*[1-9]\\d*");
+    private static final Pattern GROUP_OR_FRACTION = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}");
+    private static final long MIN_PLAIN_NS = 100_000;
+    private static final long MAX_BELOW_DEFAULT = 1_000;
+
+    long parse(final String typed, final Consumer<String> warnings)
+    {
+        final String text = TypedText.unquote(typed);
+        final boolean isPlainTime = Unit.NANOSECOND == unit && DIGITS.matcher(text).matches();
+        final long value = isPlainTime ? plainTime(text, warnings) : unit.parse(text);
+        if (GROUP_OR_FRACTION.matcher(text).matches())
+        {
+            warnings.accept("is " + text + ", which is read as " + value + ": a point does not group digits");
+        }
+
+        final long nearest = Math.max(lowest, Math.min(value, highest));
+        if (nearest == value || !FormerSettings.wasValid(name, value))
+        {
+            return value;
+        }
+        warnings.accept("is " + text + ", which only version 0.1 allowed; " + unit.format(nearest) + " is used");
+        return nearest;
+    }
+
+    /** Version 0.1 read nanoseconds. A number far below the default was meant in another unit, and is refused. */
+    private long plainTime(final String text, final Consumer<String> warnings)
+    {
+        final long valueNs = Long.parseLong(text);
+        if (valueNs < Math.max(MIN_PLAIN_NS, defaultValue / MAX_BELOW_DEFAULT))
+        {
+            throw new NumberFormatException(text);
+        }
+        warnings.accept("has no unit, and is read as nanoseconds: write " + unit.format(valueNs));
+        return valueNs;
+    }
+}
