@@ -1,8 +1,9 @@
 package io.perigee.perf;
 
+import io.perigee.settings.Unit;
+
 import java.math.BigDecimal;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -64,16 +65,7 @@ final class Quantity
      */
     static long bytes(final String text)
     {
-        final Matcher matcher = match(text, "a size such as 100, 4k or 1MiB");
-        final long factor = switch (matcher.group(2).toLowerCase(Locale.ROOT))
-        {
-            case "", "b" -> 1L;
-            case "k", "kb", "kib" -> 1L << 10;
-            case "m", "mb", "mib" -> 1L << 20;
-            case "g", "gb", "gib" -> 1L << 30;
-            default -> throw invalid(text, "a size such as 100, 4k or 1MiB");
-        };
-        return exactly(matcher.group(1), factor, text);
+        return parse(Unit.BYTE, text, "", "a size such as 100, 4k or 1MiB");
     }
 
     /**
@@ -85,23 +77,35 @@ final class Quantity
      */
     static long durationNs(final String text)
     {
-        final Matcher matcher = match(text, "a duration such as 20s, 500ms or 2m");
-        final long factor = switch (matcher.group(2).toLowerCase(Locale.ROOT))
+        return parse(Unit.NANOSECOND, text, "s", "a duration such as 20s, 500ms or 2m");
+    }
+
+    private static long parse(final Unit unit, final String text, final String plainSuffix, final String wanted)
+    {
+        try
         {
-            case "ns" -> 1L;
-            case "us" -> TimeUnit.MICROSECONDS.toNanos(1);
-            case "ms" -> TimeUnit.MILLISECONDS.toNanos(1);
-            case "", "s" -> TimeUnit.SECONDS.toNanos(1);
-            case "m", "min" -> TimeUnit.MINUTES.toNanos(1);
-            case "h" -> TimeUnit.HOURS.toNanos(1);
-            default -> throw invalid(text, "a duration such as 20s, 500ms or 2m");
-        };
-        return exactly(matcher.group(1), factor, text);
+            final long value = unit.parse(ungrouped(text), plainSuffix);
+            if (value >= 0)
+            {
+                return value;
+            }
+        }
+        catch (final ArithmeticException | NumberFormatException ignore)
+        {
+            // Reported as a negative one is.
+        }
+        throw invalid(text, wanted);
+    }
+
+    /** A comma before three digits groups them. Any other may be a decimal one, and stays to be rejected. */
+    private static String ungrouped(final String text)
+    {
+        return text.trim().replaceAll("_|(?<=[0-9]),(?=[0-9]{3}(?![0-9]))", "");
     }
 
     private static Matcher match(final String text, final String wanted)
     {
-        final Matcher matcher = FORM.matcher(text.trim().replace("_", "").replace(",", ""));
+        final Matcher matcher = FORM.matcher(ungrouped(text));
         if (!matcher.matches())
         {
             throw invalid(text, wanted);

@@ -27,7 +27,7 @@ class QuantityTest
 
     @ParameterizedTest
     @CsvSource({"20s,20000000000", "20,20000000000", "500ms,500000000", "250us,250000", "2m,120000000000", "7ns,7",
-        "0.5s,500000000", "1h,3600000000000"})
+        "0.5s,500000000", "1h,3600000000000", "2 minutes,120000000000", "'1,000ms',1000000000"})
     void shouldReadDurations(final String text, final long expectedNs)
     {
         assertEquals(expectedNs, Quantity.durationNs(text));
@@ -38,6 +38,14 @@ class QuantityTest
     void shouldRejectInvalidCounts(final String text)
     {
         assertThrows(IllegalArgumentException.class, () -> Quantity.count(text));
+    }
+
+    @Test
+    void shouldNotDropADecimalComma()
+    {
+        assertThrows(IllegalArgumentException.class, () -> Quantity.durationNs("1,5s"));
+        assertThrows(IllegalArgumentException.class, () -> Quantity.bytes("1,5m"));
+        assertThrows(IllegalArgumentException.class, () -> Quantity.count("1,5k"));
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Locale;
 
 /**
- * Parses durations such as 500ms, 10s or 2m, and prints them.
+ * Parses durations such as 500ms, 10s or 2m, and prints them. A number alone is seconds.
  */
 public final class DurationConverter implements CommandLine.ITypeConverter<Duration>
 {
@@ -32,9 +32,17 @@ public final class DurationConverter implements CommandLine.ITypeConverter<Durat
     @Override
     public Duration convert(final String text)
     {
+        return parse(text, "s");
+    }
+
+    /**
+     * @param plainSuffix the unit of a number alone; empty if a unit is required.
+     */
+    static Duration parse(final String text, final String plainSuffix)
+    {
         try
         {
-            final long durationNs = Unit.NANOSECOND.parse(text.strip());
+            final long durationNs = Unit.NANOSECOND.parse(text, plainSuffix);
             if (durationNs >= 0)
             {
                 return Duration.ofNanos(durationNs);

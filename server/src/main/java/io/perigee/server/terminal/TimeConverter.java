@@ -31,7 +31,7 @@ public final class TimeConverter implements ITypeConverter<Instant>
         {
             if (text.startsWith("-") || text.startsWith("+"))
             {
-                final Duration distance = new DurationConverter().convert(text.substring(1));
+                final Duration distance = DurationConverter.parse(text.substring(1), "");
                 return Instant.now().plus(text.startsWith("-") ? distance.negated() : distance);
             }
             return OffsetDateTime.parse(text).toInstant();

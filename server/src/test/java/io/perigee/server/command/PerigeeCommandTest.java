@@ -132,14 +132,12 @@ class PerigeeCommandTest
     }
 
     @Test
-    void shouldRequireUnitOfDuration()
+    void shouldReadAPlainDurationAsSeconds()
     {
         assertUsageError(
             "invalid value for option '--timeout': '10q' is not a duration; write it like 500ms, 10s or 2m",
             "See 'perigee sub --help'.", "sub", "demo", "--timeout", "10q");
-        assertUsageError(
-            "invalid value for option '--timeout': '10' is not a duration; write it like 500ms, 10s or 2m",
-            "See 'perigee sub --help'.", "sub", "demo", "--timeout", "10");
+        assertEquals(30_000, new DurationConverter().convert("30").toMillis());
     }
 
     @Test
