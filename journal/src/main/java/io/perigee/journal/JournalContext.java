@@ -18,6 +18,7 @@ import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.longSize;
 import static io.perigee.settings.Setting.path;
+import static io.perigee.settings.Setting.percent;
 import static io.perigee.settings.Setting.powerOfTwo;
 
 /**
@@ -26,7 +27,7 @@ import static io.perigee.settings.Setting.powerOfTwo;
 public final class JournalContext extends Settings<JournalContext>
 {
     public static final Setting<Path> DIRECTORY = path("perigee.journal.directory", "data/dev",
-        "Where the data lies.");
+        "Where the data lies. Without it, commands use ~/.local/share/perigee.");
     public static final Setting<Integer> SEGMENT_LENGTH = powerOfTwo(
         "perigee.journal.segment.length", "64m", "4k", "1g",
         "Length of a CommitLog segment, a power of two. It cannot be changed once there is a log.");
@@ -39,6 +40,16 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Long> RETENTION_INTERVAL = duration(
         "perigee.journal.retention.interval", "1s", "1ns", "1h",
         "Time between two checks of the retention, each of which deletes at most one segment.");
+    public static final Setting<Integer> DISK_HURRY_PERCENT = percent("perigee.journal.disk.hurry.percent", 75,
+        "Used part of the disk from which on expired segments are deleted ten times as fast.");
+    public static final Setting<Integer> DISK_DELETE_PERCENT = percent("perigee.journal.disk.delete.percent", 85,
+        "Used part of the disk from which on the oldest segment is deleted, whatever its age.");
+    public static final Setting<Integer> DISK_REFUSE_PERCENT = percent("perigee.journal.disk.refuse.percent", 90,
+        "Used part of the disk from which on messages are refused.");
+    public static final Setting<Long> DISK_RESERVE = longSize(
+        "perigee.journal.disk.reserve", "4g", "0", "8000000000g",
+        "The percentages apply only with less free space: than this to refuse, twice this to delete, and three " +
+        "times this to hurry.");
     public static final Setting<Long> SCRUB_RATE = longSize("perigee.journal.scrub.rate", "8m", "0", "4g",
         "Bytes of the log that are checked for damage in a second; 0 checks records only when they are read.");
     public static final Setting<Long> SCRUB_INTERVAL = duration(
@@ -64,16 +75,17 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */
     public static final Setting<Boolean> IS_SYNC = internal(true);
-    /** Free space with which a disk is not full, whatever its percentage. */
-    public static final Setting<Long> DISK_RESERVE = internal(4L * 1024 * 1024 * 1024);
     /** Prepared part of the log that a full disk leaves to consumer offsets; at most a segment. */
-    public static final Setting<Integer> METADATA_RESERVE = internal(64 * 1024 * 1024);
+    public static final Setting<Integer> METADATA_RESERVE =
+        internal(64 * 1024 * 1024).formerly("perigee.journal.metadata.reserve");
     /** Bytes of consume queues that are not in their files yet. */
-    public static final Setting<Long> QUEUE_PAGE_POOL = internal(64L * 1024 * 1024);
+    public static final Setting<Long> QUEUE_PAGE_POOL =
+        internal(64L * 1024 * 1024).formerly("perigee.journal.consume.queue.page.pool");
     /** Entries in a file of a consume queue, a multiple of 200. */
     public static final Setting<Integer> QUEUE_FILE_ENTRIES = internal(300_000);
     /** Bytes of the key index that are not in its files yet, 8 for each key. */
-    public static final Setting<Long> KEY_INDEX_MEMORY = internal(64L * 1024 * 1024);
+    public static final Setting<Long> KEY_INDEX_MEMORY =
+        internal(64L * 1024 * 1024).formerly("perigee.journal.key.index.memory");
     /** The newest segments that are always mapped: half of the default {@code vm.max_map_count}. */
     public static final Setting<Integer> MAPPED_SEGMENTS = internal(32 * 1024);
 
@@ -99,6 +111,10 @@ public final class JournalContext extends Settings<JournalContext>
             "at least " + recordLength + ", the longest record: raise it, or lower the longest message");
         require(get(ACCEPT_LOSS_FROM) < 0 || 0 == get(ACCEPT_LOSS_FROM) % RecordLayout.ALIGNMENT, ACCEPT_LOSS_FROM,
             "a position that a start has named");
+        require(get(DISK_HURRY_PERCENT) <= get(DISK_DELETE_PERCENT), DISK_HURRY_PERCENT,
+            "at most " + get(DISK_DELETE_PERCENT) + ", as " + DISK_DELETE_PERCENT + " is");
+        require(get(DISK_DELETE_PERCENT) <= get(DISK_REFUSE_PERCENT), DISK_DELETE_PERCENT,
+            "at most " + get(DISK_REFUSE_PERCENT) + ", as " + DISK_REFUSE_PERCENT + " is");
         require(get(BROKER_NAME).length() <= BROKER_NAME_LENGTH_MAX,
             "the name of the broker must have at most " + BROKER_NAME_LENGTH_MAX + " characters");
         return 0 == get(NEW_LOG_ID) ? set(NEW_LOG_ID, SystemEpochNanoClock.INSTANCE.nanoTime()) : this;

@@ -10,10 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-import static io.perigee.journal.JournalContext.DISK_RESERVE;
 import static io.perigee.journal.JournalContext.RETENTION_INTERVAL;
-import static io.perigee.journal.JournalContext.RETENTION_LENGTH;
-import static io.perigee.journal.JournalContext.RETENTION_TIME;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
@@ -71,8 +68,7 @@ public final class LogRetention
         final RecoveredLog tail)
     {
         storageIo = context.storageIo();
-        policy = new RetentionPolicy(
-            context.get(RETENTION_TIME), context.get(RETENTION_LENGTH), context.get(DISK_RESERVE));
+        policy = new RetentionPolicy(context);
         intervalNs = context.get(RETENTION_INTERVAL);
         segmentLength = context.get(SEGMENT_LENGTH);
         this.directory = directory;

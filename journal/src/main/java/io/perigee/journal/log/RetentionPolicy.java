@@ -1,5 +1,7 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.JournalContext;
+
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -9,7 +11,8 @@ import java.util.concurrent.TimeUnit;
  *                                  expired goes │ ten times     │ oldest goes,   │ and messages
  *                                               │ as fast       │ expired or not │ are refused
  * </pre>
- * A percentage counts only when little is free as well: a tenth of a large disk is still a lot of room.
+ * These are the default percentages. One counts only when little is free as well: a tenth of a large disk is still a
+ * lot of room.
  */
 final class RetentionPolicy
 {
@@ -27,9 +30,6 @@ final class RetentionPolicy
     }
 
     private static final int ALL_PERCENT = 100;
-    private static final int URGENT_PERCENT = 75;
-    private static final int DELETE_PERCENT = 85;
-    private static final int REFUSE_PERCENT = 90;
     private static final int URGENT_RESERVES = 3;
     private static final int DELETE_RESERVES = 2;
     private static final int REFUSE_RESERVES = 1;
@@ -37,19 +37,18 @@ final class RetentionPolicy
     private final long timeMs;
     private final long lengthBytes;
     private final long reserveBytes;
+    private final int urgentPercent;
+    private final int deletePercent;
+    private final int refusePercent;
 
-    /**
-     * Create with the bounds of a log.
-     *
-     * @param timeNs       after which a segment expires; 0 for never.
-     * @param lengthBytes  of the longest log; 0 for no bound.
-     * @param reserveBytes of free space with which the disk is not full.
-     */
-    RetentionPolicy(final long timeNs, final long lengthBytes, final long reserveBytes)
+    RetentionPolicy(final JournalContext context)
     {
-        this.timeMs = TimeUnit.NANOSECONDS.toMillis(timeNs);
-        this.lengthBytes = lengthBytes;
-        this.reserveBytes = reserveBytes;
+        timeMs = TimeUnit.NANOSECONDS.toMillis(context.get(JournalContext.RETENTION_TIME));
+        lengthBytes = context.get(JournalContext.RETENTION_LENGTH);
+        reserveBytes = context.get(JournalContext.DISK_RESERVE);
+        urgentPercent = context.get(JournalContext.DISK_HURRY_PERCENT);
+        deletePercent = context.get(JournalContext.DISK_DELETE_PERCENT);
+        refusePercent = context.get(JournalContext.DISK_REFUSE_PERCENT);
     }
 
     /**
@@ -71,19 +70,19 @@ final class RetentionPolicy
         {
             return Reason.LENGTH;
         }
-        return isReached(DELETE_PERCENT, DELETE_RESERVES, usedBytes, availableBytes) ? Reason.DISK : Reason.NONE;
+        return isReached(deletePercent, DELETE_RESERVES, usedBytes, availableBytes) ? Reason.DISK : Reason.NONE;
     }
 
     /** Is the disk so full that expired segments should go faster? */
     boolean isUrgent(final long usedBytes, final long availableBytes)
     {
-        return isReached(URGENT_PERCENT, URGENT_RESERVES, usedBytes, availableBytes);
+        return isReached(urgentPercent, URGENT_RESERVES, usedBytes, availableBytes);
     }
 
     /** Is the disk so full that messages must be refused? */
     boolean refuses(final long usedBytes, final long availableBytes)
     {
-        return isReached(REFUSE_PERCENT, REFUSE_RESERVES, usedBytes, availableBytes);
+        return isReached(refusePercent, REFUSE_RESERVES, usedBytes, availableBytes);
     }
 
     private boolean isReached(

@@ -1,5 +1,6 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.RetentionPolicy.Reason;
 import org.junit.jupiter.api.Test;
 
@@ -7,13 +8,14 @@ import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class RetentionPolicyTest
 {
     private static final long MIB = 1024 * 1024;
 
-    private final RetentionPolicy policy = new RetentionPolicy(TimeUnit.HOURS.toNanos(1), 100 * MIB, 1000 * MIB);
+    private final RetentionPolicy policy = policy(TimeUnit.HOURS.toNanos(1), 100 * MIB, 1000 * MIB);
 
     @Test
     void shouldKeepYoungSegments()
@@ -33,7 +35,7 @@ class RetentionPolicyTest
     void shouldKeepForEverWithoutBounds()
     {
         assertEquals(
-            Reason.NONE, new RetentionPolicy(0, 0, 1000 * MIB).reason(Long.MAX_VALUE, Long.MAX_VALUE, 0, 1));
+            Reason.NONE, policy(0, 0, 1000 * MIB).reason(Long.MAX_VALUE, Long.MAX_VALUE, 0, 1));
     }
 
     @Test
@@ -61,10 +63,42 @@ class RetentionPolicyTest
     @Test
     void shouldUnderstandNumbersOfAnySize()
     {
-        final RetentionPolicy cautious = new RetentionPolicy(0, 0, Long.MAX_VALUE);
+        final RetentionPolicy cautious = policy(0, 0, Long.MAX_VALUE);
         assertTrue(cautious.refuses(Long.MAX_VALUE / 2, 0));
         assertFalse(cautious.refuses(0, Long.MAX_VALUE));
         assertTrue(cautious.refuses(1, -1));
+    }
+
+    @Test
+    void shouldUseTheConfiguredPercentages()
+    {
+        final RetentionPolicy early = new RetentionPolicy(new JournalContext()
+            .set(JournalContext.DISK_HURRY_PERCENT, 10).set(JournalContext.DISK_DELETE_PERCENT, 20)
+            .set(JournalContext.DISK_REFUSE_PERCENT, 30).conclude());
+
+        assertFalse(early.isUrgent(9, 91));
+        assertTrue(early.isUrgent(10, 90));
+        assertEquals(Reason.NONE, early.reason(0, 0, 19, 81));
+        assertEquals(Reason.DISK, early.reason(0, 0, 20, 80));
+        assertFalse(early.refuses(29, 71));
+        assertTrue(early.refuses(30, 70));
+    }
+
+    @Test
+    void shouldRejectPercentagesThatFall()
+    {
+        final JournalContext context = new JournalContext().set(JournalContext.DISK_REFUSE_PERCENT, 80);
+
+        assertEquals(
+            "perigee.journal.disk.delete.percent is 85, but must be at most 80, as " +
+            "perigee.journal.disk.refuse.percent is",
+            assertThrows(IllegalArgumentException.class, context::conclude).getMessage());
+    }
+
+    private static RetentionPolicy policy(final long timeNs, final long lengthBytes, final long reserveBytes)
+    {
+        return new RetentionPolicy(new JournalContext().set(JournalContext.RETENTION_TIME, timeNs)
+            .set(JournalContext.RETENTION_LENGTH, lengthBytes).set(JournalContext.DISK_RESERVE, reserveBytes));
     }
 
     private Reason reason(final long ageMs, final long lengthBytes, final long usedBytes, final long availableBytes)
