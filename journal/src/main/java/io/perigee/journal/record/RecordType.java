@@ -1,7 +1,8 @@
 package io.perigee.journal.record;
 
 /**
- * What a record is for. The numbers are on disk and never change their meaning.
+ * What a record is for. The numbers are on disk and never change their meaning. A new type also needs its place in
+ * {@link RecordFormat}.
  */
 public final class RecordType
 {
@@ -32,6 +33,8 @@ public final class RecordType
     public static final int GROUP_DELETE = 13;
     /** The members and last terms of a Raft group: the first record of each leader, and each change of the members. */
     public static final int MEMBERS = 14;
+    /** Raises the version of the records that may follow, which stands in the place of the topic id. */
+    public static final int VERSION = 15;
 
     private RecordType()
     {
@@ -40,7 +43,7 @@ public final class RecordType
     /** Whether this version supports a type. */
     public static boolean isKnown(final int type)
     {
-        return type >= MESSAGE && type <= OFFSETS || type >= TOPIC_ALTER && type <= MEMBERS;
+        return RecordFormat.CURRENT.versionOf(type) <= RecordFormat.CURRENT.version();
     }
 
     /** Whether a record has keys, properties and a body, as a message has. */
