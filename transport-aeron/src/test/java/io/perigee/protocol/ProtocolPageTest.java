@@ -41,8 +41,9 @@ class ProtocolPageTest
 
         ## Frames
 
-        The schema has id %s and version %s. Each field is listed with its offset in the fixed block, or in a row of its
-        group. A **session frame** starts with `sessionId` and `sequence`, each an int64.
+        The schema has id %s and version %s. Each frame is listed with the length of its fixed block. `int32@8` is a
+        field at offset 8 of that block, or of a row in a group. A **session frame** starts with `sessionId` and
+        `sequence`, each an int64.
         """;
 
     @Test
@@ -114,7 +115,8 @@ class ProtocolPageTest
         final int first = isOfSession ? SESSION_FIELDS.size() : 0;
         if (first < fields.size())
         {
-            appendFields(page.append('\n'), fields, first, "");
+            appendFields(page, fields, first, "");
+            page.append('\n');
         }
     }
 
@@ -126,15 +128,22 @@ class ProtocolPageTest
             final Element field = fields.get(i);
             final String type = switch (field.getTagName())
             {
-                case "field" -> blockLength(fields.subList(0, i)) + " " + field.getAttribute("type");
+                case "field" -> field.getAttribute("type") + "@" + blockLength(fields.subList(0, i));
                 case "group" -> "group of " + blockLength(children(field)) + "-byte rows";
                 default -> field.getAttribute("type");
             };
             final String description = field.getAttribute("description");
-            page.append(indent).append("- ").append(type).append(" `").append(field.getAttribute("name")).append('`')
-                .append(since(field)).append(description.isEmpty() ? "" : ": " + description).append('\n');
+            final boolean isOnSameLine = i > first && isBare(fields.get(i - 1)) && isBare(field);
+            page.append(isOnSameLine ? ", " : "\n" + indent + "- ")
+                .append('`').append(field.getAttribute("name")).append("` ").append(type).append(since(field))
+                .append(description.isEmpty() ? "" : ": " + description);
             appendFields(page, children(field), 0, indent + "  ");
         }
+    }
+
+    private static boolean isBare(final Element field)
+    {
+        return !field.hasAttribute("description") && !"group".equals(field.getTagName());
     }
 
     private static int blockLength(final List<Element> fields)
