@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.UserErrors;
+import io.perigee.settings.TypedText;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -13,6 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
 
 /**
  * The command {@code perigee perf}: measures Perigee and the machine.
@@ -51,6 +53,7 @@ public final class PerfCommand implements Runnable
     static CommandLine newCommandLine()
     {
         return BuildVersion.addTo(new CommandLine(new PerfCommand()))
+            .registerConverter(Path.class, TypedText::expandHome)
             .setUsageHelpWidth(HELP_WIDTH)
             .setParameterExceptionHandler((exception, args) -> onUsage(exception))
             .setExecutionExceptionHandler((exception, failed, parsed) -> onFailure(exception, failed));
