@@ -138,7 +138,7 @@ final class ServerOptions
         {
             context.set(JournalContext.DIRECTORY, given);
         }
-        else if (null == System.getProperty(JournalContext.DIRECTORY.name()))
+        else if (!JournalContext.DIRECTORY.isConfigured())
         {
             context.set(JournalContext.DIRECTORY, defaultDirectory(defaultName, terminal));
         }
