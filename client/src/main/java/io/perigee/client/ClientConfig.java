@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.common.message.HostAddress;
 import io.perigee.settings.Setting;
 
@@ -344,6 +345,7 @@ public class ClientConfig
     }
 
     /** Log that a setter has no effect, where the application may rely on one. */
+    @Internal
     protected static void warnIfIgnored(final String setter, final boolean isChanged)
     {
         if (isChanged)
