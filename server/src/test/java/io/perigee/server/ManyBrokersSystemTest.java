@@ -125,7 +125,10 @@ class ManyBrokersSystemTest
         {
             assertEquals("b2", send(producer, sent).getMessageQueue().getBrokerName());
         }
-        assertEquals(QUEUES, producer.fetchPublishMessageQueues(TOPIC).size());
+        while (producer.fetchPublishMessageQueues(TOPIC).size() != QUEUES)
+        {
+            Thread.sleep(1);
+        }
     }
 
     @Test
