@@ -582,6 +582,8 @@
     <field name="term" id="31" type="int64" sinceVersion="10" description="In which the receiver must lead, on the peer lane"/>
     <field name="damagedPosition" id="32" type="int64" sinceVersion="10" description="Of a record that has arrived damaged; otherwise -1"/>
     <field name="checksum" id="33" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
+    <field name="formatVersion" id="34" type="int32" sinceVersion="12" description="Highest version of the records that the sender supports; without it 1. A log of a higher one is refused with VERSION_UNSUPPORTED"/>
+    <field name="replicaId" id="35" type="int32" sinceVersion="12" description="Of a slave or mirror, by which the master keeps its version while it is absent; -1 for a member of the Raft group"/>
   </sbe:message>
 
   <sbe:message name="LogBytes" id="81" sinceVersion="9" description="The next bytes of the log, which may end inside a record; the first frame accepts the fetch">
@@ -619,6 +621,7 @@
   <sbe:message name="SnapshotFetch" id="84" sinceVersion="9" description="A slave asks for the identity of the log and its newest snapshot; answered by SnapshotPart or LogRefusal">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
+    <field name="formatVersion" id="3" type="int32" sinceVersion="12" description="As in LogFetch"/>
   </sbe:message>
 
   <sbe:message name="SnapshotPart" id="85" sinceVersion="9" description="The next bytes of the identity and, after it, of the snapshot file">
@@ -655,6 +658,8 @@
     <field name="retentionTimeMs" id="15" type="int64" sinceVersion="12" description="Time for which messages are kept; 0 for no bound"/>
     <field name="retentionLengthBytes" id="16" type="int64" sinceVersion="12" description="Longest log; 0 for no bound"/>
     <field name="obstacles" id="17" type="int32" sinceVersion="12" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions"/>
+    <field name="formatVersion" id="18" type="int32" sinceVersion="12" description="Of the records in its log"/>
+    <field name="supportedVersion" id="19" type="int32" sinceVersion="12" description="Highest version of the records that it supports"/>
   </sbe:message>
 
   <!-- Raft. -->
@@ -714,6 +719,7 @@
     <field name="level" id="12" type="int32" description="As in SendAck"/>
     <field name="formatVersion" id="13" type="int32" description="That the group uses"/>
     <field name="obstacles" id="24" type="int32" sinceVersion="12" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions"/>
+    <field name="supportedVersion" id="25" type="int32" sinceVersion="12" description="Highest version of the records that it supports"/>
     <group name="elections" id="20" dimensionType="groupSizeEncoding">
       <field name="term" id="21" type="int64"/>
       <field name="timestampMs" id="22" type="int64"/>

@@ -16,6 +16,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.DeferredReporter;
 import io.perigee.broker.config.FailureCode;
+import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.config.Term;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delivery.DamagedRecordReporter;
@@ -91,6 +92,7 @@ public final class Broker implements AutoCloseable
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
     private final BrokerRole role;
+    private RecordWriter writer;
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
@@ -106,8 +108,8 @@ public final class Broker implements AutoCloseable
         final JournalContext journal = ctx.journal();
         scheduler = new AgentScheduler(ctx.get(THREADING), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
-        metadata = new Metadata(consumeQueues);
-        final Metadata checkpointed = new Metadata(consumeQueues);
+        metadata = new Metadata(consumeQueues, ctx.versions());
+        final Metadata checkpointed = new Metadata(consumeQueues, new RecordVersions(ctx.versions().format()));
         snapshots = new SnapshotStore(journal.storageIo(), journal.get(JournalContext.DIRECTORY));
         final BrokerRecovery recovery = new BrokerRecovery(snapshots, checkpointed, ctx.errorHandler());
         commitLog = CommitLog.open(journal, recovery);
@@ -313,6 +315,11 @@ public final class Broker implements AutoCloseable
         return role.raft();
     }
 
+    RecordWriter writer()
+    {
+        return writer;
+    }
+
     CommitLog log()
     {
         return commitLog;
@@ -423,9 +430,7 @@ public final class Broker implements AutoCloseable
         final LogReader replay = commitLog.newReader();
         replay.seek(recovery.startPosition());
         final UncommittedMetadata uncommitted = new UncommittedMetadata(metadata, replay);
-        final RecordWriter writer = new RecordWriter(
-            commitLog.appender(), commitLog.preparer().preparedLengthBytes(), ctx.positions().durable(),
-            ctx.epochClock(), space, uncommitted, commitLog.lastStoreTimestampMs());
+        writer = new RecordWriter(ctx, commitLog, space, uncommitted);
         final DelayedMessageLoader delayed = new DelayedMessageLoader(commitLog.newReader(), ctx.errorHandler());
         final Duty logWriter = role.newSequencer(stages[0], ring, writer,
             new MessageAppender(writer, metadata, slab, largePayloads),

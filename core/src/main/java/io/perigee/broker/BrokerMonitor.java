@@ -89,6 +89,18 @@ public final class BrokerMonitor
         return AppendBudget.UNLIMITED != space.messageLimit();
     }
 
+    /** Version of the records in the log. */
+    public int recordVersion()
+    {
+        return ctx.versions().committed();
+    }
+
+    /** Highest version of the records that this broker and its known slaves and mirrors support. */
+    public int supportedRecordVersion()
+    {
+        return ctx.versions().ofSlaves();
+    }
+
     /** Bytes from the start of the log to its end. */
     public long logLengthBytes()
     {

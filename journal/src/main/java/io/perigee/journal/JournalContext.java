@@ -1,5 +1,6 @@
 package io.perigee.journal;
 
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.StorageFile;
@@ -73,6 +74,8 @@ public final class JournalContext extends Settings<JournalContext>
     public static final Setting<Boolean> IS_TRIAL = internal(false);
     /** Longest payload of a record: keys, properties and body together. */
     public static final Setting<Integer> MAX_PAYLOAD_LENGTH = internal(4 * 1024 * 1024);
+    /** The records that can be read. Tests set that of an older or an invented version. */
+    public static final Setting<RecordFormat> RECORD_FORMAT = internal(RecordFormat.CURRENT);
     /** Whether producers wait for forces. Then the log is filled with zeros ahead; otherwise its space is reserved. */
     public static final Setting<Boolean> IS_SYNC = internal(true);
     /** Prepared part of the log that a full disk leaves to consumer offsets; at most a segment. */

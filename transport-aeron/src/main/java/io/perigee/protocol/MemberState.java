@@ -18,6 +18,7 @@ import java.util.List;
  * @param members         as ID=HOST:PORT, with /learner for those that do not vote, separated by commas.
  * @param elections       the last ones, the oldest first.
  * @param obstacles       why it refuses sends, or would as the leader, as bits of {@link Obstacle}.
+ * @param supportedVersion highest version of the records that it supports.
  */
 public record MemberState(
     int memberId,
@@ -31,7 +32,8 @@ public record MemberState(
     int formatVersion,
     String members,
     List<Election> elections,
-    int obstacles)
+    int obstacles,
+    int supportedVersion)
 {
     /** Of a broker without a group. */
     public static final MemberState NONE =
@@ -48,7 +50,7 @@ public record MemberState(
     {
     }
 
-    /** Of a member without obstacles. */
+    /** Of a member without obstacles that supports no newer records. */
     @SuppressWarnings("checkstyle:ParameterNumber")
     public MemberState(
         final int memberId,
@@ -64,7 +66,7 @@ public record MemberState(
         final List<Election> elections)
     {
         this(memberId, leaderId, term, isRecovering, appendPosition, durablePosition, commitPosition, level,
-            formatVersion, members, elections, 0);
+            formatVersion, members, elections, 0, formatVersion);
     }
 
     /** Read a reply up to its explanation. */
@@ -78,7 +80,8 @@ public record MemberState(
 
         return new MemberState(reply.memberId(), reply.leaderId(), reply.term(), 0 != reply.recovering(),
             reply.appendPosition(), reply.durablePosition(), reply.commitPosition(), AckLevel.of(reply.level()),
-            reply.formatVersion(), reply.members(), List.copyOf(elections), Math.max(0, reply.obstacles()));
+            reply.formatVersion(), reply.members(), List.copyOf(elections), Math.max(0, reply.obstacles()),
+            Math.max(reply.formatVersion(), reply.supportedVersion()));
     }
 
     /** Write a reply up to its explanation. */
@@ -87,7 +90,7 @@ public record MemberState(
         final MemberReplyEncoder.ElectionsEncoder rows = reply.memberId(memberId).leaderId(leaderId).term(term)
             .recovering(isRecovering ? 1 : 0).appendPosition(appendPosition).durablePosition(durablePosition)
             .commitPosition(commitPosition).level(level.ordinal()).formatVersion(formatVersion)
-            .obstacles(obstacles)
+            .obstacles(obstacles).supportedVersion(supportedVersion)
             .electionsCount(elections.size());
         for (final Election election : elections)
         {

@@ -1,5 +1,8 @@
 package io.perigee.broker.append;
 
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RecordVersions;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -16,6 +19,8 @@ public final class RecordWriter
     public static final int NOT_READY = LogAppender.NOT_READY;
     /** Nothing was claimed: the disk is full. */
     public static final int STORAGE_FULL = NOT_READY - 1;
+    /** Nothing was claimed: a replica may be too old for the record, or the operator holds the version back. */
+    public static final int TOO_OLD = NOT_READY - 2;
 
     /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
     private static final long MAX_HOLD_MS = 2_000;
@@ -25,6 +30,8 @@ public final class RecordWriter
     private final EpochClock epochClock;
     private final AppendBudget space;
     private final UncommittedMetadata uncommitted;
+    private final RecordVersions versions;
+    private final VersionGate gate;
     private final long preparedLength;
     private long lastStoreTimestampMs;
     private long clockMs;
@@ -33,21 +40,23 @@ public final class RecordWriter
     private boolean dropsMetadata;
 
     public RecordWriter(
-        final LogAppender appender,
-        final long preparedLength,
-        final Position durable,
-        final EpochClock epochClock,
-        final AppendBudget space,
-        final UncommittedMetadata uncommitted,
-        final long lastStoreTimestampMs)
+        final BrokerContext ctx, final CommitLog log, final AppendBudget space, final UncommittedMetadata uncommitted)
     {
-        this.appender = appender;
-        this.preparedLength = preparedLength;
-        this.durable = durable;
-        this.epochClock = epochClock;
         this.space = space;
         this.uncommitted = uncommitted;
-        this.lastStoreTimestampMs = lastStoreTimestampMs;
+        appender = log.appender();
+        preparedLength = log.preparer().preparedLengthBytes();
+        durable = ctx.positions().durable();
+        epochClock = ctx.epochClock();
+        versions = ctx.versions();
+        gate = new VersionGate(ctx, this);
+        lastStoreTimestampMs = log.lastStoreTimestampMs();
+    }
+
+    /** Must admit a record of a newer version before it is claimed. {@link #appendMetadata} does that itself. */
+    public VersionGate gate()
+    {
+        return gate;
     }
 
     /** The log that it writes to. */
@@ -64,6 +73,10 @@ public final class RecordWriter
     /** Append in another term. */
     public void term(final long newTerm)
     {
+        if (newTerm != term)
+        {
+            gate.onTerm(0 == appender.appendPosition());
+        }
         term = newTerm;
         appender.term(newTerm);
     }
@@ -181,7 +194,7 @@ public final class RecordWriter
      * @param topicId that it is about, or 0.
      * @param body    holds its body from offset 0.
      * @param length  of the body.
-     * @return end of the record, {@link #NOT_READY} or {@link #STORAGE_FULL}.
+     * @return end of the record, {@link #NOT_READY}, {@link #STORAGE_FULL}, or for a newer type {@link #TOO_OLD}.
      */
     public long appendMetadata(final int type, final int topicId, final DirectBuffer body, final int length)
     {
@@ -196,18 +209,12 @@ public final class RecordWriter
         {
             return STORAGE_FULL;
         }
-        final int record = claim(length);
+        final int admitted = gate.admit(type);
+        final int record = admitted < 0 ? admitted : claimMetadata(type, topicId, length);
         if (record < 0)
         {
             return record;
         }
-
-        appender.header().type(type)
-            .termAndTopic(term, topicId)
-            .queueOffset(0)
-            .storeTimestampAndQueue(lastStoreTimestampMs, 0)
-            .tagHashAndUserFlag(0, 0)
-            .bornDelayAndLengths(0, 0, 0);
         appender.buffer().putBytes(record + RecordLayout.HEADER_LENGTH, body, 0, length);
 
         // Members take effect when they are appended.
@@ -223,6 +230,35 @@ public final class RecordWriter
     {
         uncommitted.onAppended(appender.position());
         return publish();
+    }
+
+    /** Append the record that raises the version; it may use the reserve of a full disk. */
+    long appendVersion(final int version)
+    {
+        final int record = claimMetadata(RecordType.VERSION, version, 0);
+        if (record < 0)
+        {
+            return record;
+        }
+        versions.onAppend(version, appender.position());
+
+        return publishMetadata();
+    }
+
+    private int claimMetadata(final int type, final int topicId, final int length)
+    {
+        final int record = claim(length);
+        if (record >= 0)
+        {
+            appender.header().type(type)
+                .termAndTopic(term, topicId)
+                .queueOffset(0)
+                .storeTimestampAndQueue(lastStoreTimestampMs, 0)
+                .tagHashAndUserFlag(0, 0)
+                .bornDelayAndLengths(0, 0, 0);
+        }
+
+        return record;
     }
 
     private long messageLimit()

@@ -206,6 +206,7 @@ public final class UncommittedMetadata
         }
         reader.release();
         metadata.producers().cut(endPosition);
+        metadata.versions().onCut(endPosition);
         for (int i = positions.size(); i > 0; i--)
         {
             final long position = positions.pollLong();

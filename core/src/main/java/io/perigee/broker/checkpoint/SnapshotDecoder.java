@@ -9,6 +9,7 @@ import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.journal.Names;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.Permission;
 import org.agrona.DirectBuffer;
@@ -80,6 +81,7 @@ final class SnapshotDecoder
         final int id = buffer.getInt(row + SnapshotRows.ID_OFFSET, LITTLE_ENDIAN);
         switch (0 == version ? type : -1)
         {
+            case SnapshotRows.VERSION -> onVersion(id);
             case SnapshotRows.TOPIC -> onTopic(id);
             case SnapshotRows.SETTINGS -> onSettings(id);
             case SnapshotRows.DELETED -> onDeleted(id);
@@ -97,6 +99,12 @@ final class SnapshotDecoder
                 "the row at byte " + row + " has the type " + type + " in version " + version +
                 ", which this version of Perigee does not support: start the version that wrote it");
         }
+    }
+
+    private void onVersion(final int version)
+    {
+        check(SnapshotRows.VERSION_LENGTH == rowLength && version > RecordFormat.FIRST_VERSION);
+        metadata.versions().onCommit(version);
     }
 
     private void onTopic(final int topicId)

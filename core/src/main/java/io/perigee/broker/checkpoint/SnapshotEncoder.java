@@ -9,6 +9,7 @@ import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Producer;
 import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.protocol.Permission;
 import org.agrona.MutableDirectBuffer;
 
@@ -29,6 +30,7 @@ final class SnapshotEncoder
     private final int capacity;
     private Metadata metadata;
     private Topic[] topics;
+    private boolean isVersionDue;
     private boolean isBrokerDue;
     private Part part;
     private int id;
@@ -66,6 +68,7 @@ final class SnapshotEncoder
     {
         metadata = newMetadata;
         topics = newMetadata.topics().all();
+        isVersionDue = newMetadata.versions().committed() > RecordFormat.FIRST_VERSION;
         isBrokerDue = Permission.READ_WRITE != newMetadata.topics().permission();
         part = 0 == newMetadata.members().length ? Part.TOPICS : Part.MEMBERS;
         id = 1;
@@ -80,6 +83,11 @@ final class SnapshotEncoder
     int encode()
     {
         length = 0;
+        if (isVersionDue)
+        {
+            isVersionDue = false;
+            putRow(SnapshotRows.VERSION, metadata.versions().committed(), SnapshotRows.VERSION_LENGTH);
+        }
         if (isBrokerDue)
         {
             isBrokerDue = false;

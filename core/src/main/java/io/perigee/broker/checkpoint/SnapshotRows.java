@@ -18,6 +18,7 @@ package io.perigee.broker.checkpoint;
  *                  queueOffset i64, length of the first record i32, length of all its records i32
  *   DELAYED        topicId i32, position i64, time i64, length of the record i32, position of its source i64
  *   MEMBERS        reserved i32, the body of the last record of that type
+ *   VERSION        version of the records i32; the first row, and left out for version 1
  * </pre>
  * SETTINGS and BROKER are left out while they were never changed: then both queue counts are that of the topic, and
  * clients may read and write. Topics and groups, deleted ones too, stand in the order of their ids, from 1 on, each
@@ -56,6 +57,10 @@ final class SnapshotRows
     static final int MEMBERS = 14;
     /** Offset of the body in that row. */
     static final int MEMBERS_OFFSET = 12;
+    /** Version of the records. */
+    static final int VERSION = 15;
+    /** Length of that row, whose version stands in the place of an id. */
+    static final int VERSION_LENGTH = 12;
 
     /** Offset of the type. */
     static final int TYPE_OFFSET = 4;

@@ -5,7 +5,6 @@ import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordView;
 import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.IdleStrategyKind;
@@ -39,6 +38,7 @@ import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.durations;
 import static io.perigee.settings.Setting.internal;
+import static io.perigee.settings.Setting.list;
 import static io.perigee.settings.Setting.longSize;
 import static io.perigee.settings.Setting.secret;
 import static io.perigee.settings.Setting.size;
@@ -82,7 +82,8 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_SESSIONS = count(
         "perigee.broker.max.sessions", 1000, 1, 1 << 20, "Clients that may be connected to send, and to receive.");
     public static final Setting<Integer> MAX_PULLS = count(
-        "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.");
+        "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.")
+        .formerly("perigee.broker.max.flows");
     public static final Setting<Integer> MAX_TOPICS = count(
         "perigee.broker.max.topics", 10_000, 1, 1 << 20, "Topics.");
     public static final Setting<Integer> MAX_QUEUES_PER_TOPIC = count(
@@ -123,8 +124,12 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> SLAVE_READ_LAG = longSize(
         "perigee.broker.slave.read.lag", "256m", "0", "1000000g",
         "Consumers that are further behind the end of the log are sent to a slave; 0 keeps them at the master.");
+    public static final Setting<Long> SLAVE_ABSENCE = duration("perigee.broker.slave.absence", "1h", "1s", "8760h",
+        "How long an absent slave or mirror keeps the log from using records that it does not support.");
+    public static final Setting<Integer> MAX_RECORD_VERSION = count("perigee.broker.max.record.version", 0, 0, 1000,
+        "Highest version of the records that the log may be raised to, 0 for any. With 1, Perigee 0.2 can open it.");
 
-    public static final Setting<String> MEMBERS = text("perigee.raft.members", "",
+    public static final Setting<String> MEMBERS = list("perigee.raft.members", "",
         "Members of the broker's Raft group as ID=HOST:PORT, separated by commas. Once there is a log, that decides.");
     public static final Setting<Integer> MEMBER_ID = count(
         "perigee.raft.id", 0, 0, 999_999, "Id of this broker among the members; 0 without a Raft group.");
@@ -133,28 +138,33 @@ public final class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> ELECTION_TIMEOUT = duration("perigee.raft.election.timeout", "250ms", "20ms",
         "3s", "Silence of the leader after which an election starts, plus up to half of it at random.");
 
-    /** Highest version of the records that this member supports. */
-    public static final Setting<Integer> FORMAT_VERSION = internal(1);
     /** Number of this start of the broker, different at every start. */
     public static final Setting<Long> INCARNATION = internal(0L);
     /** Silence after which a keep-alive is sent. */
-    public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));
+    public static final Setting<Long> KEEP_ALIVE_INTERVAL =
+        internal(MILLISECONDS.toNanos(300)).formerly("perigee.broker.keep.alive.interval");
     /** Longest time that a pull waits for messages. */
-    public static final Setting<Long> MAX_LONG_POLL = internal(SECONDS.toNanos(15));
+    public static final Setting<Long> MAX_LONG_POLL =
+        internal(SECONDS.toNanos(15)).formerly("perigee.broker.max.hold");
     /** Time in which all parts of a large message must arrive. */
-    public static final Setting<Long> REASSEMBLY_TIMEOUT = internal(SECONDS.toNanos(10));
+    public static final Setting<Long> REASSEMBLY_TIMEOUT =
+        internal(SECONDS.toNanos(10)).formerly("perigee.broker.train.timeout");
     /** Least time between two records of consumer offsets. */
-    public static final Setting<Long> OFFSETS_INTERVAL = internal(MILLISECONDS.toNanos(200));
+    public static final Setting<Long> OFFSETS_INTERVAL =
+        internal(MILLISECONDS.toNanos(200)).formerly("perigee.broker.offsets.interval");
     /** Longest time between two checkpoints while the log grows. */
-    public static final Setting<Long> CHECKPOINT_INTERVAL = internal(SECONDS.toNanos(10));
+    public static final Setting<Long> CHECKPOINT_INTERVAL =
+        internal(SECONDS.toNanos(10)).formerly("perigee.broker.checkpoint.interval");
     /** Requests of a session that may wait for responses. */
-    public static final Setting<Integer> MAX_IN_FLIGHT = internal(16 * 1024);
+    public static final Setting<Integer> MAX_IN_FLIGHT =
+        internal(16 * 1024).formerly("perigee.broker.max.in.flight");
     /** Requests that may wait for the sequencer or an acknowledgement, a power of two. */
     public static final Setting<Integer> RING_CAPACITY = internal(4096);
     /** Bytes of messages that may wait for the sequencer, a power of two. It fits the cache of a core, if frames do. */
     public static final Setting<Integer> SLAB_LENGTH = internal(128 * 1024);
     /** Searches for messages that may run at once. */
-    public static final Setting<Integer> MAX_SEARCHES = internal(16);
+    public static final Setting<Integer> MAX_SEARCHES =
+        internal(16).formerly("perigee.broker.max.searches");
     /** Most bytes before the end of the log that are served without verification, as this process has written them. */
     public static final Setting<Long> HOT_TAIL_LENGTH = internal(1L << 40);
 
@@ -182,6 +192,7 @@ public final class BrokerContext extends Settings<BrokerContext>
     private BrokerPositions positions;
     private LatencyTracer tracer;
     private ReplicaState replica;
+    private RecordVersions versions;
     private StoredRole storedRole;
     private MasterAccess masterAccess;
     private Consumer<String> noticeHandler = (notice) -> {};
@@ -207,10 +218,10 @@ public final class BrokerContext extends Settings<BrokerContext>
         concludeRole();
         if (!journal.isConcluded())
         {
+            // A retry copies a message that an earlier run or leader with higher limits may have accepted.
             final int segmentRoom = journal.get(JournalContext.SEGMENT_LENGTH) - RecordLayout.maxRecordLength(0);
             journal.set(JournalContext.BROKER_NAME, get(NAME))
-                .set(JournalContext.MAX_PAYLOAD_LENGTH,
-                    Math.min(maxPayloadLength() + RecordView.MAX_ORIGIN_LENGTH, segmentRoom))
+                .set(JournalContext.MAX_PAYLOAD_LENGTH, segmentRoom)
                 .set(JournalContext.IS_SYNC, FlushMode.SYNC == get(FLUSH_MODE));
         }
         // Where a payload does not fit before the end of the slab, that rest stays empty too.
@@ -225,6 +236,7 @@ public final class BrokerContext extends Settings<BrokerContext>
         counters = new BrokerCounters(counterFactory);
         positions = new BrokerPositions(counterFactory);
         tracer = new LatencyTracer(nanoClock);
+        versions = new RecordVersions(journal.get(JournalContext.RECORD_FORMAT));
 
         return this;
     }
@@ -426,6 +438,11 @@ public final class BrokerContext extends Settings<BrokerContext>
     public ReplicaState replica()
     {
         return replica;
+    }
+
+    public RecordVersions versions()
+    {
+        return versions;
     }
 
     /** Why the broker refuses sends now. Any thread. */

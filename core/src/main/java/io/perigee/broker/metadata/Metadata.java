@@ -1,8 +1,10 @@
 package io.perigee.broker.metadata;
 
+import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
@@ -18,6 +20,7 @@ import org.agrona.DirectBuffer;
  */
 public final class Metadata
 {
+    private final RecordVersions versions;
     private final TopicTable topics;
     private final GroupTable groups = new GroupTable();
     private final ProducerTable producers = new ProducerTable();
@@ -26,9 +29,15 @@ public final class Metadata
     private boolean isInBatch;
     private byte[] members = {};
 
-    public Metadata(final ConsumeQueueStore consumeQueues)
+    public Metadata(final ConsumeQueueStore consumeQueues, final RecordVersions versions)
     {
+        this.versions = versions;
         topics = new TopicTable(consumeQueues);
+    }
+
+    public RecordVersions versions()
+    {
+        return versions;
     }
 
     public TopicTable topics()
@@ -74,6 +83,12 @@ public final class Metadata
     public void apply(final DirectBuffer buffer, final int offset, final long position)
     {
         final int type = RecordLayout.type(buffer, offset);
+        if (RecordType.MESSAGE != type && RecordType.VERSION != type &&
+            versions.format().versionOf(type) > versions.committed())
+        {
+            throw new IllegalStateException("a record has the type " + type + ", unknown to the version of the log");
+        }
+
         final int body = RecordLayout.bodyOffset(buffer, offset);
         final int bodyLength = RecordLayout.bodyLength(buffer, offset);
         switch (type)
@@ -112,12 +127,13 @@ public final class Metadata
             case RecordType.DELAYED -> applyDelayed(message.wrap(buffer, offset), position);
 
             case RecordType.MEMBERS -> members(buffer, body, bodyLength);
-            case RecordType.TERM, RecordType.PADDING ->
-            {
-                // They change nothing here.
-            }
 
-            default -> throw new IllegalStateException("a record has the unknown type " + type);
+            case RecordType.VERSION -> versions.onCommit(RecordFormat.raisedVersion(buffer, offset));
+
+            default ->
+            {
+                // Terms and padding change nothing here.
+            }
         }
     }
 

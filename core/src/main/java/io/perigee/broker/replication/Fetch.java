@@ -92,7 +92,8 @@ final class Fetch implements AutoCloseable
         partsLength = 0;
         origin = null;
         limitPosition = -1;
-        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder).limit();
+        request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
+            .formatVersion(ctx.versions().format().version()).limit();
     }
 
     /** Null until all of it has arrived. */
@@ -119,7 +120,9 @@ final class Fetch implements AutoCloseable
         {
             final int length = new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
                 .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
-                .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition).limit();
+                .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition)
+                .formatVersion(ctx.versions().format().version())
+                .replicaId(ctx.replica().isMember() ? KnownSlaves.MEMBER : ctx.replica().brokerId()).limit();
             FrameChecksum.seal(session.request(), 0, LogFetchEncoder.checksumEncodingOffset());
             damagedPosition = damagedPosition < records.position() ? -1 : damagedPosition;
 
@@ -218,7 +221,9 @@ final class Fetch implements AutoCloseable
         final String refusal = switch (code)
         {
             case NOT_AUTHORIZED -> "takes slaves on other hosts only if both have the same " + ADMIN_TOKEN;
-            case VERSION_UNSUPPORTED -> "runs a version of Perigee that cannot serve this slave";
+            case VERSION_UNSUPPORTED -> ErrorCode.VERSION_UNSUPPORTED == failure ?
+                "has records that are too new for this slave, which supports version " +
+                ctx.versions().format().version() : "runs a version of Perigee that cannot serve this slave";
             default -> null;
         };
         if (null != refusal && !ctx.replica().isMember())
@@ -314,7 +319,7 @@ final class Fetch implements AutoCloseable
     }
 
     /** A session of the peer lane goes on, as it carries votes, too. */
-    private void fail(final ErrorCode code)
+    void fail(final ErrorCode code)
     {
         failure = code;
         if (0 == id)

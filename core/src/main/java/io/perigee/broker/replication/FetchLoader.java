@@ -27,6 +27,7 @@ final class FetchLoader implements Duty
 
     private final Supplier<FetchSession[]> fetches;
     private final CommitLog log;
+    private final FetchRule rule;
     private final LogReader reader;
     private final SnapshotStore snapshots;
     private final Position durable;
@@ -35,11 +36,12 @@ final class FetchLoader implements Duty
     private final long copyRate;
 
     FetchLoader(
-        final BrokerContext ctx, final CommitLog log, final Position shipped, final Supplier<FetchSession[]> fetches)
+        final BrokerContext ctx, final CommitLog log, final FetchRule rule, final Supplier<FetchSession[]> fetches)
     {
         this.fetches = fetches;
         this.log = log;
-        this.shipped = shipped;
+        this.rule = rule;
+        this.shipped = rule.shipped();
         this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
         this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
@@ -51,7 +53,8 @@ final class FetchLoader implements Duty
     public int perform(final long nowNs)
     {
         int workCount = 0;
-        for (final FetchSession fetch : fetches.get())
+        final FetchSession[] open = fetches.get();
+        for (final FetchSession fetch : open)
         {
             if (null == fetch.status)
             {
@@ -64,6 +67,7 @@ final class FetchLoader implements Duty
             }
         }
         reader.release();
+        rule.onLoaded(open, nowNs);
         return workCount;
     }
 

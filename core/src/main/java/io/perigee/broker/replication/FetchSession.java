@@ -18,6 +18,9 @@ final class FetchSession
     boolean isSuperseded;
     /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
     boolean isLearner;
+    /** Highest version of the records that the replica supports, and its id as of {@link KnownSlaves}. */
+    int formatVersion;
+    int replicaId = KnownSlaves.MEMBER;
     long limitPosition;
     long acknowledgedPosition;
     /** Of a follower: the id of its fetch, the term that it follows, and how far it has forced its log. */
@@ -35,6 +38,8 @@ final class FetchSession
     volatile ErrorCode status;
     /** Loader: up to here the log before the tail window is in memory. */
     volatile long loadedPosition;
+    /** Loader: whether its version was noted. */
+    boolean isKnown;
     /** Loader: when the copy rate allows the next read. */
     long nextLoadNs = Long.MIN_VALUE;
     /** Loader, before the status: the identity of the log, and the snapshot after it. */

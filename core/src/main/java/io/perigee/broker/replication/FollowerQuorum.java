@@ -15,6 +15,7 @@ final class FollowerQuorum implements FetchRule
     /** The commit position travels with the next records, or alone after this time. */
     private static final long ANNOUNCE_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    private final RaftReplica raft;
     private final RaftNode node;
     private final RaftLog log;
     private final CommitLog commitLog;
@@ -26,6 +27,7 @@ final class FollowerQuorum implements FetchRule
 
     FollowerQuorum(final RaftReplica raft, final CommitLog commitLog, final Position append)
     {
+        this.raft = raft;
         this.node = raft.node();
         this.log = raft.log();
         this.cutter = raft.cutter();
@@ -38,6 +40,7 @@ final class FollowerQuorum implements FetchRule
     {
         final FetchSession.Start start = fetch.start;
         fetch.brokerId = ((PeerSession)fetch.session).member.id();
+        fetch.formatVersion = ((PeerSession)fetch.session).formatVersion;
         if (null == node.leadership() || fetch.term != node.term() || start.logId() != commitLog.logId() ||
             cutter.isCutting())
         {
@@ -60,6 +63,12 @@ final class FollowerQuorum implements FetchRule
     public boolean isAtRest()
     {
         return true;
+    }
+
+    @Override
+    public int requiredVersion()
+    {
+        return raft.requiredVersion();
     }
 
     @Override

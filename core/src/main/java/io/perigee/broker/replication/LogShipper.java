@@ -8,6 +8,7 @@ import io.perigee.broker.session.Session;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -90,7 +91,7 @@ public final class LogShipper
         this.repairs = repairs;
         this.suggested = null == toFollowers ? this : toFollowers;
         this.positions = ctx.positions();
-        this.loader = new FetchLoader(ctx, log, rule.shipped(), () -> fetches);
+        this.loader = new FetchLoader(ctx, log, rule, () -> fetches);
         this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
         this.shipped = rule.shipped();
         this.dispatch = ctx.positions().dispatch();
@@ -118,7 +119,8 @@ public final class LogShipper
                 onAck(find(session), ackDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             case LogFetchDecoder.TEMPLATE_ID ->
                 onFetch(session, fetchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null));
+            case SnapshotFetchDecoder.TEMPLATE_ID -> open(new FetchSession(session, null),
+                new SnapshotFetchDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder).formatVersion());
             case AuthorizeDecoder.TEMPLATE_ID ->
             {
                 authorizeDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -156,7 +158,12 @@ public final class LogShipper
         for (final FetchSession fetch : open)
         {
             final ErrorCode status = fetch.status;
-            if (ErrorCode.OK == status)
+            // Read after the position and the status, so it covers the records and the snapshot that would be sent.
+            if (null != status && fetch.formatVersion < quorum.requiredVersion())
+            {
+                refuse(fetch, ErrorCode.VERSION_UNSUPPORTED);
+            }
+            else if (ErrorCode.OK == status)
             {
                 workCount += null == fetch.start ? sendSnapshot(fetch) : sendLog(fetch, durablePosition);
             }
@@ -200,6 +207,7 @@ public final class LogShipper
         final FetchSession fetch = new FetchSession(
             session, new FetchSession.Start(frame.logId(), position, frame.lastTerm(), frame.lastCrc()));
         fetch.brokerId = frame.brokerId();
+        fetch.replicaId = frame.replicaId() < KnownSlaves.MEMBER ? frame.brokerId() : frame.replicaId();
         fetch.limitPosition = Math.max(position, frame.limitPosition());
         fetch.sentPosition = position;
         fetch.acknowledgedPosition = position;
@@ -213,11 +221,12 @@ public final class LogShipper
         {
             repairs.accept(frame.damagedPosition());
         }
-        return open(fetch);
+        return open(fetch, frame.formatVersion());
     }
 
-    private ErrorCode open(final FetchSession fetch)
+    private ErrorCode open(final FetchSession fetch, final int formatVersion)
     {
+        fetch.formatVersion = Math.max(RecordFormat.FIRST_VERSION, formatVersion);
         final ErrorCode status = replica.isSlave() ? ErrorCode.NOT_MASTER :
             !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
             null != find(fetch.session) ? ErrorCode.REQUEST_INVALID :

@@ -2,9 +2,11 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.JournalException;
@@ -38,7 +40,9 @@ final class MembersRecords implements RecordCopier.Listener
     private final RaftLog log;
     private final long logId;
     private final int segmentLength;
-    private final int supportedVersion;
+    private final RecordVersions versions;
+    /** Of the records that a broker has written before it has founded the group. */
+    private int inheritedVersion;
 
     /** Read the outline from the body in a snapshot, and from the records after that. */
     MembersRecords(final BrokerContext ctx, final CommitLog commitLog, final RecordWriter writer, final byte[] last)
@@ -46,7 +50,7 @@ final class MembersRecords implements RecordCopier.Listener
         this.writer = writer;
         logId = commitLog.logId();
         segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        supportedVersion = ctx.get(BrokerContext.FORMAT_VERSION);
+        versions = ctx.versions();
         long position = next(commitLog.replayedFrom());
         log = new RaftLog(Members.parse(ctx.get(BrokerContext.MEMBERS)), position);
         if (last.length > 0)
@@ -76,6 +80,11 @@ final class MembersRecords implements RecordCopier.Listener
         return log;
     }
 
+    int requiredVersion()
+    {
+        return Math.max(log.members().version(), Math.max(inheritedVersion, versions.committed()));
+    }
+
     /** Two positions name the end of a segment's last record; Raft uses the higher one. */
     long next(final long position)
     {
@@ -93,6 +102,10 @@ final class MembersRecords implements RecordCopier.Listener
         {
             read(new UnsafeBuffer(
                 buffer, RecordLayout.bodyOffset(buffer, offset), RecordLayout.bodyLength(buffer, offset)), position);
+        }
+        else if (RecordType.VERSION == RecordLayout.type(buffer, offset) && !log.isFounded())
+        {
+            inheritedVersion = RecordFormat.raisedVersion(buffer, offset);
         }
     }
 
@@ -148,10 +161,9 @@ final class MembersRecords implements RecordCopier.Listener
             return;
         }
         final int version = bytes.getInt(8, LITTLE_ENDIAN);
-        if (version > supportedVersion)
+        if (version > versions.format().version())
         {
-            throw new JournalException(JournalException.Kind.INVALID, "the Raft group uses records of version " +
-                version + " and this version of Perigee supports " + supportedVersion + ": start a newer one");
+            throw new JournalException(JournalException.Kind.INVALID, versions.format().refusal(version));
         }
 
         int offset = TERMS_OFFSET;

@@ -38,6 +38,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     private final PeerMessageDecoder messageDecoder = new PeerMessageDecoder();
     private final RaftMessage message = new RaftMessage();
     private final BrokerContext ctx;
+    private final RaftReplica raft;
     private final RaftNode node;
     private final RaftLog log;
     private final LogShipper shipper;
@@ -53,6 +54,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     {
         super(ctx, acceptor, Lane.PEER);
         this.ctx = ctx;
+        this.raft = raft;
         this.logId = logId;
         node = raft.node();
         log = raft.log();
@@ -82,6 +84,10 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
                     null == log.members().find(session.member.id()))
                 {
                     end(session, ErrorCode.NOT_IN_GROUP);
+                }
+                else if (null != session.member && session.formatVersion < raft.requiredVersion())
+                {
+                    end(session, refuse(session.member, tooOld(session.formatVersion)));
                 }
                 else if (null == session.member && nowNs - session.openedNs > BrokerContext.HANDSHAKE_TIMEOUT_NS)
                 {
@@ -262,7 +268,13 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             return "it has another " + JournalContext.SEGMENT_LENGTH;
         }
 
-        return hello.formatVersion() < log.members().version() ? "its version of Perigee is too old" : null;
+        return hello.formatVersion() < raft.requiredVersion() ? tooOld(hello.formatVersion()) : null;
+    }
+
+    private String tooOld(final int version)
+    {
+        return "its version of Perigee is too old, as it supports records up to version " + version +
+            " and the log has version " + raft.requiredVersion();
     }
 
     private ErrorCode onMessage(final PeerSession session, final PeerMessageDecoder frame)

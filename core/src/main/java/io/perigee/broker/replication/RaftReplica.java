@@ -3,6 +3,7 @@ package io.perigee.broker.replication;
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.append.LogCutter;
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.VersionGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
@@ -21,7 +22,7 @@ import io.perigee.transport.LinkAcceptor;
 import java.util.Locale;
 
 /** Connects the {@link RaftNode} of a broker to its peers, its vote file and its log. Stepped by the sequencer. */
-public final class RaftReplica implements RaftNode.Effects, AutoCloseable
+public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, AutoCloseable
 {
     // Its text is made on the conductor's thread.
     private record Transition(long term, RaftRole role, int leaderId, String reason)
@@ -48,7 +49,6 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
     private final LinkAcceptor acceptor;
     private final PeerReceiver receiver;
     private final long logId;
-    private final int formatVersion;
     private final boolean isDurable;
 
     /** The members are the body of their last record before the snapshot. Waits for the disk. */
@@ -64,7 +64,6 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         replica = ctx.replica();
         positions = ctx.positions();
         logId = commitLog.logId();
-        formatVersion = ctx.get(BrokerContext.FORMAT_VERSION);
         isDurable = AckLevel.DURABLE == ctx.get(BrokerContext.LEVEL);
         records = new MembersRecords(ctx, commitLog, writer, members);
         log = records.log();
@@ -80,6 +79,7 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         fetcher = new LeaderFetcher(ctx, this, commitLog, writer, records);
         acceptor = ctx.transport().listen(Lane.PEER);
         receiver = new PeerReceiver(ctx, acceptor, this, logId);
+        writer.gate().group(this);
         replica.memberCount = log.members().all().size();
         if (0 == log.endPosition())
         {
@@ -168,17 +168,37 @@ public final class RaftReplica implements RaftNode.Effects, AutoCloseable
         return records.append(members, replica.brokerId());
     }
 
-    /** The highest version of the records that all members support, as far as they are connected. */
-    public int commonFormatVersion()
+    /** The version of the records that a member needs for the whole log, with its uncommitted end. */
+    public int requiredVersion()
     {
-        int version = formatVersion;
-        for (int i = 0; version > log.members().version() && i < log.members().all().size(); i++)
+        return records.requiredVersion();
+    }
+
+    @Override
+    public int commonVersion()
+    {
+        int version = Integer.MAX_VALUE;
+        for (int i = 0; i < log.members().all().size(); i++)
         {
             final int id = log.members().all().get(i).id();
             version = id == replica.brokerId() ? version : Math.min(version, receiver.formatVersion(id));
         }
 
-        return version;
+        return Math.max(version, requiredVersion());
+    }
+
+    /** The record of the members takes effect when it is appended, so every later leader has it in time. */
+    @Override
+    public long require(final int version)
+    {
+        final Members members = log.members();
+        if (version <= members.version())
+        {
+            return 0;
+        }
+
+        return node.leadership().mayChangeMembers() ?
+            appendMembers(new Members(members.all(), members.lastId(), version)) : RecordWriter.NOT_READY;
     }
 
     /** Report a sentence to the operator, unless it repeats a recent one. */

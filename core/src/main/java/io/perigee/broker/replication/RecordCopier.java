@@ -6,6 +6,7 @@ import io.perigee.broker.config.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.replica.RecordStream;
@@ -27,6 +28,7 @@ final class RecordCopier
     private final LogAppender appender;
     private final Listener listener;
     private final ReplicaState replica;
+    private final RecordFormat format;
     private final Position append;
     private final Position durable;
     private final int segmentLength;
@@ -38,6 +40,7 @@ final class RecordCopier
         this.listener = listener;
         appender = writer.appender();
         replica = ctx.replica();
+        format = ctx.versions().format();
         append = ctx.positions().append();
         durable = ctx.positions().durable();
         segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
@@ -70,9 +73,9 @@ final class RecordCopier
         {
             final UnsafeBuffer buffer = records.buffer();
             final int offset = records.offset();
-            if (!RecordType.isKnown(RecordLayout.type(buffer, offset)))
+            if (RecordType.MESSAGE != RecordLayout.type(buffer, offset) && !format.canRead(buffer, offset))
             {
-                fetch.session().end(ErrorCode.VERSION_UNSUPPORTED);
+                fetch.fail(ErrorCode.VERSION_UNSUPPORTED);
                 break;
             }
             // A follower takes all that its leader has accepted: offsets and terms could not pass a refused message.

@@ -3,6 +3,7 @@ package io.perigee.broker.replication;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.BrokerPositions;
+import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
@@ -16,6 +17,8 @@ final class SlaveQuorum implements FetchRule
     private final ReplicaState replica;
     private final BrokerCounters counters;
     private final BrokerPositions positions;
+    private final RecordVersions versions;
+    private final KnownSlaves knownSlaves;
     private final long timeoutNs;
     private int requiredSlaves;
     /** After a start the required slaves get one timeout to connect, from the first commit of the term on. */
@@ -33,6 +36,8 @@ final class SlaveQuorum implements FetchRule
         replica = ctx.replica();
         counters = ctx.counters();
         positions = ctx.positions();
+        versions = ctx.versions();
+        knownSlaves = new KnownSlaves(ctx);
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
         isStarting = requiredSlaves > 0;
@@ -46,6 +51,18 @@ final class SlaveQuorum implements FetchRule
         fetch.brokerId = replica.isMember() ? 0 : fetch.brokerId;
 
         return null;
+    }
+
+    @Override
+    public int requiredVersion()
+    {
+        return versions.required();
+    }
+
+    @Override
+    public void onLoaded(final FetchSession[] fetches, final long nowNs)
+    {
+        knownSlaves.update(fetches, nowNs);
     }
 
     @Override

@@ -50,11 +50,11 @@ final class MemberCoordinator
         final int leaderId = ownId == node.leaderId() && ctx.positions().term().isFollowing() ? 0 : node.leaderId();
         event.member = new MemberState(ownId, leaderId, node.term(), node.isRecovering(), log.endPosition(),
             log.durablePosition(), ctx.positions().commit().get(), ctx.get(BrokerContext.LEVEL),
-            log.members().version(), log.members().toString(),
+            raft.requiredVersion(), log.members().toString(),
             log.lastTerms(SHOWN_ELECTIONS).stream().filter((start) -> 0 != start.leaderId())
                 .map((start) -> new MemberState.Election(start.term(), start.leaderId(), start.timestampMs()))
                 .toList(),
-            ctx.replica().obstacles);
+            ctx.replica().obstacles, ctx.versions().format().version());
 
         return true;
     }

@@ -195,7 +195,8 @@ public final class MetadataCoordinator
         {
             return false;
         }
-        event.status = ErrorCode.STORAGE_FULL.status();
+        event.status =
+            (RecordWriter.TOO_OLD == result ? ErrorCode.VERSION_UNSUPPORTED : ErrorCode.STORAGE_FULL).status();
 
         return true;
     }

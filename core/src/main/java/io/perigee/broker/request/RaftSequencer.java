@@ -9,7 +9,6 @@ import io.perigee.broker.config.Term;
 import io.perigee.broker.replication.RaftReplica;
 import io.perigee.pipeline.Duty;
 import io.perigee.raft.Leadership;
-import io.perigee.raft.Members;
 import io.perigee.raft.RaftLog;
 import io.perigee.raft.RaftNode;
 
@@ -202,13 +201,6 @@ public final class RaftSequencer implements Duty
     private int lead(final long nowNs)
     {
         handOver.onLead(leadership, nowNs);
-        final Members members = log.members();
-        final int version = raft.commonFormatVersion();
-        if (version > members.version() && leadership.mayChangeMembers() && sequencer.isBetweenEvents())
-        {
-            raft.appendMembers(new Members(members.all(), members.lastId(), version));
-            sequencer.publish();
-        }
 
         return sequencer.append(nowNs);
     }

@@ -389,7 +389,9 @@ public final class ResponsePublisher
             .diskFreeBytes(log.retention().diskFreeBytes())
             .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
             .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
-            .obstacles(ctx.replica().obstacles);
+            .obstacles(ctx.replica().obstacles)
+            .formatVersion(ctx.versions().committed())
+            .supportedVersion(ctx.versions().format().version());
         return offerScratch(session, replicaReplyEncoder.encodedLength());
     }
 

@@ -1,7 +1,7 @@
 package io.perigee.broker.config;
 
 import io.perigee.journal.JournalContext;
-import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
@@ -75,7 +75,7 @@ class BrokerContextTest
     void shouldConcludeOnceWithSettingsThatFitEachOther()
     {
         final BrokerContext ctx = valid().conclude();
-        assertEquals(ctx.maxPayloadLength() + RecordView.MAX_ORIGIN_LENGTH,
+        assertEquals(ctx.journal().get(JournalContext.SEGMENT_LENGTH) - RecordLayout.maxRecordLength(0),
             ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
         assertThrows(IllegalStateException.class, ctx::conclude);
     }

@@ -1,7 +1,9 @@
 package io.perigee.broker.metadata;
 
+import io.perigee.broker.config.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -238,7 +240,7 @@ public class MetadataTest
         return new Metadata(ConsumeQueueStore.open(new JournalContext()
             .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
             .set(JournalContext.DIRECTORY, Path.of("/data"))
-            .storageIo(new SimulatedStorageIo())));
+            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT));
     }
 
     private List<CommittedOffset> offsets()

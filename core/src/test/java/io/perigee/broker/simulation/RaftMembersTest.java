@@ -80,25 +80,6 @@ class RaftMembersTest extends RaftFixture
     }
 
     @Test
-    void shouldRaiseTheVersionWhenAllSupportIt()
-    {
-        start(AckLevel.DURABLE);
-        set.settings = (ctx) -> ctx.set(BrokerContext.FORMAT_VERSION, 2);
-        for (final SimulatedReplica member : set.members)
-        {
-            assertEquals(1, leader.view().log().members().version());
-            member.close();
-            settle();
-        }
-        assertEquals(2, first.view().log().members().version());
-
-        set.settings = (ctx) -> {};
-        set.replaceDisk(second);
-        awaitNotice(leader, "too old");
-        assertRefusedStart(first, "start a newer one");
-    }
-
-    @Test
     void shouldNotFoundAGroupWithListsThatDisagree()
     {
         create(3, AckLevel.DURABLE);

@@ -116,6 +116,12 @@ final class SimulatedReplica
         return address;
     }
 
+    /** Null unless it runs. */
+    Broker broker()
+    {
+        return broker;
+    }
+
     /** Of the last start. */
     BrokerContext context()
     {

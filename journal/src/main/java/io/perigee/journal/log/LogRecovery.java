@@ -5,6 +5,7 @@ import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.record.DurableMark;
 import io.perigee.journal.record.RecordDefect;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -282,10 +283,12 @@ final class LogRecovery
     /** A record type of a newer version is neither rot nor a torn tail. */
     private void checkType()
     {
-        final int type = RecordLayout.type(scanner.header(), 0);
-        if (!RecordType.isKnown(type))
+        final RecordFormat format = context.get(JournalContext.RECORD_FORMAT);
+        if (!format.canRead(scanner.header(), 0))
         {
-            throw new JournalException(JournalException.Kind.INVALID, fileOf(scanner.position()) +
+            final int type = RecordLayout.type(scanner.header(), 0);
+            throw new JournalException(JournalException.Kind.INVALID, RecordType.VERSION == type ?
+                format.refusal(RecordFormat.raisedVersion(scanner.header(), 0)) : fileOf(scanner.position()) +
                 " holds a record of type " + type + " at position " + scanner.position() +
                 ", which this version of Perigee does not support: start the version that wrote it");
         }

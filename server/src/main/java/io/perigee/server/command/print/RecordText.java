@@ -97,6 +97,7 @@ public final class RecordText
             case RecordType.GROUP -> "group";
             case RecordType.GROUP_DELETE -> "group deletion";
             case RecordType.MEMBERS -> "members";
+            case RecordType.VERSION -> "version";
             case RecordType.OFFSETS -> "offsets";
             case RecordType.LEASES -> "leases";
             case RecordType.DELAYED -> "delayed message";
