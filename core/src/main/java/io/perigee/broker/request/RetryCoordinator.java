@@ -14,6 +14,7 @@ import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
@@ -72,6 +73,7 @@ final class RetryCoordinator
     private final List<Long> delaysNs;
     private final int maxDelayed;
     private final int maxPayloadLength;
+    private final int maxRecordPayloadLength;
     private final long segmentLength;
     private DelayedMessage next;
     private long nextNs;
@@ -99,7 +101,8 @@ final class RetryCoordinator
         this.delaysNs = ctx.get(DELAY_LEVELS);
         this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
         this.origin = new RetryOrigin(ctx.get(BrokerContext.NAME));
-        this.maxPayloadLength = ctx.journal().get(MAX_PAYLOAD_LENGTH);
+        this.maxPayloadLength = ctx.maxPayloadLength();
+        this.maxRecordPayloadLength = ctx.journal().get(MAX_PAYLOAD_LENGTH);
         this.segmentLength = ctx.journal().get(SEGMENT_LENGTH);
     }
 
@@ -163,6 +166,12 @@ final class RetryCoordinator
 
     private boolean delay(final BrokerEvent event, final Group group)
     {
+        final int originLength = encodeOrigin(topics.byId(event.topicId).name());
+        if (originLength < 0)
+        {
+            return MetadataCoordinator.refuse(event, originLength);
+        }
+
         final int retries = message.reconsumeCount();
         final boolean isDead = event.delayLevel < 0 || retries >= event.maxReconsumeCount;
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
@@ -181,7 +190,7 @@ final class RetryCoordinator
 
         final long delayMs = isDead ? 0 : delayMs(0 == event.delayLevel ? FIRST_LEVEL + retries : event.delayLevel);
         final long end = topicId < 0 ? topicId : copy(RecordType.DELAYED, topicId, writer.storeTimestampMs() + delayMs,
-            retries + 1, NOT_DELAYED, encodeOrigin(topics.byId(event.topicId).name()));
+            retries + 1, NOT_DELAYED, originLength);
         if (end < 0)
         {
             return MetadataCoordinator.refuse(event, end);
@@ -197,14 +206,32 @@ final class RetryCoordinator
         return TimeUnit.NANOSECONDS.toMillis(delaysNs.get(Math.min(level, delaysNs.size()) - 1));
     }
 
-    /** The length of the origin, or 0 if a record cannot have it: only extreme settings allow such a message. */
+    /**
+     * Encode as much of the origin as a copy has room for. A replica of version 0.2 ends when it copies a record that
+     * is longer than its longest message, so such a record passes the version gate.
+     *
+     * @return its length; 0 for none; or why the gate does not open yet, as of {@link RecordWriter}.
+     */
     private int encodeOrigin(final String topic)
     {
         final int length = origin.encode(message, reader.position(), topic, topic.startsWith(RETRY_TOPIC_PREFIX));
-        final int propertiesLength = message.propertiesLength() - message.originLength() + length;
-        final int payloadLength = message.keysLength() + propertiesLength + message.bodyLength();
+        final int ownLength = message.propertiesLength() - message.originLength();
+        final int payloadLength = message.keysLength() + ownLength + message.bodyLength();
+        final int recordRoom = Math.min(RecordLayout.U16_MAX - ownLength, maxRecordPayloadLength - payloadLength);
+        final int messageRoom = Math.min(recordRoom, maxPayloadLength - payloadLength);
+        if (length <= messageRoom)
+        {
+            return length;
+        }
 
-        return propertiesLength <= RecordLayout.U16_MAX && payloadLength <= maxPayloadLength ? length : 0;
+        final int admitted = length > recordRoom ?
+            RecordWriter.TOO_OLD : writer.gate().admitVersion(RecordFormat.LONG_RETRIES_VERSION);
+        if (RecordWriter.TOO_OLD == admitted)
+        {
+            return 0 == message.originLength() && origin.topicLength() <= messageRoom ? origin.topicLength() : 0;
+        }
+
+        return admitted < 0 ? admitted : length;
     }
 
     boolean isDue(final long nowNs)

@@ -21,6 +21,7 @@ final class RetryOrigin
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[RecordView.MAX_ORIGIN_LENGTH]);
     private final String brokerName;
+    private int topicLength;
 
     RetryOrigin(final String brokerName)
     {
@@ -31,6 +32,12 @@ final class RetryOrigin
     DirectBuffer buffer()
     {
         return buffer;
+    }
+
+    /** Length of the first part of the last origin, which names the topic. */
+    int topicLength()
+    {
+        return topicLength;
     }
 
     /**
@@ -47,10 +54,10 @@ final class RetryOrigin
         id = isId(id) ? id : message.property(UNIQUE_ID);
         id = isId(id) ? id : OffsetMessageId.of(brokerName, message.bornTimestampMs(), position);
 
-        final int length = PropertiesCodec.append(
+        topicLength = PropertiesCodec.append(
             buffer, 0, 0, TOPIC, null != firstTopic && Names.isTopic(firstTopic) ? firstTopic : topic);
 
-        return PropertiesCodec.append(buffer, 0, length, MESSAGE_ID, id);
+        return PropertiesCodec.append(buffer, 0, topicLength, MESSAGE_ID, id);
     }
 
     private static boolean isId(final String id)
