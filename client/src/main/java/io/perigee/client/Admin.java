@@ -46,6 +46,8 @@ public interface Admin extends AutoCloseable
      * @param peerCount            slaves that a master counts; 1 for a slave that follows its master.
      * @param storage              of its log; null if its version does not report that.
      * @param obstacles            for which it refuses sends.
+     * @param formatVersion        of the records in its log.
+     * @param supportedVersion     highest version of the records that it supports.
      */
     record Replica(
         ReplicaRole role,
@@ -56,9 +58,11 @@ public interface Admin extends AutoCloseable
         int requiredSlaves,
         int peerCount,
         Storage storage,
-        List<Obstacle> obstacles)
+        List<Obstacle> obstacles,
+        int formatVersion,
+        int supportedVersion)
     {
-        /** A replica that reports neither storage nor obstacles. */
+        /** A replica of version 0.2, which reports no more than this. */
         public Replica(
             final ReplicaRole role,
             final long appendPosition,
@@ -69,7 +73,7 @@ public interface Admin extends AutoCloseable
             final int peerCount)
         {
             this(role, appendPosition, durablePosition, dispatchPosition, lastStoreTimestampMs, requiredSlaves,
-                peerCount, null, List.of());
+                peerCount, null, List.of(), 1, 1);
         }
     }
 

@@ -295,7 +295,8 @@ final class PendingRequest implements AdminRequest
         replica = new Admin.Replica(
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),
-            reply.requiredSlaves(), reply.peerCount(), storage, Obstacle.of(reply.obstacles()));
+            reply.requiredSlaves(), reply.peerCount(), storage, Obstacle.of(reply.obstacles()),
+            Math.max(1, reply.formatVersion()), Math.max(1, reply.supportedVersion()));
         onDone(ErrorCode.of(reply.status()), "");
     }
 

@@ -39,6 +39,11 @@ public record BrokerMetrics(
             .value(monitor.isLeading() ? 1 : 0);
         out.metric("perigee_term", "Term of the broker; it rises with each start or election.").series()
             .value(broker.term());
+        out.metric("perigee_record_version", "Version of the records in the log.").series()
+            .value(monitor.recordVersion());
+        out.metric("perigee_record_version_supported",
+            "Highest version of the records that this broker and its known slaves and mirrors support.").series()
+            .value(monitor.supportedRecordVersion());
         counters.write(out);
         writeDisk(out, monitor);
         out.metric("perigee_udp_events_total", "Signs of lost or foreign UDP packets, from the media driver.");
