@@ -28,7 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * docs/commands.md has all arguments of all verbs, and no others. Those that the help hides are left out.
+ * docs/commands.md has all arguments of all verbs, and no others.
  */
 class CommandPageTest
 {
@@ -94,7 +94,6 @@ class CommandPageTest
         final Map<String, CommandLine> verbs = new TreeMap<>(perigee.getSubcommands());
         verbs.remove("help");
         verbs.remove("perf");
-        verbs.values().removeIf(CommandPageTest::isHidden);
         return verbs;
     }
 
@@ -108,15 +107,7 @@ class CommandPageTest
     private static List<ArgSpec> arguments(final CommandLine command)
     {
         final List<ArgSpec> arguments = new ArrayList<>(command.getCommandSpec().args());
-        command.getSubcommands().values().stream()
-            .filter((nested) -> !isHidden(nested))
-            .forEach((nested) -> arguments.addAll(nested.getCommandSpec().args()));
-        arguments.removeIf(ArgSpec::hidden);
+        command.getSubcommands().values().forEach((nested) -> arguments.addAll(nested.getCommandSpec().args()));
         return arguments;
-    }
-
-    private static boolean isHidden(final CommandLine command)
-    {
-        return command.getCommandSpec().usageMessage().hidden();
     }
 }
