@@ -33,7 +33,7 @@
     <field name="incarnation" id="1" type="int64" description="Chosen by the client, new at every connect"/>
     <field name="protocolVersion" id="2" type="int32" description="major &lt;&lt; 16 | minor"/>
     <field name="lane" id="3" type="int32" description="1 request, 2 delivery, 3 peer"/>
-    <field name="maxInFlight" id="4" type="int32" description="Requests the client wishes to have unanswered"/>
+    <field name="maxInFlight" id="4" type="int32" description="Desired limit of unanswered requests"/>
     <field name="sessionTimeoutMs" id="5" type="int32" description="Silence after which either side ends the session"/>
     <field name="previousSessionId" id="8" type="int64" sinceVersion="2" description="Session that the client had on this lane before, 0 if none"/>
     <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
@@ -51,9 +51,9 @@
     <field name="maxInFlight" id="6" type="int32"/>
     <field name="maxMessageLengthBytes" id="7" type="int32"/>
     <field name="sessionTimeoutMs" id="8" type="int32"/>
-    <field name="previousStatus" id="11" type="int32" sinceVersion="2" description="Why the broker has ended the previous session, 0 if it did not or does not know"/>
+    <field name="previousStatus" id="11" type="int32" sinceVersion="2" description="Why the broker ended the previous session; 0 if unknown"/>
     <field name="maxAttributesLengthBytes" id="12" type="int32" sinceVersion="2" description="Longest keys and properties of a message together"/>
-    <field name="logId" id="13" type="int64" sinceVersion="4" description="Identity of the broker's log: positions, offsets and terms mean something only in it"/>
+    <field name="logId" id="13" type="int64" sinceVersion="4" description="Identity of the broker's log"/>
     <field name="brokerId" id="20" type="int32" sinceVersion="9" description="0 for a master"/>
     <field name="memberCount" id="30" type="int32" sinceVersion="10" description="Of the Raft group; 0 without one"/>
     <field name="leaderId" id="31" type="int32" sinceVersion="10" description="Member that leads it; 0 if none is known"/>
@@ -113,7 +113,7 @@
     <data name="payload" id="4" type="bytes"/>
   </sbe:message>
 
-  <sbe:message name="SendAck" id="13" description="Results of sends; a run of equal strides takes one row">
+  <sbe:message name="SendAck" id="13" description="Results of sends">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="level" id="30" type="int32" sinceVersion="10" description="What an acknowledgement means: 0 durable, 1 replicated, 2 leader"/>
@@ -124,16 +124,16 @@
       <field name="queueOffset" id="6" type="int64" description="Queue offset of the first record"/>
       <field name="recordLengthBytes" id="7" type="int32" description="Distance of two records of the run in the log"/>
       <field name="queueId" id="8" type="int32"/>
-      <field name="runLength" id="9" type="int32" description="Requests in the run: request, offset and position all step by one record"/>
+      <field name="runLength" id="9" type="int32" description="Requests in the run"/>
       <field name="status" id="10" type="int32"/>
     </group>
   </sbe:message>
 
   <!-- Request lane: topics, groups, offsets. -->
-  <sbe:message name="TopicCreate" id="20">
+  <sbe:message name="TopicCreate" id="20" description="Creates a topic; answered by TopicReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="queueCount" id="3" type="int32" description="0: as the broker's setting for automatic creation says"/>
+    <field name="queueCount" id="3" type="int32" description="0: the broker's default for automatic creation"/>
     <data name="topicName" id="4" type="text"/>
   </sbe:message>
 
@@ -156,7 +156,7 @@
     <field name="writeQueueCount" id="10" type="int32" sinceVersion="5" description="Queues that producers should send to"/>
     <field name="permission" id="11" type="int32" sinceVersion="5" description="Of the topic: 4 read, 2 write"/>
     <field name="brokerPermission" id="12" type="int32" sinceVersion="5" description="Of all topics of the broker: 4 read, 2 write"/>
-    <field name="reachedLimit" id="13" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
+    <field name="reachedLimit" id="13" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
     <data name="topicName" id="8" type="text"/>
   </sbe:message>
 
@@ -181,7 +181,7 @@
     <field name="permission" id="3" type="int32" description="4 read, 2 write; -1: as before"/>
   </sbe:message>
 
-  <sbe:message name="Authorize" id="35" sinceVersion="5" description="Shows the operator's token, before changes from another host; not answered">
+  <sbe:message name="Authorize" id="35" sinceVersion="5" description="Presents the operator's token, before changes from another host; not answered">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <data name="token" id="3" type="text"/>
@@ -204,7 +204,7 @@
     <field name="groupId" id="5" type="int32" description="0: there is no such group"/>
     <field name="status" id="6" type="int32"/>
     <field name="hasLeases" id="7" type="int32" sinceVersion="6" description="1: the member owns the queues that it has a lease of; 0: all"/>
-    <field name="reachedLimit" id="8" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
+    <field name="reachedLimit" id="8" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="GroupPoll" id="36" sinceVersion="6" description="Renews the leases of a member; answered by GroupReply">
@@ -219,21 +219,21 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="groupId" id="3" type="int32"/>
     <field name="memberCount" id="4" type="int32" description="Of the whole group at this broker"/>
-    <field name="firstMember" id="5" type="int32" description="How many members were in the frames before; 0 starts a new list"/>
+    <field name="firstMember" id="5" type="int32" description="Members in earlier frames; 0 starts a new list"/>
     <group name="members" id="6" dimensionType="groupSizeEncoding">
       <field name="memberId" id="7" type="int64"/>
       <data name="clientId" id="8" type="text"/>
     </group>
   </sbe:message>
 
-  <sbe:message name="LeaseRequest" id="38" sinceVersion="6" description="A member asks for a queue, or releases it; answered by LeaseReply">
+  <sbe:message name="LeaseRequest" id="38" sinceVersion="6" description="Acquires, offers or releases a queue; answered by LeaseReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="generation" id="3" type="int64" description="Last lease that the member had of the queue, 0 if none"/>
     <field name="topicId" id="4" type="int32"/>
     <field name="queueId" id="5" type="int32"/>
     <field name="groupId" id="6" type="int32"/>
-    <field name="release" id="7" type="int32" description="1: the member releases the lease; 0: it asks for one; 2, from version 9: it offers the queue, and keeps the lease"/>
+    <field name="release" id="7" type="int32" description="0 acquire; 1 release; 2 offer, and keep the lease (since 9)"/>
   </sbe:message>
 
   <sbe:message name="LeaseReply" id="39" sinceVersion="6">
@@ -246,7 +246,7 @@
     <field name="status" id="7" type="int32"/>
     <field name="wasTaken" id="8" type="int32" description="1: another member had the queue after the lease that was named"/>
     <field name="retryMs" id="9" type="int32" description="For QUEUE_TAKEN: when the lease of a lost owner ends; 0 if the owner is connected"/>
-    <field name="reachedLimit" id="10" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
+    <field name="reachedLimit" id="10" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
   </sbe:message>
 
   <sbe:message name="OffsetCommit" id="25" description="Next offset that the group will consume from a queue">
@@ -278,10 +278,10 @@
     <field name="queueOffset" id="4" type="int64" description="-1: none"/>
     <field name="status" id="5" type="int32"/>
     <field name="resetEpoch" id="6" type="int32" sinceVersion="4" description="How often the group's offset in this queue was reset"/>
-    <field name="reachedLimit" id="7" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
+    <field name="reachedLimit" id="7" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
   </sbe:message>
 
-  <sbe:message name="SendBack" id="52" sinceVersion="7" description="A member has failed on a message, and its group is to get it again later; answered by OffsetReply when that is stored">
+  <sbe:message name="SendBack" id="52" sinceVersion="7" description="Requests a retry of a message; answered by OffsetReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="position" id="3" type="int64" description="Position of the message in the log"/>
@@ -292,7 +292,7 @@
     <field name="maxReconsumeCount" id="8" type="int32" description="Deliveries after the first one; then it is a dead letter"/>
   </sbe:message>
 
-  <sbe:message name="GroupDescribe" id="28" sinceVersion="2" description="Look a consumer group up without joining it; answered by GroupReply with generation 0">
+  <sbe:message name="GroupDescribe" id="28" sinceVersion="2" description="Finds a consumer group without joining it; answered by GroupReply with generation 0">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <data name="groupName" id="3" type="text"/>
@@ -305,14 +305,14 @@
     <field name="topicId" id="4" type="int32"/>
     <field name="queueId" id="5" type="int32"/>
     <field name="groupId" id="6" type="int32"/>
-    <field name="last" id="7" type="int32" description="1: the last queue of this reset; the group's member starts again at its committed offsets"/>
+    <field name="last" id="7" type="int32" description="1: the last queue of this reset"/>
   </sbe:message>
 
   <!-- Request lane: search. -->
-  <sbe:message name="MessageQuery" id="29" sinceVersion="3" description="Search for messages; the answer may come behind those to later requests">
+  <sbe:message name="MessageQuery" id="29" sinceVersion="3" description="Searches for messages">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
-    <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; for kind 4 the time that is asked for"/>
+    <field name="beginTimestampMs" id="3" type="int64" description="Stored at this time or later; also the time for kind 4"/>
     <field name="endTimestampMs" id="4" type="int64" description="Stored at this time or earlier; for kinds 1 and 2"/>
     <field name="position" id="5" type="int64" description="Log position for kind 3; queue offset for kind 5"/>
     <field name="kind" id="6" type="int32" description="1 by key, 2 by unique id, 3 by log position, 4 first message at or after a time, 5 first message at or after a queue offset"/>
@@ -322,18 +322,18 @@
     <data name="key" id="10" type="text" description="For kinds 1 and 2"/>
   </sbe:message>
 
-  <sbe:message name="MessageQueryReply" id="30" sinceVersion="3" description="Where the messages are, the newest first; pull them to read them">
+  <sbe:message name="MessageQueryReply" id="30" sinceVersion="3" description="Locations of messages, the newest first">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="requestSequence" id="3" type="int64"/>
     <field name="status" id="4" type="int32"/>
     <field name="remaining" id="5" type="int32" description="Messages in further frames to this request"/>
-    <field name="cut" id="6" type="int32" description="1: there may be older ones that were not looked at"/>
+    <field name="cut" id="6" type="int32" description="1: older messages were not searched"/>
     <field name="backlogBytes" id="13" type="int64" sinceVersion="8" description="For kind 5: length of the message and all after it; an estimate if they are more than 256"/>
     <field name="ageMs" id="14" type="int64" sinceVersion="8" description="For kind 5: time since the message was stored"/>
     <group name="messages" id="7" dimensionType="groupSizeEncoding">
       <field name="position" id="8" type="int64" description="Log position; -1 for kinds 4 and 5 if there is no such message"/>
-      <field name="queueOffset" id="9" type="int64" description="Or, without a message, where the queue ends"/>
+      <field name="queueOffset" id="9" type="int64" description="Without a message: the end of the queue"/>
       <field name="storeTimestampMs" id="10" type="int64"/>
       <field name="topicId" id="11" type="int32"/>
       <field name="queueId" id="12" type="int32"/>
@@ -344,7 +344,7 @@
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="groupId" id="3" type="int32"/>
-    <field name="firstRow" id="4" type="int32" description="Rows to leave out, because they are known"/>
+    <field name="firstRow" id="4" type="int32" description="Rows to skip"/>
     <data name="groupName" id="5" type="text"/>
   </sbe:message>
 
@@ -472,7 +472,7 @@
   <!-- NameServer: datagrams, one question and one answer. -->
   <sbe:message name="RouteQuery" id="60" description="Brokers of a topic; all brokers when the topic is empty">
     <field name="correlationId" id="1" type="int64"/>
-    <field name="firstBroker" id="3" type="int32" sinceVersion="2" description="Which page: brokers to leave out, because they are known"/>
+    <field name="firstBroker" id="3" type="int32" sinceVersion="2" description="Brokers to skip"/>
     <field name="scope" id="4" type="int32" sinceVersion="9" description="0: masters; 1: slaves, too; 2: the master of the broker that topicName names"/>
     <data name="topicName" id="2" type="text"/>
   </sbe:message>
@@ -480,10 +480,10 @@
   <sbe:message name="RouteReply" id="61" description="One page of a route">
     <field name="correlationId" id="1" type="int64"/>
     <field name="status" id="2" type="int32"/>
-    <field name="firstBroker" id="16" type="int32" sinceVersion="2" description="As the question says"/>
-    <field name="tableVersion" id="17" type="int64" sinceVersion="2" description="Another one in each page: begin again"/>
+    <field name="firstBroker" id="16" type="int32" sinceVersion="2" description="As in RouteQuery"/>
+    <field name="tableVersion" id="17" type="int64" sinceVersion="2" description="Must be equal in all pages"/>
     <field name="brokerCount" id="18" type="int32" sinceVersion="2" description="Brokers of all pages"/>
-    <field name="partial" id="31" type="int32" sinceVersion="12" description="1: brokers may be missing, because the NameServer has just started or the topic is being created"/>
+    <field name="partial" id="31" type="int32" sinceVersion="12" description="1: brokers may be missing"/>
     <group name="brokers" id="3" dimensionType="groupSizeEncoding">
       <field name="bootIdHigh" id="4" type="int64"/>
       <field name="bootIdLow" id="5" type="int64"/>
@@ -546,11 +546,11 @@
     <field name="topicsHeld" id="3" type="int32" description="Topics of this version that the NameServer holds so far"/>
     <field name="brokerCount" id="4" type="int32" sinceVersion="12" description="Brokers that the NameServer has or awaits"/>
     <field name="beatIntervalMs" id="5" type="int32" sinceVersion="12" description="The longest of these brokers"/>
-    <field name="reachedLimit" id="6" type="int64" sinceVersion="12" description="That has caused the refusal: its number in the high half, its value in the low half; 0 for none"/>
+    <field name="reachedLimit" id="6" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
   </sbe:message>
 
-  <sbe:message name="IdentityQuery" id="65" sinceVersion="4" description="A NameServer asks a registered broker whether it is still there">
-    <field name="correlationId" id="1" type="int64" description="Random, so that only the broker that was asked can answer"/>
+  <sbe:message name="IdentityQuery" id="65" sinceVersion="4" description="A NameServer checks that a registered broker is alive">
+    <field name="correlationId" id="1" type="int64" description="Random, so that only the queried broker can answer"/>
   </sbe:message>
 
   <sbe:message name="IdentityReply" id="66" sinceVersion="4">
