@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
@@ -92,6 +93,9 @@ final class BrokerCommand implements Callable<Integer>
         description = "When the group acknowledges: durable, replicated or leader. Default: durable.")
     private AckLevel level;
 
+    @Option(names = "--accept-loss-from", paramLabel = "POSITION", description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
+    private Long acceptLossFrom;
+
     BrokerCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -109,6 +113,7 @@ final class BrokerCommand implements Callable<Integer>
         ServerOptions.apply(context, BrokerContext.NAME, name);
         ServerOptions.apply(context, RegistrationContext.CLUSTER, cluster);
         ServerOptions.apply(context, PerigeeServerContext.BROKER_PORT, port);
+        ServerOptions.apply(context, JournalContext.ACCEPT_LOSS_FROM, acceptLossFrom);
         applyRole(context);
         applyMember(context);
         final ReplicaRole configured = context.get(BrokerContext.ROLE);

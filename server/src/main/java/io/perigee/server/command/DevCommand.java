@@ -49,10 +49,7 @@ final class DevCommand implements Callable<Integer>
             "Default: 9876.")
     private Integer port;
 
-    @Option(
-        names = "--accept-loss-from", paramLabel = "POSITION",
-        description = "Drop the log from this position on. Only the position that a rejected start has named is " +
-            "accepted.")
+    @Option(names = "--accept-loss-from", paramLabel = "POSITION", description = ServerOptions.ACCEPT_LOSS_FROM_TEXT)
     private Long acceptLossFrom;
 
     @Option(

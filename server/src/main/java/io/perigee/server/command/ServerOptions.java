@@ -39,6 +39,9 @@ import java.util.function.Function;
  */
 final class ServerOptions
 {
+    static final String ACCEPT_LOSS_FROM_TEXT =
+        "Drop the log from this position on. Only the position that a rejected start has named is accepted.";
+
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
     private static final double MS_PER_S = 1e3;
 

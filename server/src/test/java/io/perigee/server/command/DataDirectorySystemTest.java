@@ -1,6 +1,8 @@
 package io.perigee.server.command;
 
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.server.NameServerProcess;
+import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -9,9 +11,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -52,12 +57,7 @@ class DataDirectorySystemTest
             restore("perigee.broker.name", other);
         }
 
-        // Without them the log is read from its start, and only from its segments.
-        Files.delete(data.resolve("window"));
-        Files.delete(data.resolve("checkpoint"));
-        delete(data.resolve("snapshot"));
-        final long position = secondRecord();
-        flip(position + RecordLayout.HEADER_LENGTH - 1);
+        final long position = damageSecondRecord();
         final String sentence = assertRefused("PG-3006", " is damaged at position " + position);
         assertTrue(sentence.contains("--accept-loss-from " + position), sentence);
         assertRefused("PG-3006", "--accept-loss-from " + position, "--accept-loss-from", "8");
@@ -68,12 +68,51 @@ class DataDirectorySystemTest
     }
 
     @Test
+    void shouldStartBrokerWithOptionThatItsRefusalNames() throws IOException
+    {
+        data = directory.resolve("data");
+        demo();
+        final String position = Long.toString(damageSecondRecord());
+
+        try (NameServerProcess nameServer = NameServerProcess.launch(
+            new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter()))
+        {
+            final List<String> command = new ArrayList<>(
+                List.of("broker", "--nameserver", nameServer.address(), "--port", "0", "--data", data.toString()));
+            final String refusal = Commands.run(command.toArray(String[]::new)).err();
+            assertTrue(refusal.contains("--accept-loss-from " + position), refusal);
+
+            command.addAll(List.of("--accept-loss-from", position));
+            try (ChildCommand broker = ChildCommand.start(directory, List.of(), command.toArray(String[]::new)))
+            {
+                while (broker.lines().isEmpty())
+                {
+                    assertTrue(broker.isAlive(), broker::errors);
+                    Thread.yield();
+                }
+                assertTrue(broker.lines().get(0).startsWith("ready "), broker.lines()::toString);
+            }
+        }
+    }
+
+    @Test
     void shouldCreateNothingAfterRejection() throws IOException
     {
         data = Files.createDirectory(directory.resolve("home"));
         Files.writeString(data.resolve("letter.txt"), "dear");
         assertRefused("PG-3005", "letter.txt is not a file of Perigee");
         assertFalse(Files.exists(data.resolve("perigee.lock")));
+    }
+
+    private long damageSecondRecord() throws IOException
+    {
+        // Without them the log is read from its start, and only from its segments.
+        Files.delete(data.resolve("window"));
+        Files.delete(data.resolve("checkpoint"));
+        delete(data.resolve("snapshot"));
+        final long position = secondRecord();
+        flip(position + RecordLayout.HEADER_LENGTH - 1);
+        return position;
     }
 
     private static void delete(final Path parent) throws IOException
