@@ -8,6 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -114,7 +115,7 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     /** Whether a process has ended while it wrote the file. It has no header yet, which is no damage. */
     static boolean isUnfinished(final StorageIo storageIo, final Path path)
     {
-        try (StorageFile file = storageIo.open(path))
+        try (StorageFile file = storageIo.openForReading(path))
         {
             final ByteBuffer bytes = ByteBuffer.allocate(CRC_OFFSET);
             file.read(0, bytes);
@@ -132,6 +133,12 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
     Path path()
     {
         return path;
+    }
+
+    /** Read all blocks; -1 if each matches its checksum. */
+    long firstDamagedBlock()
+    {
+        return LongStream.range(0, blockCount()).filter((number) -> !load(number)).findFirst().orElse(-1);
     }
 
     @Override

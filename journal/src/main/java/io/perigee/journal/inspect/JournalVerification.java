@@ -1,8 +1,10 @@
 package io.perigee.journal.inspect;
 
 import io.perigee.journal.checkpoint.Checkpoint;
+import io.perigee.journal.index.KeyIndexFileCheck;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.log.LogScanner;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
@@ -12,12 +14,16 @@ import io.perigee.journal.storage.TwoSlotFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * One check of a data directory, file by file, kind by kind. Used once.
  */
 final class JournalVerification
 {
+    private static final Set<JournalFile.Kind> DERIVED_KINDS =
+        Set.of(JournalFile.Kind.CONSUME_QUEUE, JournalFile.Kind.CONSUME_QUEUE_CHECKS, JournalFile.Kind.KEY_INDEX);
+
     private final StorageIo storageIo;
     private final Path directory;
     private final boolean isDeep;
@@ -55,15 +61,47 @@ final class JournalVerification
         snapshots.look();
         try (LogFiles logFiles = LogFiles.openAll(storageIo, directory))
         {
+            final int defectsBeforeLog = defects.size();
             final LogReport log = checkLog(logFiles, checkpoint);
+            final boolean isLogWhole = defectsBeforeLog == defects.size();
             if (!isStopped)
             {
                 snapshots.run(checkpoint.checkpointPosition());
                 snapshots.checkBegin(Checkpoint.EMPTY == checkpoint ? logFiles.firstPosition() :
                     checkpoint.minPosition(), log.endPosition());
+                checkDerivedFiles(files, logFiles, isDeep ? log.endPosition() : 0, isLogWhole);
             }
             return new JournalReport(files.size(), files.stream().mapToLong(JournalFile::lengthBytes).sum(),
                 log, List.copyOf(defects), !isStopped);
+        }
+    }
+
+    private void checkDerivedFiles(
+        final List<JournalFile> files, final LogFiles logFiles, final long comparedPosition, final boolean isLogWhole)
+    {
+        final ConsumeQueueInspection queues =
+            new ConsumeQueueInspection(storageIo, directory, logFiles, comparedPosition, isLogWhole);
+        final KeyIndexFileCheck index =
+            new KeyIndexFileCheck(storageIo, new LogScanner(logFiles), logFiles.segmentLength());
+        final List<JournalFile> derived = files.stream().filter((file) -> DERIVED_KINDS.contains(file.kind())).toList();
+        final long totalBytes = derived.stream().mapToLong(JournalFile::lengthBytes).sum();
+        long checkedBytes = 0;
+        for (int i = 0; i < derived.size() && !isStopped; i++)
+        {
+            final JournalFile file = derived.get(i);
+            if (JournalFile.Kind.CONSUME_QUEUE_CHECKS == file.kind())
+            {
+                queues.check(file, defects);
+            }
+            final KeyIndexFileCheck.Damage damage =
+                JournalFile.Kind.KEY_INDEX == file.kind() ? index.check(directory.resolve(file.name())) : null;
+            if (null != damage)
+            {
+                defects.add(new JournalDefect(file.name(), damage.position(), damage.lengthBytes(),
+                    damage.reason() + ": the broker rebuilds it from the log, and so does 'journal index rebuild'"));
+            }
+            checkedBytes += file.lengthBytes();
+            isStopped = !listener.onProgress(checkedBytes, totalBytes);
         }
     }
 

@@ -30,7 +30,8 @@ public final class ConsumeQueueFile
     /** End of the name of the file with the checks. */
     public static final String CHECKS_SUFFIX = ".crc";
 
-    private static final int CHECK_LENGTH = 8;
+    static final int CHECK_LENGTH = 8;
+
     private static final long NO_CHECK = 0;
     private static final VarHandle CHECKS = MethodHandles.arrayElementVarHandle(long[].class);
 

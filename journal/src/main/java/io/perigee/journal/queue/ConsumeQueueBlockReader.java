@@ -1,0 +1,82 @@
+package io.perigee.journal.queue;
+
+import io.perigee.journal.storage.StorageFile;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Reads the blocks of a {@link ConsumeQueueFile} with their checks, without owning the queue. For one thread.
+ */
+public final class ConsumeQueueBlockReader
+{
+    /** Entries of a block. */
+    public static final int ENTRIES = ConsumeQueuePage.ENTRIES;
+    /** Length of a block in bytes. */
+    public static final int LENGTH = ConsumeQueuePage.LENGTH;
+
+    private final ByteBuffer check = ByteBuffer.allocate(ConsumeQueueFile.CHECK_LENGTH).order(LITTLE_ENDIAN);
+    private final ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH);
+    private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+    private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
+    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    private StorageFile file;
+    private StorageFile checks;
+    private long firstBlock;
+    private int seed;
+    private int entries;
+
+    /**
+     * Turn to a file.
+     *
+     * @param queueName   {@code topic/queueId}.
+     * @param firstOffset queue offset of the first entry of the file.
+     */
+    public void wrap(
+        final StorageFile newFile, final StorageFile newChecks, final String queueName, final long firstOffset)
+    {
+        file = newFile;
+        checks = newChecks;
+        firstBlock = firstOffset / ENTRIES;
+        seed = ConsumeQueueChecksum.seedOf(queueName);
+    }
+
+    /** Blocks that the file of checks has room for. */
+    public long blockCount()
+    {
+        return checks.lengthBytes() / ConsumeQueueFile.CHECK_LENGTH;
+    }
+
+    /**
+     * Read a block by its index in the file.
+     *
+     * @return false if it does not match its check. A block without a check has no entries, and matches.
+     */
+    public boolean read(final long index)
+    {
+        checks.read(index * ConsumeQueueFile.CHECK_LENGTH, check.clear());
+        entries = check.hasRemaining() ? 0 : check.getInt(0);
+        if (entries <= 0 || entries > ENTRIES)
+        {
+            return 0 == entries;
+        }
+        file.read(index * LENGTH, bytes.clear().limit(entries * ConsumeQueueEntry.LENGTH));
+        return !bytes.hasRemaining() &&
+            check.getInt(Integer.BYTES) == checksum.of(seed, firstBlock + index, bytes.flip());
+    }
+
+    /** Entries that the check of the block counts; any number if the check is damaged. */
+    public int entries()
+    {
+        return entries;
+    }
+
+    /** An entry of a block that matches; valid until the next call. */
+    public ConsumeQueueEntry entry(final int index)
+    {
+        entry.read(buffer, index * ConsumeQueueEntry.LENGTH);
+        return entry;
+    }
+}
