@@ -9,6 +9,7 @@ import io.perigee.server.terminal.SimilarNames;
 import io.perigee.server.terminal.StandardOutput;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.terminal.UserErrors;
+import io.perigee.settings.TypedText;
 import io.perigee.transport.ModuleFlags;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -22,6 +23,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -123,6 +125,7 @@ public final class PerigeeCommand implements Runnable
         {
             commandLine.addSubcommand(verb);
         }
+        commandLine.getSubcommands().get("journal").addSubcommand(new JournalIndexCommand(terminal));
         commandLine.getCommandSpec().addMethodSubcommands();
         commandLine.addSubcommand(new CommandLine.HelpCommand());
         final String name = Terminal.COMMAND;
@@ -137,6 +140,7 @@ public final class PerigeeCommand implements Runnable
         return commandLine
             .setResourceBundle(ServerOptions.descriptions())
             .setCommandName(name)
+            .registerConverter(Path.class, TypedText::expandHome)
             .setCaseInsensitiveEnumValuesAllowed(true)
             .setUsageHelpWidth(HELP_WIDTH)
             .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
