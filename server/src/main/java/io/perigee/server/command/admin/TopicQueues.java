@@ -31,7 +31,7 @@ public final class TopicQueues
         final Table table = new Table(brokers.column(), "QUEUE", isUsual ? "=access" : "ACCESS",
             "FIRST=minOffset", "NEXT=maxOffset", "MESSAGES=",
             null == group ? "=" : "COMMITTED=committedOffset", null == group ? "=" : "LAG");
-        queues.forEach((broker, ofBroker) -> ofBroker.forEach((queue) -> table.row(queue.cells(broker))));
+        queues.forEach((broker, ofBroker) -> ofBroker.forEach((queue) -> table.row(queue.cells(broker, isJson))));
         if (!isJson)
         {
             return table.text(false);
@@ -68,13 +68,13 @@ public final class TopicQueues
      */
     private record Queue(QueueOffsets offsets, int permission, long committed)
     {
-        private Object[] cells(final String broker)
+        private Object[] cells(final String broker, final boolean isJson)
         {
             final long messages = offsets.maxOffset() - offsets.minOffset();
             // A group without an offset has all messages before it.
             final long lag = offsets.maxOffset() - Math.max(offsets.minOffset(), committed);
             return new Object[]{broker, offsets.queueId(), PermissionText.of(permission),
-                offsets.minOffset(), offsets.maxOffset(), messages, committed < 0 ? null : committed, lag};
+                offsets.minOffset(), offsets.maxOffset(), messages, committed < 0 && !isJson ? null : committed, lag};
         }
     }
 }

@@ -45,8 +45,13 @@ public final class QueryResultTable
         {
             MessageText.addTo(json.beginObject(), message.topic(), message.broker().name(), message.record())
                 .field("position", message.record().position())
-                .field("id", id(message))
-                .endObject();
+                .field("id", id(message));
+            // Unlike a line of sub, a result has its properties also if there are none.
+            if (MessageText.properties(message.record()).keySet().stream().allMatch(MessageText.TAGS_PROPERTY::equals))
+            {
+                json.field("properties", Map.of());
+            }
+            json.endObject();
         }
         return json.endArray().toString();
     }
