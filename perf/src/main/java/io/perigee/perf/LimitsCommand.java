@@ -15,7 +15,7 @@ import java.util.List;
     name = "limits",
     mixinStandardHelpOptions = true,
     description = {
-        "Measure the limits of this machine: raw Aeron, append and force, hand-off of threads, copies.",
+        "Measure the limits of this machine: raw Aeron, append and force, page cache, hand-off of threads, copies.",
         "Processes, threads, idle strategies and histograms are those of Perigee, so the results are comparable."})
 final class LimitsCommand extends RigCommand
 {
@@ -41,7 +41,7 @@ final class LimitsCommand extends RigCommand
                 measureCarrier(rig, carrier, options, report);
             }
         }
-        for (final Workload workload : List.of(Workload.FORCE, Workload.HANDOFF, Workload.COPY))
+        for (final Workload workload : List.of(Workload.FORCE, Workload.PAGE_CACHE, Workload.HANDOFF, Workload.COPY))
         {
             MachineLimits.addOther(report, rig.run(echo.copy().workload(workload), 1));
         }

@@ -121,6 +121,19 @@ final class MachineLimits
         report.addLines(List.of(String.format(Locale.ROOT, "  times raw Aeron: %.3f", ratio)));
     }
 
+    /** Compare the throughput with the records that fit the page cache which a new file gets in the same time. */
+    static void comparePageCache(final RigReport report, final RunSeries series, final RunSeries limit)
+    {
+        if (series.passed().isEmpty() || limit.passed().isEmpty())
+        {
+            return;
+        }
+        final double ratio = series.throughputSpread().median() / limit.throughputSpread().median();
+        report.addLimit(Workload.PAGE_CACHE.label(), limit.summaryJson());
+        report.addRatio("logPerPageCache", ratio);
+        report.addLines(List.of(String.format(Locale.ROOT, "  times the page cache of a new file: %.3f", ratio)));
+    }
+
     /**
      * Compare an acknowledgement with the quickest way to make its bytes durable.
      *

@@ -142,7 +142,7 @@ final class Rig
         {
             return switch (settings.workload())
             {
-                case FORCE, HANDOFF, COPY -> runLoad(settings, null);
+                case FORCE, PAGE_CACHE, HANDOFF, COPY -> runLoad(settings, null);
                 case ECHO, ECHO_THROUGHPUT -> runAeron(settings);
                 case E2E, ACK, THROUGHPUT, SOAK ->
                     Peer.ARCHIVE == settings.peer() ? runAeron(settings) : runPerigee(settings);

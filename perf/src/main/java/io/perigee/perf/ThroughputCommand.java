@@ -42,6 +42,8 @@ final class ThroughputCommand extends RigCommand
         {
             MachineLimits.addAeron(report, null, all.get(0));
             MachineLimits.compareThroughput(report, series, all.get(0));
+            // Last, so that it does not displace the pages of a run.
+            MachineLimits.comparePageCache(report, series, rig.run(settings.copy().workload(Workload.PAGE_CACHE), 1));
         }
     }
 

@@ -3,6 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.machine.CopyMeasurement;
 import io.perigee.perf.machine.ForceMeasurement;
 import io.perigee.perf.machine.HandoffMeasurement;
+import io.perigee.perf.machine.PageCacheMeasurement;
 import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
@@ -58,6 +59,7 @@ public final class LoadProcess
         return switch (settings.workload())
         {
             case FORCE -> new ForceMeasurement(settings).run();
+            case PAGE_CACHE -> new PageCacheMeasurement(settings).run();
             case HANDOFF -> new HandoffMeasurement(settings).run();
             case COPY -> new CopyMeasurement(settings).run();
             case ECHO, ECHO_THROUGHPUT ->

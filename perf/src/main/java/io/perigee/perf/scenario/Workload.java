@@ -19,6 +19,8 @@ public enum Workload
     ECHO_THROUGHPUT("echo-throughput", false, true),
     /** Append and force, in every way. */
     FORCE("force", false, false),
+    /** Writes to a new file, without a force. */
+    PAGE_CACHE("pageCache", false, false),
     /** A Disruptor between two threads. */
     HANDOFF("handoff", false, false),
     /** Copies within memory. */
