@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.protocol.ClusterName;
 import io.perigee.transport.BrokerAddress;
 
 import java.util.LinkedHashMap;
@@ -42,6 +43,24 @@ public record BrokerInfo(
         final BrokerAddress address)
     {
         this(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address, 0);
+    }
+
+    /**
+     * A broker of the default cluster, without a Raft group.
+     *
+     * @deprecated name the cluster.
+     */
+    @Deprecated(since = "0.2")
+    public BrokerInfo(
+        final String name,
+        final int brokerId,
+        final long term,
+        final int readQueueCount,
+        final int writeQueueCount,
+        final int permission,
+        final BrokerAddress address)
+    {
+        this(name, ClusterName.DEFAULT, brokerId, term, readQueueCount, writeQueueCount, permission, address);
     }
 
     /** The same member in another role and term. */

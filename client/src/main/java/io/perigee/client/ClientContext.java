@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ClientTransport;
@@ -25,6 +26,7 @@ import java.util.random.RandomGenerator;
 import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.internal;
+import static io.perigee.settings.Setting.list;
 import static io.perigee.settings.Setting.secret;
 import static io.perigee.settings.Setting.size;
 import static io.perigee.settings.Setting.text;
@@ -35,9 +37,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * What a client is connected with. What applications usually set has a method; everything else is set by
  * {@link #set(Setting, Object)}.
  */
-public final class ClientContext extends Settings<ClientContext>
+public class ClientContext extends Settings<ClientContext>
 {
-    public static final Setting<String> NAMESERVERS = text(
+    public static final Setting<String> NAMESERVERS = list(
         "perigee.client.nameservers", "127.0.0.1:9876", "NameServers as HOST:PORT, separated by commas.");
     public static final Setting<String> CLIENT_ID = text(
         "perigee.client.id", "", "Name of the client in sessions; made from the process id if it is not set.");
@@ -63,18 +65,31 @@ public final class ClientContext extends Settings<ClientContext>
         "The broker's perigee.broker.admin.token, to change topics, groups and brokers from another host.");
 
     /** Time that a pull waits at the broker for messages. */
-    public static final Setting<Long> LONG_POLL = internal(SECONDS.toNanos(15));
+    @Internal
+    public static final Setting<Long> LONG_POLL =
+        internal(SECONDS.toNanos(15)).formerly("perigee.client.hold");
     /** Silence after which a keep-alive is sent. */
-    public static final Setting<Long> KEEP_ALIVE_INTERVAL = internal(MILLISECONDS.toNanos(300));
+    @Internal
+    public static final Setting<Long> KEEP_ALIVE_INTERVAL =
+        internal(MILLISECONDS.toNanos(300)).formerly("perigee.client.keepalive.interval");
     /** Time that one attempt to open a session may take. */
-    public static final Setting<Long> CONNECT_TIMEOUT = internal(SECONDS.toNanos(4));
+    @Internal
+    public static final Setting<Long> CONNECT_TIMEOUT =
+        internal(SECONDS.toNanos(4)).formerly("perigee.client.session.connect.timeout");
     /** Time to wait for one NameServer before the next is asked. */
-    public static final Setting<Long> NAMESERVER_RESEND = internal(MILLISECONDS.toNanos(200));
+    @Internal
+    public static final Setting<Long> NAMESERVER_RESEND =
+        internal(MILLISECONDS.toNanos(200)).formerly("perigee.client.nameserver.resend");
     /** Pause before the second attempt to connect; it doubles with each further one. */
-    public static final Setting<Long> RECONNECT_MIN = internal(MILLISECONDS.toNanos(100));
+    @Internal
+    public static final Setting<Long> RECONNECT_MIN =
+        internal(MILLISECONDS.toNanos(100)).formerly("perigee.client.reconnect.min");
     /** Longest pause between two attempts to connect. */
-    public static final Setting<Long> RECONNECT_MAX = internal(SECONDS.toNanos(2));
+    @Internal
+    public static final Setting<Long> RECONNECT_MAX =
+        internal(SECONDS.toNanos(2)).formerly("perigee.client.reconnect.max");
     /** A search of an {@link Admin} is cut when the messages that it has read are this long together. */
+    @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
 
     /** Thread-safe, and good enough for ids that no two clients may share. */
@@ -170,10 +185,22 @@ public final class ClientContext extends Settings<ClientContext>
         return set(NAMESERVERS, nameServers);
     }
 
+    /** NameServers, as they were set. */
+    public String nameServers()
+    {
+        return get(NAMESERVERS);
+    }
+
     /** Name of this client in sessions, at most 255 bytes; made from the process id if it is not set. */
     public ClientContext clientId(final String clientId)
     {
         return set(CLIENT_ID, clientId);
+    }
+
+    /** Name of this client in sessions; null until it is set or the context is concluded. */
+    public String clientId()
+    {
+        return get(CLIENT_ID).isEmpty() ? null : get(CLIENT_ID);
     }
 
     /** Messages of a publisher that may wait for responses, 1 to 65,536; a broker may grant less. */
@@ -182,16 +209,94 @@ public final class ClientContext extends Settings<ClientContext>
         return set(MAX_IN_FLIGHT, maxInFlight);
     }
 
+    /** Messages of a publisher that may wait for responses. */
+    public int maxInFlight()
+    {
+        return get(MAX_IN_FLIGHT);
+    }
+
     /** Longest body, 1 KiB to 64 MiB; keys and properties are added to it. A broker may allow less. */
     public ClientContext maxMessageLengthBytes(final int maxMessageLengthBytes)
     {
         return set(MAX_MESSAGE_LENGTH, maxMessageLengthBytes);
     }
 
+    /** Longest body of a message. */
+    public int maxMessageLengthBytes()
+    {
+        return get(MAX_MESSAGE_LENGTH);
+    }
+
     /** Bytes of a queue that may be on their way to a subscriber, 4 KiB to 1 GiB. */
     public ClientContext creditBytes(final int creditBytes)
     {
         return set(CREDIT, creditBytes);
+    }
+
+    /** Bytes of a queue that may be on their way to a subscriber. */
+    public int creditBytes()
+    {
+        return get(CREDIT);
+    }
+
+    /** Time that a pull waits at the broker for messages. */
+    public long holdNs()
+    {
+        return get(LONG_POLL);
+    }
+
+    /** Silence after which a keep-alive is sent. */
+    public long keepAliveIntervalNs()
+    {
+        return get(KEEP_ALIVE_INTERVAL);
+    }
+
+    /** Silence of the broker after which a session ends. */
+    public long sessionTimeoutNs()
+    {
+        return get(SESSION_TIMEOUT);
+    }
+
+    /** Time that one attempt to open a session may take. */
+    public long connectTimeoutNs()
+    {
+        return get(CONNECT_TIMEOUT);
+    }
+
+    /** Time to wait for a reply of any NameServer. */
+    public long nameServerTimeoutNs()
+    {
+        return get(NAMESERVER_TIMEOUT);
+    }
+
+    /** Time to wait for one NameServer before the next is asked. */
+    public long nameServerResendNs()
+    {
+        return get(NAMESERVER_RESEND);
+    }
+
+    /** Pause before the second attempt to connect. */
+    public long reconnectMinNs()
+    {
+        return get(RECONNECT_MIN);
+    }
+
+    /** Longest pause between two attempts to connect. */
+    public long reconnectMaxNs()
+    {
+        return get(RECONNECT_MAX);
+    }
+
+    /** Time between two commits of consumed offsets. */
+    public long commitIntervalNs()
+    {
+        return get(COMMIT_INTERVAL);
+    }
+
+    /** Time that closing a subscriber may wait for its last commit. */
+    public long closeTimeoutNs()
+    {
+        return get(CLOSE_TIMEOUT);
     }
 
     /** The network to brokers, which the caller closes; Aeron if it is not set. */
@@ -208,6 +313,7 @@ public final class ClientContext extends Settings<ClientContext>
     }
 
     /** Launches the transport if none is set, in the place of Aeron's. The client closes that transport. */
+    @Internal
     public ClientContext transportLauncher(final Supplier<ClientTransport> transportLauncher)
     {
         this.transportLauncher = transportLauncher;

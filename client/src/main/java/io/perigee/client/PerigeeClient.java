@@ -2,15 +2,24 @@ package io.perigee.client;
 
 import io.perigee.client.admin.BrokerAdmin;
 import io.perigee.client.admin.CreatingRoutes;
+import io.perigee.client.annotation.Internal;
 import io.perigee.client.publish.BrokerPublisher;
 import io.perigee.client.session.Connection;
 import io.perigee.client.session.RouteQueries;
 import io.perigee.client.subscribe.BrokerSubscriber;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.ClientTransport;
+import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.aeron.AeronClientContext;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Opens publishers, subscribers and admins on one transport. They connect when they are polled.
@@ -58,6 +67,28 @@ public final class PerigeeClient implements AutoCloseable
         }
 
         return new PerigeeClient(context);
+    }
+
+    /**
+     * Create a client with the context of version 0.1.
+     *
+     * @deprecated use {@link #connect(ClientContext)}.
+     */
+    @Deprecated(since = "0.2")
+    public static PerigeeClient connect(final Context context)
+    {
+        return connect((ClientContext)context);
+    }
+
+    /**
+     * Send to topics that {@link Publisher#addTopic(String)} names, at the first broker that is found.
+     *
+     * @deprecated use {@link #addPublisher(String, String, int)} with an empty topic and the name of a broker.
+     */
+    @Deprecated(since = "0.2")
+    public Publisher addPublisher()
+    {
+        return addPublisher("", "", 0);
     }
 
     /**
@@ -120,6 +151,7 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @return the routes, owned by the thread that uses them.
      */
+    @Internal
     public TopicRoutes followRoutes(final TopicRoutes.Listener listener)
     {
         return new RouteQueries(context, listener);
@@ -131,6 +163,7 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @return the routes, owned by the thread that uses them.
      */
+    @Internal
     public TopicRoutes followOrCreateRoutes(final TopicRoutes.Listener listener)
     {
         return new CreatingRoutes(context, listener, this::admin);
@@ -169,11 +202,13 @@ public final class PerigeeClient implements AutoCloseable
     /**
      * The settings.
      *
+     * @param <C> the class of the context that this client was connected with.
      * @return the concluded context.
      */
-    public ClientContext context()
+    @SuppressWarnings("unchecked")
+    public <C extends ClientContext> C context()
     {
-        return context;
+        return (C)context;
     }
 
     /**
@@ -181,6 +216,7 @@ public final class PerigeeClient implements AutoCloseable
      *
      * @param action that closes something which was opened with this client.
      */
+    @Internal
     public void onClose(final Runnable action)
     {
         closeActions.add(action);
@@ -210,6 +246,143 @@ public final class PerigeeClient implements AutoCloseable
         {
             context.release();
             RecordCaches.clear();
+        }
+    }
+
+    /**
+     * The settings of a client under their name in version 0.1.
+     *
+     * @deprecated use {@link ClientContext}.
+     */
+    @Deprecated(since = "0.2")
+    public static final class Context extends ClientContext implements ClientIntervals<Context>
+    {
+        public static final String NAMESERVERS_PROP_NAME = "perigee.client.nameservers";
+        public static final String NAMESERVERS_DEFAULT = "127.0.0.1:9876";
+        public static final String CLIENT_ID_PROP_NAME = "perigee.client.id";
+        public static final String MAX_IN_FLIGHT_PROP_NAME = "perigee.client.max.in.flight";
+        public static final int MAX_IN_FLIGHT_DEFAULT = 4096;
+        public static final String MAX_MESSAGE_LENGTH_PROP_NAME = "perigee.client.max.message.length";
+        public static final int MAX_MESSAGE_LENGTH_DEFAULT = 4 * 1024 * 1024;
+        public static final String CREDIT_PROP_NAME = "perigee.client.credit";
+        public static final int CREDIT_DEFAULT = 1024 * 1024;
+
+        private static final long MILLISECOND_NS = 1_000_000;
+        private static final long HOUR_NS = 3_600_000 * MILLISECOND_NS;
+
+        /**
+         * Check all settings and fill in what was not set.
+         *
+         * @throws PerigeeException if a setting is not valid.
+         */
+        @Override
+        public Context conclude()
+        {
+            try
+            {
+                requireRange(HOLD_PROP_NAME, holdNs(), MILLISECOND_NS, HOUR_NS);
+                requireRange(KEEP_ALIVE_INTERVAL_PROP_NAME, keepAliveIntervalNs(), 1, HOUR_NS);
+                requireRange(CONNECT_TIMEOUT_PROP_NAME, connectTimeoutNs(), MILLISECOND_NS, HOUR_NS);
+                requireRange(NAMESERVER_RESEND_PROP_NAME, nameServerResendNs(), 1, HOUR_NS);
+                requireRange(RECONNECT_MIN_PROP_NAME, reconnectMinNs(), MILLISECOND_NS, HOUR_NS);
+                requireRange(RECONNECT_MAX_PROP_NAME, reconnectMaxNs(), reconnectMinNs(), HOUR_NS);
+                super.conclude();
+                return this;
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, ex.getMessage(), ex);
+            }
+        }
+
+        @Override
+        public Context nameServers(final String nameServers)
+        {
+            super.nameServers(nameServers);
+            return this;
+        }
+
+        @Override
+        public Context clientId(final String clientId)
+        {
+            super.clientId(clientId);
+            return this;
+        }
+
+        @Override
+        public Context maxInFlight(final int maxInFlight)
+        {
+            super.maxInFlight(maxInFlight);
+            return this;
+        }
+
+        @Override
+        public Context maxMessageLengthBytes(final int maxMessageLengthBytes)
+        {
+            super.maxMessageLengthBytes(maxMessageLengthBytes);
+            return this;
+        }
+
+        @Override
+        public Context creditBytes(final int creditBytes)
+        {
+            super.creditBytes(creditBytes);
+            return this;
+        }
+
+        @Override
+        public Context transport(final ClientTransport transport)
+        {
+            super.transport(transport);
+            return this;
+        }
+
+        @Override
+        public Context aeronContext(final AeronClientContext aeronContext)
+        {
+            super.aeronContext(aeronContext);
+            return this;
+        }
+
+        @Override
+        public Context datagrams(final DatagramTransport datagrams)
+        {
+            super.datagrams(datagrams);
+            return this;
+        }
+
+        @Override
+        public Context nanoClock(final NanoClock nanoClock)
+        {
+            super.nanoClock(nanoClock);
+            return this;
+        }
+
+        @Override
+        public Context epochClock(final EpochClock epochClock)
+        {
+            super.epochClock(epochClock);
+            return this;
+        }
+
+        @Override
+        public Context random(final RandomGenerator random)
+        {
+            super.random(random);
+            return this;
+        }
+
+        @Override
+        public Context idleStrategy(final Supplier<IdleStrategy> idleStrategy)
+        {
+            super.idleStrategy(idleStrategy);
+            return this;
+        }
+
+        private static void requireRange(final String name, final long valueNs, final long minNs, final long maxNs)
+        {
+            require(valueNs >= minNs && valueNs <= maxNs,
+                name + " is " + valueNs + "ns, but must be from " + minNs + "ns to " + maxNs + "ns");
         }
     }
 }

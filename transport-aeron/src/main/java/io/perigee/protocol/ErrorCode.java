@@ -227,6 +227,21 @@ public enum ErrorCode
     NOT_LEADER(6014, "only the leader of the Raft group can serve this request",
         "Clients follow the leader by themselves. If there is none, start a majority of the members.");
 
+    /**
+     * The name of {@link #LONG_POLL_EXPIRED} in version 0.1.
+     *
+     * @deprecated use that one.
+     */
+    @Deprecated(since = "0.2")
+    public static final ErrorCode HOLD_EXPIRED = LONG_POLL_EXPIRED;
+    /**
+     * The name of {@link #PULL_STOPPED} in version 0.1.
+     *
+     * @deprecated use that one.
+     */
+    @Deprecated(since = "0.2")
+    public static final ErrorCode FLOW_STOPPED = PULL_STOPPED;
+
     private static final ErrorCode[] BY_STATUS = new ErrorCode[values()[values().length - 1].status + 1];
 
     static
