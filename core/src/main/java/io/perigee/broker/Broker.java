@@ -106,7 +106,8 @@ public final class Broker implements AutoCloseable
     {
         this.ctx = ctx;
         final JournalContext journal = ctx.journal();
-        scheduler = new AgentScheduler(ctx.get(THREADING), failStop(), ctx.counters().errors());
+        scheduler = new AgentScheduler(
+            ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
         metadata = new Metadata(consumeQueues, ctx.versions());
         final Metadata checkpointed = new Metadata(consumeQueues, new RecordVersions(ctx.versions().format()));

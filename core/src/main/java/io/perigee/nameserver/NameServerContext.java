@@ -17,7 +17,8 @@ import static io.perigee.settings.Setting.duration;
 /**
  * Settings and surroundings of a {@link NameServer}.
  */
-public final class NameServerContext extends Settings<NameServerContext>
+@SuppressWarnings("deprecation")
+public final class NameServerContext extends Settings<NameServerContext> implements FormerNameServerAccessors
 {
     public static final Setting<Long> BROKER_TIMEOUT = duration(
         "perigee.nameserver.broker.timeout", "120s", "10ms", "24h",
@@ -48,7 +49,7 @@ public final class NameServerContext extends Settings<NameServerContext>
     {
         checkSettings();
         Objects.requireNonNull(port, "port");
-        Objects.requireNonNull(random, "random");
+        random = null == random ? RandomGenerator.of("SecureRandom") : random;
         Objects.requireNonNull(errorHandler, "errorHandler");
         Objects.requireNonNull(warningHandler, "warningHandler");
         Objects.requireNonNull(nanoClock, "nanoClock");

@@ -10,6 +10,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 
 /**
  * Runs agents on threads, or without threads by calls of {@link #invoke()}. The only place where the broker creates
@@ -20,6 +21,7 @@ public final class AgentScheduler implements AutoCloseable
     private final List<AgentRunner> runners = new ArrayList<>();
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final ThreadFactory threadFactory;
     private final ErrorHandler errorHandler;
     private final AtomicCounter errorCounter;
     private final boolean hasThreads;
@@ -28,14 +30,17 @@ public final class AgentScheduler implements AutoCloseable
      * Create a scheduler without agents.
      *
      * @param mode          decides whether there are threads.
+     * @param threadFactory makes them.
      * @param errorHandler  for exceptions of agents.
      * @param errorCounter  counts it.
      */
     public AgentScheduler(
         final ThreadingMode mode,
+        final ThreadFactory threadFactory,
         final ErrorHandler errorHandler,
         final AtomicCounter errorCounter)
     {
+        this.threadFactory = threadFactory;
         this.hasThreads = ThreadingMode.INVOKER != mode;
         this.errorHandler = errorHandler;
         this.errorCounter = errorCounter;
@@ -53,7 +58,7 @@ public final class AgentScheduler implements AutoCloseable
         {
             final AgentRunner runner = new AgentRunner(idleStrategy, errorHandler, errorCounter, agent);
             runners.add(runner);
-            threads.add(AgentRunner.startOnThread(runner));
+            threads.add(AgentRunner.startOnThread(runner, threadFactory));
         }
         else
         {

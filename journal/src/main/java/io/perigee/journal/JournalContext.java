@@ -25,7 +25,8 @@ import static io.perigee.settings.Setting.powerOfTwo;
 /**
  * What the journal is opened with: settings, file system and clock.
  */
-public final class JournalContext extends Settings<JournalContext>
+@SuppressWarnings("deprecation")
+public final class JournalContext extends Settings<JournalContext> implements FormerJournalAccessors
 {
     public static final Setting<Path> DIRECTORY = path("perigee.journal.directory", "data/dev",
         "Where the data lies. Without it, commands use ~/.local/share/perigee.");

@@ -21,17 +21,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import static io.perigee.settings.Setting.count;
+import static io.perigee.settings.Setting.list;
 import static io.perigee.settings.Setting.text;
 
 /**
  * What a {@link PerigeeServer} is launched with: its own settings and those of all its parts.
  */
-public final class PerigeeServerContext extends Settings<PerigeeServerContext>
+@SuppressWarnings("deprecation")
+public final class PerigeeServerContext extends Settings<PerigeeServerContext> implements FormerServerAccessors
 {
     public static final Setting<Integer> PORT = count(
         "perigee.nameserver.port", 9876, 0, 65_533,
         "UDP port of the NameServer; a broker in the same process takes the next two. 0 chooses free ones.");
-    public static final Setting<String> NAMESERVERS = text(
+    public static final Setting<String> NAMESERVERS = list(
         "perigee.broker.nameservers", "",
         "NameServers to register with, as HOST:PORT, separated by commas. Empty for one in the broker's process.");
     public static final Setting<Integer> BROKER_PORT = count(
@@ -91,7 +93,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext>
     /** Address of the HTTP endpoint of a server with a UDP port; null for none. */
     public InetSocketAddress httpAddress(final int udpPort)
     {
-        if (NO_HTTP.equals(get(HTTP_ADDRESS)))
+        if (NO_HTTP.equalsIgnoreCase(get(HTTP_ADDRESS)))
         {
             return null;
         }

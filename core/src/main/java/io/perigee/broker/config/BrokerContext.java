@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -50,7 +51,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  * Everything that a {@link Broker} is made from: settings, clocks, storage and network. Set what differs from the
  * default, then give it to {@link Broker#launch(BrokerContext)}, which concludes it.
  */
-public final class BrokerContext extends Settings<BrokerContext>
+public class BrokerContext extends Settings<BrokerContext>
 {
     public static final Setting<String> NAME = text("perigee.broker.name", "b0", "Name of the broker in routes.");
     public static final Setting<FlushMode> FLUSH_MODE = choice("perigee.broker.flush.mode", FlushMode.SYNC,
@@ -140,6 +141,8 @@ public final class BrokerContext extends Settings<BrokerContext>
 
     /** Number of this start of the broker, different at every start. */
     public static final Setting<Long> INCARNATION = internal(0L);
+    /** Makes the threads of the broker. */
+    public static final Setting<ThreadFactory> THREAD_FACTORY = internal(Thread::new);
     /** Silence after which a keep-alive is sent. */
     public static final Setting<Long> KEEP_ALIVE_INTERVAL =
         internal(MILLISECONDS.toNanos(300)).formerly("perigee.broker.keep.alive.interval");

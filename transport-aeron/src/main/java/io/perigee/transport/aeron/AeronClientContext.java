@@ -19,7 +19,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /**
  * Settings of an {@link AeronClientTransport}.
  */
-public final class AeronClientContext extends Settings<AeronClientContext>
+@SuppressWarnings("deprecation")
+public final class AeronClientContext extends Settings<AeronClientContext> implements FormerClientAccessors
 {
     public static final Setting<ChannelPreference> CHANNEL = choice(
         "perigee.client.transport", ChannelPreference.AUTO,
@@ -36,7 +37,8 @@ public final class AeronClientContext extends Settings<AeronClientContext>
     /** Upper limit of {@link #SEND_TERM_LENGTH} for a request lane that is not opened for bulk. */
     public static final Setting<Integer> REQUEST_TERM_LENGTH = internal(Integer.MAX_VALUE);
     /** Time that one attempt to connect a link may take. */
-    public static final Setting<Long> CONNECT_TIMEOUT = internal(SECONDS.toNanos(3));
+    public static final Setting<Long> CONNECT_TIMEOUT =
+        internal(SECONDS.toNanos(3)).formerly("perigee.client.connect.timeout");
 
     private MediaDriverContext driver = new MediaDriverContext()
         .set(MediaDriverContext.ACCESS, DriverAccess.OWNER).mediaDriverContext(IsolatedDriver::newContext);

@@ -9,18 +9,19 @@ import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.internal;
+import static io.perigee.settings.Setting.optionalPath;
 import static io.perigee.settings.Setting.size;
-import static io.perigee.settings.Setting.text;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * Settings of the media driver of a transport: an embedded one (the default), or an external one in a directory.
  */
-public final class MediaDriverContext extends Settings<MediaDriverContext>
+@SuppressWarnings("deprecation")
+public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> implements FormerDriverAccessors
 {
-    public static final Setting<String> DIRECTORY = text(
-        "perigee.driver.directory", "",
+    public static final Setting<String> DIRECTORY = optionalPath(
+        "perigee.driver.directory",
         "Directory of the media driver, in shared memory; one of this process's own in /dev/shm if it is not set.");
     public static final Setting<DriverAccess> ACCESS = choice(
         "perigee.driver.access", DriverAccess.OWNER,
@@ -42,13 +43,17 @@ public final class MediaDriverContext extends Settings<MediaDriverContext>
     /** Whether log buffers are preallocated when a link opens, by a thread that carries no data. */
     public static final Setting<Boolean> IS_PRE_TOUCHED = internal(true);
     /** Time between two checks for streams and clients that have ended. */
-    public static final Setting<Long> TIMER_INTERVAL = internal(MILLISECONDS.toNanos(100));
+    public static final Setting<Long> TIMER_INTERVAL =
+        internal(MILLISECONDS.toNanos(100)).formerly("perigee.driver.timer.interval");
     /** Silence after which the stream of a remote peer is freed; sessions end earlier. */
-    public static final Setting<Long> IMAGE_LIVENESS_TIMEOUT = internal(SECONDS.toNanos(10));
+    public static final Setting<Long> IMAGE_LIVENESS_TIMEOUT =
+        internal(SECONDS.toNanos(10)).formerly("perigee.driver.image.liveness.timeout");
     /** Silence after which the driver times a client out: longer than any pause of a healthy process. */
-    public static final Setting<Long> CLIENT_LIVENESS_TIMEOUT = internal(SECONDS.toNanos(10));
+    public static final Setting<Long> CLIENT_LIVENESS_TIMEOUT =
+        internal(SECONDS.toNanos(10)).formerly("perigee.driver.client.liveness.timeout");
     /** Free shared memory below which an embedded driver does not start. */
-    public static final Setting<Long> MIN_SHARED_MEMORY = internal(48L * 1024 * 1024);
+    public static final Setting<Long> MIN_SHARED_MEMORY =
+        internal(48L * 1024 * 1024).formerly("perigee.driver.min.shared.memory");
     /** Bytes for the values of counters, of which a link has about twelve; their labels take four times as much. */
     public static final Setting<Integer> COUNTERS_LENGTH = internal(2 * 1024 * 1024);
 
