@@ -1,22 +1,28 @@
 package io.perigee.server;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigSyntax;
-import com.typesafe.config.ConfigValue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.input.HoconFile;
+import io.perigee.server.input.PropertiesFile;
+import io.perigee.server.input.TextFile;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.SimilarNames;
+import io.perigee.settings.FormerSettings;
 import io.perigee.settings.Setting;
+import io.perigee.settings.SettingWarnings;
+import io.perigee.settings.TypedText;
 
+import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Loads settings from a file, in HOCON or as Java properties, into system properties, which the contexts read. Existing
@@ -27,7 +33,8 @@ public final class ConfigFile
     private static final String PREFIX = "perigee.";
     /** Properties by which the launcher and its tools pass on what they know. */
     private static final Set<String> INTERNAL = Set.of("perigee.home", "perigee.command", "perigee.stack.traces");
-    private static final String PROPERTIES_SUFFIX = ".properties";
+    private static final String REFERENCE = "All settings are in docs/configuration.md.";
+    private static final int MAX_REPORTED = 20;
 
     private ConfigFile()
     {
@@ -44,76 +51,152 @@ public final class ConfigFile
         {
             load(file);
         }
-        checkSystemProperties();
+        final Map<String, String> properties = new TreeMap<>();
+        System.getProperties().stringPropertyNames().stream()
+            .filter((key) -> key.startsWith(PREFIX) && !INTERNAL.contains(key))
+            .forEach((key) -> properties.put(key, System.getProperty(key)));
+        check(properties, "", SettingWarnings.to(System.err));
     }
 
     static void load(final Path file)
     {
-        new LineReader(LineReader.open(file), 0).close();
-        final Config config;
+        final Map<String, String> values = read(file, SettingWarnings.to(System.err));
+        for (final Setting<?> setting : KnownSettings.renamed())
+        {
+            if (setting.isConfigured())
+            {
+                values.keySet().removeAll(List.of(setting.name(), setting.formerName()));
+            }
+        }
+        values.forEach(System.getProperties()::putIfAbsent);
+    }
+
+    /** The settings of a file, checked. */
+    static Map<String, String> read(final Path path, final Consumer<String> warnings)
+    {
+        final TextFile file = TextFile.read(path);
+        refuseRocketMq(file);
+        final boolean isProperties = PropertiesFile.hasSuffix(path);
+        final Map<String, String> values = new LinkedHashMap<>();
+        (isProperties ? PropertiesFile.parse(file, warnings) : parseHocon(file, warnings)).forEach((typed, value) ->
+        {
+            final String lower = TypedText.strip(typed).toLowerCase(Locale.ROOT);
+            final String key = isKnown(lower) ? lower : typed;
+            if (null != values.put(key, isProperties ? withoutRest(key, value, warnings) : value))
+            {
+                throw new CommandException(
+                    ErrorCode.CONFIGURATION_INVALID, path + " sets " + key + " twice, in two spellings", "Remove one.");
+            }
+        });
+        if (file.text().isBlank())
+        {
+            warnings.accept("the file " + path + " is empty");
+        }
+        check(values, " in " + path, warnings);
+        return values;
+    }
+
+    private static Map<String, String> parseHocon(final TextFile file, final Consumer<String> warnings)
+    {
+        final Map<String, String> values = new LinkedHashMap<>();
         try
         {
-            final boolean isProperties = file.toString().endsWith(PROPERTIES_SUFFIX);
-            config = ConfigFactory.parseFile(file.toFile(), ConfigParseOptions.defaults()
-                .setAllowMissing(false)
-                .setSyntax(isProperties ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF)).resolve();
+            new HoconFile(Stream.concat(KnownSettings.names().stream(), FormerSettings.names().stream()).toList(),
+                warnings).parse(file).forEach((key, value) -> values.put(key, HoconFile.text(value)));
+            return values;
         }
         catch (final ConfigException ex)
         {
             throw new CommandException(
-                ErrorCode.CONFIGURATION_INVALID, "the file " + file + " cannot be parsed: " + ex.getMessage(),
-                "Write HOCON or, in a file named *.properties, Java properties.", ex);
-        }
-
-        for (final Map.Entry<String, ConfigValue> entry : config.entrySet())
-        {
-            final String value = text(entry.getValue().unwrapped());
-            check(entry.getKey(), value, " in " + file);
-            if (null == System.getProperty(entry.getKey()))
-            {
-                System.setProperty(entry.getKey(), value);
-            }
+                ErrorCode.CONFIGURATION_INVALID, "the file " + file.path() + " cannot be parsed: " + ex.getMessage(),
+                HoconFile.HINT + " A file named *.properties has Java properties.", ex);
         }
     }
 
-    /** Each setting that takes several values reads them with commas. */
-    private static String text(final Object value)
-    {
-        return value instanceof List<?> list ?
-            list.stream().map(String::valueOf).collect(Collectors.joining(",")) : String.valueOf(value);
-    }
-
-    private static void checkSystemProperties()
-    {
-        for (final String key : System.getProperties().stringPropertyNames())
-        {
-            if (key.startsWith(PREFIX) && !INTERNAL.contains(key))
-            {
-                check(key, System.getProperty(key), "");
-            }
-        }
-    }
-
-    private static void check(final String key, final String value, final String where)
+    /** Java properties count blanks and a comment after a value as a part of it. A directory may have such a name. */
+    private static String withoutRest(final String key, final String value, final Consumer<String> warnings)
     {
         final Setting<?> setting = KnownSettings.find(key);
-        if (null == setting)
+        final String bare = value.replaceFirst("\\h#.*", "");
+        if (null != setting && setting.isSecret())
         {
-            final String similar = SimilarNames.closest(key, KnownSettings.names());
-            throw new CommandException(
-                ErrorCode.CONFIGURATION_INVALID, "there is no setting '" + key + "'" + where + "." +
-                (null == similar ? "" : "  Did you mean '" + similar + "'?"),
-                "All settings are in docs/configuration.md.");
+            if (!bare.equals(value))
+            {
+                warnings.accept(key + " has a # after a blank, which counts as a part of it");
+            }
+            return TypedText.strip(value);
         }
+        return new File(value).exists() ? value : TypedText.strip(bare);
+    }
 
-        try
+    private static void refuseRocketMq(final TextFile file)
+    {
+        final Map<String, String> values = PropertiesFile.parse(file, (warning) -> {});
+        if (values.keySet().stream().anyMatch(RocketMqSettings::isKey))
         {
-            setting.parse(value);
+            values.keySet().removeIf((key) -> !key.matches("[A-Za-z]\\w*") || "perigee".equals(key));
+            throw new CommandException(ErrorCode.CONFIGURATION_INVALID,
+                file.path() + " has settings of RocketMQ, which have other names in Perigee; write these instead",
+                RocketMqSettings.translate(values) + "\n# " + REFERENCE);
         }
-        catch (final IllegalArgumentException ex)
+    }
+
+    /** Reports all mistakes at once. */
+    private static void check(final Map<String, String> values, final String where, final Consumer<String> warnings)
+    {
+        final List<String> mistakes = new ArrayList<>();
+        values.forEach((key, value) ->
         {
+            final Setting<?> setting = find(key);
+            if (null != setting)
+            {
+                try
+                {
+                    setting.parse(value, warnings);
+                }
+                catch (final IllegalArgumentException ex)
+                {
+                    mistakes.add((where.isEmpty() ? "" : where.strip() + ": ") + ex.getMessage());
+                }
+            }
+            else if (isKnown(key))
+            {
+                warnings.accept(FormerSettings.warningIfIgnored(key));
+            }
+            else if (mistakes.size() < MAX_REPORTED)
+            {
+                mistakes.add("there is no setting '" + key + "'" + where + "." + suggestion(key));
+            }
+        });
+        KnownSettings.renamed().stream()
+            .filter((setting) -> values.containsKey(setting.name()) && values.containsKey(setting.formerName()))
+            .forEach((setting) -> warnings.accept(setting.formerName() + " is ignored, as " + setting + " is set"));
+        if (!mistakes.isEmpty())
+        {
+            mistakes.add(REFERENCE);
             throw new CommandException(
-                ErrorCode.CONFIGURATION_INVALID, (where.isEmpty() ? "" : where.strip() + ": ") + ex.getMessage(), ex);
+                ErrorCode.CONFIGURATION_INVALID, mistakes.remove(0), String.join("\n", mistakes));
         }
+    }
+
+    private static String suggestion(final String key)
+    {
+        final String lower = key.toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
+        final List<String> names = KnownSettings.names();
+        final List<String> parts = names.stream()
+            .filter((name) -> name.endsWith("." + lower) || name.startsWith(lower + ".")).limit(3).toList();
+        final String similar = parts.isEmpty() ? SimilarNames.closest(lower, names) : String.join("' or '", parts);
+        return null == similar ? "" : "  Did you mean '" + similar + "'?";
+    }
+
+    private static Setting<?> find(final String key)
+    {
+        final Setting<?> setting = KnownSettings.find(key);
+        return null == setting ? FormerSettings.find(key) : setting;
+    }
+
+    private static boolean isKnown(final String key)
+    {
+        return null != find(key) || null != FormerSettings.warningIfIgnored(key);
     }
 }

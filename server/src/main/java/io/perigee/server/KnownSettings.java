@@ -48,6 +48,12 @@ final class KnownSettings
         return all().filter((setting) -> name.equals(setting.name())).findFirst().orElse(null);
     }
 
+    /** The settings that had another name in version 0.1. */
+    static List<Setting<?>> renamed()
+    {
+        return all().filter((setting) -> null != setting.formerName()).toList();
+    }
+
     private static Stream<Setting<?>> all()
     {
         return bySection().values().stream().flatMap(List::stream);

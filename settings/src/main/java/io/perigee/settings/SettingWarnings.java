@@ -1,7 +1,9 @@
 package io.perigee.settings;
 
+import java.io.PrintStream;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 
 /**
  * Gives each warning about a setting once in a process, however many contexts read it. Any thread.
@@ -14,13 +16,16 @@ public final class SettingWarnings
     {
     }
 
-    /** Print a warning for the user of a command. It is not logged afterwards. */
-    public static void print(final String warning)
+    /** Prints warnings for the user of a command. They are not logged afterwards. */
+    public static Consumer<String> to(final PrintStream out)
     {
-        if (GIVEN.add(warning))
+        return (warning) ->
         {
-            System.err.println("warning: " + warning);
-        }
+            if (GIVEN.add(warning))
+            {
+                out.println("warning: " + warning);
+            }
+        };
     }
 
     static void log(final String warning)

@@ -9,16 +9,19 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Reads lines as bytes, without their newlines; or a whole stream as one line. An empty line after the last newline
- * does not count.
+ * does not count. Lines of text also lose what editors add: see {@link #ofText}.
  */
 public final class LineReader implements AutoCloseable
 {
     private static final int CHUNK_LENGTH = 64 * 1024;
     /** No byte has this value. */
     private static final int NO_DELIMITER = 256;
+    private static final byte[] BYTE_ORDER_MARK = {(byte)0xEF, (byte)0xBB, (byte)0xBF};
 
     /** Longer lines are cut after one more byte, so that they are rejected. */
     private final int maxLengthBytes;
@@ -26,17 +29,22 @@ public final class LineReader implements AutoCloseable
     private final byte[] chunk = new byte[CHUNK_LENGTH];
     private final ByteArrayOutputStream line = new ByteArrayOutputStream(256);
     private final int delimiter;
+    private final boolean isText;
+    private boolean isStarted;
+    private boolean isReturnAnEnd;
+    private boolean isAfterReturn;
     private int position;
     private int limit;
     private boolean isWholePending;
 
     public LineReader(final InputStream in, final int maxLengthBytes)
     {
-        this(in, maxLengthBytes, '\n');
+        this(in, maxLengthBytes, '\n', false);
     }
 
-    private LineReader(final InputStream in, final int maxLengthBytes, final int delimiter)
+    private LineReader(final InputStream in, final int maxLengthBytes, final int delimiter, final boolean isText)
     {
+        this.isText = isText;
         this.in = in;
         this.maxLengthBytes = maxLengthBytes;
         this.delimiter = delimiter;
@@ -46,7 +54,21 @@ public final class LineReader implements AutoCloseable
     /** Reads the whole stream as one line, also if it is empty. */
     public static LineReader ofWhole(final InputStream in, final int maxLengthBytes)
     {
-        return new LineReader(in, maxLengthBytes, NO_DELIMITER);
+        return new LineReader(in, maxLengthBytes, NO_DELIMITER, false);
+    }
+
+    /**
+     * Reads lines of text as UTF-8, without byte order marks and the carriage return at their ends. Any other carriage
+     * return ends a line only in a stream that starts with such lines.
+     */
+    public static LineReader ofText(final InputStream in, final int maxLengthBytes)
+    {
+        return new LineReader(new UnicodeInput(in), maxLengthBytes, '\n', true);
+    }
+
+    public boolean isText()
+    {
+        return isText;
     }
 
     public static InputStream open(final Path file)
@@ -85,22 +107,24 @@ public final class LineReader implements AutoCloseable
         isWholePending = false;
         while (fill())
         {
-            isLine = true;
-            final int start = position;
-            while (position < limit && delimiter != chunk[position])
+            final int start = isAfterReturn && '\n' == chunk[position] ? ++position : position;
+            isAfterReturn = false;
+            while (position < limit && delimiter != chunk[position] && !(isReturnAnEnd && '\r' == chunk[position]))
             {
                 position++;
             }
-            final int room = maxLengthBytes + 1 - line.size();
+            final int room = maxLengthBytes + 1 + (isText ? BYTE_ORDER_MARK.length + 1 : 0) - line.size();
             line.write(chunk, start, Math.min(position - start, room));
             if (position < limit)
             {
-                position++;
+                isAfterReturn = '\r' == chunk[position++];
+                isLine = true;
                 break;
             }
         }
 
-        return isLine ? line.toByteArray() : null;
+        final byte[] bytes = isText ? trim(line.toByteArray()) : line.toByteArray();
+        return isLine || bytes.length > 0 ? bytes : null;
     }
 
     /** Whether a result of {@link #next()} was longer than the limit. Any thread. */
@@ -130,8 +154,28 @@ public final class LineReader implements AutoCloseable
             position = 0;
             limit = Math.max(0, in.read(chunk));
         }
+        if (isText && !isStarted)
+        {
+            isStarted = true;
+            isReturnAnEnd = !has('\n', limit) && has('\r', limit - 1);
+        }
 
         return position < limit;
+    }
+
+    private boolean has(final char c, final int end)
+    {
+        return IntStream.range(0, end).anyMatch((i) -> c == chunk[i]);
+    }
+
+    private byte[] trim(final byte[] bytes)
+    {
+        final int markLength = Math.min(bytes.length, BYTE_ORDER_MARK.length);
+        final boolean hasMark = Arrays.equals(bytes, 0, markLength, BYTE_ORDER_MARK, 0, BYTE_ORDER_MARK.length);
+        final int start = hasMark ? markLength : 0;
+        final int end = bytes.length > 0 && '\r' == bytes[bytes.length - 1] ? bytes.length - 1 : bytes.length;
+        final int length = Math.min(end - start, maxLengthBytes + 1);
+        return length == bytes.length ? bytes : Arrays.copyOfRange(bytes, start, start + length);
     }
 
     private static CommandException unreadable(final Path file, final String why, final Throwable cause)

@@ -1,0 +1,155 @@
+package io.perigee.server;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.nameserver.NameServerContext;
+import io.perigee.nameserver.RegistrationContext;
+import io.perigee.settings.Setting;
+import io.perigee.settings.TypedText;
+import io.perigee.transport.aeron.AeronServerContext;
+
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/**
+ * Translates the keys of RocketMQ's broker.conf and namesrv.conf, for the message that refuses such a file.
+ */
+final class RocketMqSettings
+{
+    private static final Map<String, Counterpart> COUNTERPARTS = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private static final String NONE = "has no counterpart";
+
+    /**
+     * @param setting   null if there is none.
+     * @param converter of the value; it returns null, or throws, where the operator must choose.
+     * @param remark    empty for none.
+     */
+    private record Counterpart(Setting<?> setting, UnaryOperator<String> converter, String remark)
+    {
+    }
+
+    static
+    {
+        add("brokerClusterName", RegistrationContext.CLUSTER, "");
+        add("brokerName", BrokerContext.NAME, "");
+        add("namesrvAddr", PerigeeServerContext.NAMESERVERS, (value) -> value.replace(';', ','), "");
+        add("listenPort", PerigeeServerContext.BROKER_PORT, UnaryOperator.identity(),
+            "for a NameServer: " + PerigeeServerContext.PORT);
+        add("brokerIP1", AeronServerContext.ADVERTISED_HOST, "");
+        add("bindAddress", AeronServerContext.BIND_HOST, "");
+        add("storePathRootDir", JournalContext.DIRECTORY, UnaryOperator.identity(), "RocketMQ's data is not read");
+        add("mappedFileSizeCommitLog", JournalContext.SEGMENT_LENGTH, UnaryOperator.identity(),
+            "as much stays in memory");
+        add("mapedFileSizeCommitLog", JournalContext.SEGMENT_LENGTH, "");
+        add("fileReservedTime", JournalContext.RETENTION_TIME, "h");
+        add("cleanResourceInterval", JournalContext.RETENTION_INTERVAL, "ms");
+        add("diskMaxUsedSpaceRatio", JournalContext.DISK_HURRY_PERCENT, "");
+        add("diskSpaceCleanForciblyRatio", JournalContext.DISK_DELETE_PERCENT, "");
+        add("diskSpaceWarningLevelRatio", JournalContext.DISK_REFUSE_PERCENT, "");
+        add("maxMessageSize", BrokerContext.MAX_MESSAGE_LENGTH, "");
+        add("flushDiskType", BrokerContext.FLUSH_MODE, (value) -> lower(value).replace("_flush", ""), "");
+        add("flushIntervalCommitLog", BrokerContext.FLUSH_INTERVAL, "ms");
+        add("messageDelayLevel", BrokerContext.DELAY_LEVELS, "");
+        add("brokerRole", BrokerContext.ROLE, (value) -> lower(value).replaceFirst("^a?sync_", ""),
+            "SYNC_MASTER also needs " + BrokerContext.REQUIRED_SLAVES + " = 1");
+        add("inSyncReplicas", BrokerContext.REQUIRED_SLAVES, (value) -> "" + (Integer.parseInt(value) - 1), "");
+        add("slaveTimeout", BrokerContext.SLAVE_TIMEOUT, "ms");
+        add("maxHaTransferByteInSecond", BrokerContext.SLAVE_COPY_RATE, "");
+        add("defaultTopicQueueNums", BrokerContext.AUTO_CREATE_QUEUES, UnaryOperator.identity(),
+            "it also lets clients create topics");
+        add("autoCreateTopicEnable", BrokerContext.AUTO_CREATE_QUEUES,
+            (value) -> "false".equalsIgnoreCase(value) ? "0" : null, "the queues of such a topic, or 0");
+        add("serverChannelMaxIdleTimeSeconds", BrokerContext.SESSION_TIMEOUT, "s");
+        add("registerNameServerPeriod", RegistrationContext.BEAT_INTERVAL, "ms");
+        add("scanNotActiveBrokerInterval", NameServerContext.SCAN_INTERVAL, "ms");
+        add("metricsPromExporterPort", PerigeeServerContext.HTTP_ADDRESS, (value) -> ":" + value, "");
+        add("metricsPromExporterHost", PerigeeServerContext.HTTP_ADDRESS, (value) -> null, "as HOST:PORT");
+        add("dLegerPeers", BrokerContext.MEMBERS, (value) -> null, "as 1=HOST:PORT,2=HOST:PORT with brokers' ports");
+        add("dLegerSelfId", BrokerContext.MEMBER_ID, (value) -> null, "a number from 1 on");
+        none("enableDLegerCommitLog enableControllerMode controllerAddr", "see " + BrokerContext.MEMBERS);
+        none("dLegerGroup", "the members of a group share " + BrokerContext.NAME);
+        none("brokerId", BrokerContext.ROLE + " makes a slave, which gets its id from the master");
+        none("deleteWhen", "expired segments are deleted at any hour");
+        none("storePathCommitLog storePathConsumeQueue storePathIndex storeCheckpoint abortFile",
+            "all data is in " + JournalContext.DIRECTORY);
+        none("haListenPort haMasterAddress brokerIP2", "slaves use " + PerigeeServerContext.BROKER_PORT);
+        none("slaveReadEnable", "see " + BrokerContext.SLAVE_READ_LAG);
+        none("autoCreateSubscriptionGroup", "a group is created by its first use");
+        none("aclEnable", "there is no access control; see " + BrokerContext.ADMIN_TOKEN);
+        none("sendMessageThreadPoolNums pullMessageThreadPoolNums", "see " + BrokerContext.THREADING);
+    }
+
+    private RocketMqSettings()
+    {
+    }
+
+    static boolean isKey(final String key)
+    {
+        return COUNTERPARTS.containsKey(key);
+    }
+
+    /** A line of HOCON for each key: the setting with its value, or a comment. */
+    static String translate(final Map<String, String> values)
+    {
+        return values.entrySet().stream().map((entry) -> line(entry.getKey(), TypedText.unquote(entry.getValue())))
+            .collect(Collectors.joining("\n"));
+    }
+
+    private static String line(final String key, final String value)
+    {
+        final Counterpart counterpart = COUNTERPARTS.getOrDefault(key, new Counterpart(null, null, ""));
+        final String remark = counterpart.remark.isEmpty() ? "" : ": " + counterpart.remark;
+        if (null == counterpart.setting)
+        {
+            return "# " + key + " " + NONE + remark;
+        }
+        final String converted = convert(counterpart, value.replaceFirst("\\s+#.*", ""));
+        return null == converted ? "# " + key + " is " + counterpart.setting + remark :
+            counterpart.setting + " = " + (converted.matches("[\\w.-]+") ? converted : '"' + converted + '"') +
+            "  # " + key + remark;
+    }
+
+    private static String convert(final Counterpart counterpart, final String value)
+    {
+        try
+        {
+            final String converted = counterpart.converter.apply(value);
+            if (null != converted)
+            {
+                counterpart.setting.parse(converted, (warning) -> {});
+            }
+            return converted;
+        }
+        catch (final IllegalArgumentException ignore)
+        {
+            return null;
+        }
+    }
+
+    private static void add(final String key, final Setting<?> setting, final String unit)
+    {
+        add(key, setting, (value) -> value + unit, "");
+    }
+
+    private static void add(
+        final String key, final Setting<?> setting, final UnaryOperator<String> converter, final String remark)
+    {
+        COUNTERPARTS.put(key, new Counterpart(setting, converter, remark));
+    }
+
+    private static void none(final String keys, final String remark)
+    {
+        for (final String key : keys.split(" "))
+        {
+            add(key, null, null, remark);
+        }
+    }
+
+    private static String lower(final String text)
+    {
+        return text.toLowerCase(Locale.ROOT);
+    }
+}

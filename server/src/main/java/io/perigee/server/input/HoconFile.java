@@ -1,0 +1,166 @@
+package io.perigee.server.input;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigIncludeContext;
+import com.typesafe.config.ConfigIncluder;
+import com.typesafe.config.ConfigIncluderFile;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import io.perigee.settings.TypedText;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Reads a file in HOCON, and the files that it includes.
+ */
+public final class HoconFile
+{
+    /** For a file that cannot be parsed. */
+    public static final String HINT = "Write KEY = VALUE on each line, and put a value with signs in double quotes.";
+
+    private static final List<String> SUFFIXES = List.of(".conf", ".json", ".properties");
+    private static final int MAX_INCLUDE_DEPTH = 50;
+
+    private final Set<String> prefixEnds;
+    private final Consumer<String> warnings;
+
+    /**
+     * Create for files of one kind.
+     *
+     * @param keys that are valid; one may be the start of another.
+     */
+    public HoconFile(final Collection<String> keys, final Consumer<String> warnings)
+    {
+        this.warnings = warnings;
+        prefixEnds = keys.stream().filter((key) -> keys.stream().anyMatch((other) -> other.startsWith(key + ".")))
+            .map((key) -> key.substring(key.lastIndexOf('.') + 1)).collect(Collectors.toSet());
+    }
+
+    /**
+     * The values by their whole keys, in the order of their lines.
+     *
+     * @throws ConfigException if the file is not valid.
+     */
+    public Map<String, ConfigValue> parse(final TextFile file)
+    {
+        final Map<String, ConfigValue> values = new LinkedHashMap<>();
+        parse(file, 0).resolve().entrySet().stream()
+            .sorted(Comparator.comparingInt((entry) -> entry.getValue().origin().lineNumber()))
+            .forEach((entry) ->
+            {
+                final String key = String.join(".", ConfigUtil.splitPath(entry.getKey()).stream()
+                    .filter((part) -> !HoconText.LEAF.equals(part)).toList());
+                if (null != values.put(key, entry.getValue()))
+                {
+                    throw new ConfigException.BadValue(entry.getValue().origin(), key, "it is set twice");
+                }
+            });
+        return values;
+    }
+
+    /**
+     * A value as it is written, also if it looks like a number. A list has commas between its elements.
+     *
+     * @throws ConfigException if a list has an object or null.
+     */
+    public static String text(final ConfigValue value)
+    {
+        return value instanceof ConfigList list ?
+            list.stream().map(HoconFile::text).map(TypedText::unquote).collect(Collectors.joining(",")) :
+            value.atKey("element").getString("element");
+    }
+
+    private Config parse(final TextFile file, final int depth)
+    {
+        final ConfigParseOptions options = ConfigParseOptions.defaults().setOriginDescription(file.path().toString());
+        if (depth > 0 && PropertiesFile.hasSuffix(file.path()))
+        {
+            final Properties properties = new Properties();
+            PropertiesFile.parse(file, warnings)
+                .forEach((key, value) -> properties.put(HoconText.extend(key, prefixEnds), value));
+            return ConfigFactory.parseProperties(properties, options);
+        }
+        return ConfigFactory.parseString(HoconText.prepare(file, prefixEnds, warnings),
+            options.setSyntax(ConfigSyntax.CONF).setIncluder(new Includer(file.path(), depth, null)));
+    }
+
+    /** Reads included files as the including one is read. */
+    private final class Includer implements ConfigIncluder, ConfigIncluderFile
+    {
+        private final Path including;
+        private final int depth;
+        private final ConfigIncluder fallback;
+
+        Includer(final Path including, final int depth, final ConfigIncluder fallback)
+        {
+            this.including = including;
+            this.depth = depth;
+            this.fallback = fallback;
+        }
+
+        @Override
+        public ConfigIncluder withFallback(final ConfigIncluder includer)
+        {
+            return new Includer(including, depth, includer);
+        }
+
+        @Override
+        public ConfigObject include(final ConfigIncludeContext context, final String name)
+        {
+            return name.matches("(file|jar|ftp|https?):.*") ? fallback.include(context, name) :
+                include(context, including.resolveSibling(TypedText.expandHome(name)));
+        }
+
+        @Override
+        public ConfigObject includeFile(final ConfigIncludeContext context, final File file)
+        {
+            return include(context, TypedText.expandHome(file.getPath()));
+        }
+
+        private ConfigObject include(final ConfigIncludeContext context, final Path path)
+        {
+            final List<Path> files = find(path);
+            if (depth >= MAX_INCLUDE_DEPTH)
+            {
+                throw new ConfigException.Generic(including + " includes itself, directly or through other files");
+            }
+            if (files.isEmpty())
+            {
+                final String sentence = including + " includes " + path + ", which does not exist";
+                if (!context.parseOptions().getAllowMissing())
+                {
+                    throw new ConfigException.Generic(sentence);
+                }
+                warnings.accept(sentence);
+            }
+            return files.stream().map((file) -> parse(TextFile.read(file), depth + 1))
+                .reduce(Config::withFallback).orElse(ConfigFactory.empty()).root();
+        }
+
+        /** HOCON completes a name without one of its suffixes with each of them. */
+        private List<Path> find(final Path path)
+        {
+            final List<Path> completed = SUFFIXES.stream().anyMatch(path.toString()::endsWith) ? List.of() :
+                SUFFIXES.stream().map((suffix) -> Path.of(path + suffix)).filter(Files::exists).toList();
+            return completed.isEmpty() ? Stream.of(path).filter(Files::isRegularFile).toList() : completed;
+        }
+    }
+}

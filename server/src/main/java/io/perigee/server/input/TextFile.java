@@ -1,0 +1,49 @@
+package io.perigee.server.input;
+
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.LineReader;
+import io.perigee.server.terminal.Sizes;
+import io.perigee.server.terminal.UnicodeInput;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * The text of a small file, whichever Unicode encoding and line ends it was saved with. Bytes of another encoding are
+ * U+FFFD: they do no harm in comments, and settings report them in values.
+ *
+ * @param path of the file.
+ * @param text without byte order marks, and with a line feed at the end of each line.
+ */
+public record TextFile(Path path, String text)
+{
+    private static final int MAX_LENGTH = 4 * 1024 * 1024;
+
+    /**
+     * Read a file, once: it may be a pipe.
+     *
+     * @throws CommandException if it cannot be read, or is no text.
+     */
+    public static TextFile read(final Path path)
+    {
+        try (InputStream in = new UnicodeInput(LineReader.open(path)))
+        {
+            final byte[] bytes = in.readNBytes(MAX_LENGTH + 1);
+            final String text = new String(bytes, StandardCharsets.UTF_8);
+            if (bytes.length > MAX_LENGTH || text.indexOf(0) >= 0)
+            {
+                throw new IOException(bytes.length > MAX_LENGTH ?
+                    "it is longer than " + Sizes.text(MAX_LENGTH) : "it has NUL bytes, so it is no text");
+            }
+            return new TextFile(path, text.replaceAll("\r\n?", "\n").replaceAll("(?m)^\ufeff", ""));
+        }
+        catch (final IOException ex)
+        {
+            throw new CommandException(ErrorCode.FILE_UNREADABLE,
+                "the file " + path + " cannot be read: " + ex.getMessage(), "Name a file of plain text in UTF-8.", ex);
+        }
+    }
+}
