@@ -134,7 +134,8 @@ final class ClientOptions
 
     static ClientContext context(final String nameServers)
     {
-        return new ClientContext().set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS).nameServers(nameServers);
+        final ClientContext context = new ClientContext().nameServers(nameServers);
+        return NAMESERVER_TIMEOUT.isConfigured() ? context : context.set(NAMESERVER_TIMEOUT, NAMESERVER_TIMEOUT_NS);
     }
 
     void loadSettings()
