@@ -2,12 +2,16 @@ package io.perigee.server.command;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.common.message.MessageConst;
+import io.perigee.server.command.message.JsonInput;
+import io.perigee.server.command.message.LineInput;
 import io.perigee.server.command.message.LineSource;
+import io.perigee.server.command.message.MessageInput;
 import io.perigee.server.command.message.MessageTemplate;
 import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.settings.TypedText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,12 +23,12 @@ import picocli.CommandLine.Spec;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,8 +62,18 @@ final class PubCommand implements Callable<Integer>
 
     @Option(
         names = "--lines", paramLabel = "FILE",
-        description = "Publish each line of a file; - is standard input.")
+        description = "Publish each line of a text file; - is standard input.")
     private String lines;
+
+    @Option(
+        names = "--raw",
+        description = "Publish lines byte for byte, with byte order marks and carriage returns.")
+    private boolean isRaw;
+
+    @Option(
+        names = "--json",
+        description = "Read messages as 'sub -o json' writes them, with keys, tags and properties.")
+    private boolean isJsonInput;
 
     @Option(
         names = "--file", paramLabel = "FILE",
@@ -110,8 +124,11 @@ final class PubCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(),
                 null == key ? "--key-separator is empty" : "--key and --key-separator exclude each other");
         }
-        final MessageTemplate template = new MessageTemplate(
-            tag, headers(), key, null == keySeparator ? null : keySeparator.replace("\\t", "\t"), queueId);
+        if (isJsonInput && (isRaw || null != keySeparator))
+        {
+            throw new ParameterException(spec.commandLine(), "--json excludes --raw and --key-separator");
+        }
+        final MessageTemplate template = new MessageTemplate(tag, headers(), key, queueId);
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();
@@ -128,7 +145,7 @@ final class PubCommand implements Callable<Integer>
             return target.broker(broker);
         }
         return null != queueId ? target.firstBroker() :
-            null != key || null != keySeparator ? target.allBrokers() : target.anyBroker();
+            null != key || null != keySeparator || isJsonInput ? target.allBrokers() : target.anyBroker();
     }
 
     private Map<String, String> headers()
@@ -165,7 +182,7 @@ final class PubCommand implements Callable<Integer>
         final String input = null != file ? file : null != lines ? lines : STANDARD_INPUT;
         if (!STANDARD_INPUT.equals(input))
         {
-            return LineReader.open(Path.of(input));
+            return LineReader.open(TypedText.expandHome(input));
         }
         if (null != System.console())
         {
@@ -182,11 +199,23 @@ final class PubCommand implements Callable<Integer>
         }
 
         final PublishRun run = new PublishRun(terminal, queues, isQuiet, client.isJson());
-        final int maxLengthBytes = run.maxMessageLengthBytes();
-        try (LineSource source = new LineSource(isWhole() ?
-            LineReader.ofWhole(in, maxLengthBytes) : new LineReader(in, maxLengthBytes), template, queues.count()))
+        try (LineSource source = new LineSource(messages(in, run.maxMessageLengthBytes()), template, queues))
         {
-            return run.run(source);
+            final int exitCode = run.run(source);
+            source.checkEnd();
+            return exitCode;
         }
+    }
+
+    private MessageInput messages(final InputStream in, final int maxLengthBytes)
+    {
+        final Consumer<String> warnings = (warning) -> terminal.err().println("warning: " + warning);
+        if (isJsonInput)
+        {
+            return new JsonInput(in, maxLengthBytes, warnings);
+        }
+        final LineReader reader = isWhole() ? LineReader.ofWhole(in, maxLengthBytes) :
+            isRaw ? new LineReader(in, maxLengthBytes) : LineReader.ofText(in, maxLengthBytes);
+        return new LineInput(reader, null == keySeparator ? null : keySeparator.replace("\\t", "\t"), warnings);
     }
 }

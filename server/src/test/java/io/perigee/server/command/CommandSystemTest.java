@@ -97,7 +97,7 @@ class CommandSystemTest
         final Path file = Files.writeString(directory.resolve("lines.txt"), text);
 
         final Commands.Result published =
-            run(ExitCode.OK, "pub", "lines", "--lines", file.toString(), "--quiet");
+            run(ExitCode.OK, "pub", "lines", "--lines", file.toString(), "--raw", "--quiet");
         assertEquals(List.of("published 2000 messages, 0 failed"), published.lines());
         assertEquals(text, run(ExitCode.OK, "sub", "lines", "--count", "2000", "--raw").out());
 
@@ -111,6 +111,26 @@ class CommandSystemTest
             assertEquals("published 1 messages, 0 failed", Commands.runWithInput(
                 "a\n", with(pub, "--nameserver", server.nameServer())).lines().get(1));
         }
+    }
+
+    @Test
+    void shouldPublishTheJsonThatSubPrints() throws IOException
+    {
+        run(ExitCode.OK, "topics", "create", "original", "--queues", "3");
+        run(ExitCode.OK, "topics", "create", "copy", "--queues", "3");
+        final Path binary = Files.write(directory.resolve("binary"), new byte[]{-1, 0, '\n'});
+        run(ExitCode.OK, "pub", "original", "--file", binary.toString(), "--queue", "2", "--key", "K", "--tag", "T");
+        run(ExitCode.OK, "pub", "original", "two\nlines", "--queue", "2", "--tag", "T", "-H", "a.b=c");
+        final String json = run(ExitCode.OK, "sub", "original", "--count", "2", "-o", "json").out();
+
+        final Commands.Result published = Commands.runWithInput(
+            json + "rest\n", "pub", "copy", "--json", "--quiet", "--nameserver", server.nameServer());
+
+        assertEquals(List.of("published 2 messages, 0 failed"), published.lines());
+        assertTrue(0 != published.exitCode() && published.err().contains("line 3 is not a JSON"), published.err());
+        final String place = "\"(topic|\\w+TimestampMs)\":[^,]*";
+        assertEquals(json.replaceAll(place, ""),
+            run(ExitCode.OK, "sub", "copy", "--tag", "T", "--count", "2", "-o", "json").out().replaceAll(place, ""));
     }
 
     @Test

@@ -3,35 +3,37 @@ package io.perigee.server.command.message;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
-import io.perigee.server.terminal.LineReader;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Semaphore;
 
 /**
  * Lines of a stream as messages, for a publisher that must not block. A thread reads a bounded number of lines ahead.
+ * The source ends before a line that cannot be read.
  */
 public final class LineSource implements MessageSource, AutoCloseable
 {
     private static final int MAX_LINES = 4096;
     private static final int MAX_BYTES = 16 * 1024 * 1024;
-    private static final byte[] END = new byte[0];
+    private static final InputMessage END = new InputMessage(0, null, null, 0, Map.of(), null, -1);
 
-    private final ArrayBlockingQueue<byte[]> lines = new ArrayBlockingQueue<>(MAX_LINES);
+    private final ArrayBlockingQueue<InputMessage> lines = new ArrayBlockingQueue<>(MAX_LINES);
     private final Semaphore bytes = new Semaphore(MAX_BYTES);
-    private final LineReader reader;
+    private final MessageInput input;
     private final MessageTemplate template;
-    private final int queueCount;
+    private final TargetQueues queues;
     private final Thread thread;
-    private volatile IOException failure;
+    private volatile String readFailure;
+    private String failure;
     private boolean isAtEnd;
 
-    public LineSource(final LineReader reader, final MessageTemplate template, final int queueCount)
+    public LineSource(final MessageInput input, final MessageTemplate template, final TargetQueues queues)
     {
-        this.reader = reader;
+        this.input = input;
         this.template = template;
-        this.queueCount = queueCount;
+        this.queues = queues;
         this.thread = new Thread(this::read, "perigee-lines");
         thread.setDaemon(true);
         thread.start();
@@ -40,24 +42,20 @@ public final class LineSource implements MessageSource, AutoCloseable
     @Override
     public OutgoingMessage poll()
     {
-        final byte[] line = isAtEnd ? null : lines.poll();
-        if (END == line)
+        final InputMessage line = isAtEnd ? null : lines.poll();
+        if (null == line || END == line)
         {
-            isAtEnd = true;
-            if (null != failure)
-            {
-                throw new CommandException(
-                    ErrorCode.FILE_UNREADABLE, "the lines cannot be read: " + failure.getMessage());
-            }
-            return null;
+            return null == line ? null : end(readFailure);
         }
-
-        if (null == line)
+        bytes.release(weight(line));
+        try
         {
-            return null;
+            return template.with(line, queues);
         }
-        bytes.release(line.length);
-        return template.with(line, queueCount, reader.isCut(line));
+        catch (final IllegalArgumentException ex)
+        {
+            return end("line " + line.line() + " has properties that are not valid: " + ex.getMessage());
+        }
     }
 
     @Override
@@ -66,19 +64,40 @@ public final class LineSource implements MessageSource, AutoCloseable
         return isAtEnd;
     }
 
+    /**
+     * To be called when the messages have their results.
+     *
+     * @throws CommandException if the source has ended before its input.
+     */
+    public void checkEnd()
+    {
+        if (null != failure)
+        {
+            throw new CommandException(ErrorCode.FILE_UNREADABLE, "the input cannot be read: " + failure,
+                "Correct it, and publish the rest: the messages before this place have been sent.");
+        }
+    }
+
     @Override
     public void close()
     {
         thread.interrupt();
     }
 
+    private OutgoingMessage end(final String reason)
+    {
+        isAtEnd = true;
+        failure = reason;
+        return null;
+    }
+
     private void read()
     {
         try
         {
-            for (byte[] line = next(); null != line; line = next())
+            for (InputMessage line = next(); null != line; line = next())
             {
-                bytes.acquire(line.length);
+                bytes.acquire(weight(line));
                 lines.put(line);
             }
             lines.put(END);
@@ -89,16 +108,26 @@ public final class LineSource implements MessageSource, AutoCloseable
         }
     }
 
-    private byte[] next()
+    private InputMessage next()
     {
         try
         {
-            return reader.next();
+            return input.next();
         }
-        catch (final IOException ex)
+        catch (final IOException | OutOfMemoryError | StackOverflowError ex)
         {
-            failure = ex;
+            readFailure = ex instanceof IOException ? ex.getMessage() : "a line is too long or too deeply nested";
             return null;
         }
+    }
+
+    private static int weight(final InputMessage line)
+    {
+        int length = line.bytes().length + (null == line.key() ? 0 : line.key().length);
+        for (final String value : line.properties().values())
+        {
+            length += value.length();
+        }
+        return Math.min(length, MAX_BYTES);
     }
 }

@@ -5,70 +5,80 @@ import io.perigee.server.command.print.MessageText;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Creates the messages of a command, and selects their queues: one queue for each key, and otherwise one after the
- * other, starting with a random one.
+ * Creates the messages of a command, in which its options win over the input. A message that was read from a queue
+ * goes to the corresponding one; otherwise each key has one queue, and other messages take one after the other,
+ * starting with a random one.
  */
 public final class MessageTemplate
 {
-    private final OutgoingMessage message = new OutgoingMessage();
-    private final String key;
-    private final byte[] keySeparator;
+    private static final byte[] NO_KEY = new byte[0];
+
+    /** For all messages without properties of their own. */
+    private final OutgoingMessage plain = new OutgoingMessage();
+    private final OutgoingMessage own = new OutgoingMessage();
+    private final Map<String, String> properties = new LinkedHashMap<>();
+    private final byte[] key;
     private final Integer queueId;
     private long turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
      * All but the headers may be null.
      *
-     * @param keySeparator between the key and the body in the input.
      * @throws IllegalArgumentException if tag and headers are too long.
      */
-    public MessageTemplate(
-        final String tag,
-        final Map<String, String> headers,
-        final String key,
-        final String keySeparator,
-        final Integer queueId)
+    public MessageTemplate(final String tag, final Map<String, String> headers, final String key, final Integer queueId)
     {
-        this.key = null == key ? "" : key;
-        this.keySeparator = null == keySeparator ? null : keySeparator.getBytes(StandardCharsets.UTF_8);
+        this.key = null == key ? null : key.getBytes(StandardCharsets.UTF_8);
         this.queueId = queueId;
         if (null != tag && !tag.isEmpty())
         {
-            message.tagHash(tag.hashCode()).property(MessageText.TAGS_PROPERTY, tag);
+            properties.put(MessageText.TAGS_PROPERTY, tag);
         }
-        headers.forEach(message::property);
+        properties.putAll(headers);
+        fill(plain, properties);
     }
 
     /**
-     * @param isCut whether the input lacks its end. It is the body then, which the publisher rejects as too long.
+     * @throws IllegalArgumentException if the properties are too long, or one has no name.
      */
-    OutgoingMessage with(final byte[] input, final int queueCount, final boolean isCut)
+    OutgoingMessage with(final InputMessage input, final TargetQueues queues)
     {
-        final int keyEnd = isCut ? -1 : keyEnd(input);
-        final int bodyOffset = keyEnd < 0 ? 0 : keyEnd + keySeparator.length;
-        final byte[] keys = keyEnd < 0 ? key.getBytes(StandardCharsets.UTF_8) : Arrays.copyOf(input, keyEnd);
-        final long choice = 0 == keys.length ? turn++ : new String(keys, StandardCharsets.UTF_8).hashCode();
+        final byte[] keys = null != key ? key : null != input.key() ? input.key() : NO_KEY;
 
-        return message.queueId(null == queueId ? Math.floorMod(choice, queueCount) : queueId)
+        return (input.properties().isEmpty() ? plain : withProperties(input)).queueId(queue(input, keys, queues))
             .keys(new UnsafeBuffer(keys), 0, keys.length)
-            .body(new UnsafeBuffer(input), bodyOffset, input.length - bodyOffset);
+            .body(new UnsafeBuffer(input.bytes()), input.bodyOffset(), input.bytes().length - input.bodyOffset());
     }
 
-    /** Offset of the first separator; -1 if there is none. */
-    private int keyEnd(final byte[] input)
+    private int queue(final InputMessage input, final byte[] keys, final TargetQueues queues)
     {
-        for (int i = 0; null != keySeparator && i + keySeparator.length <= input.length; i++)
+        if (null != queueId)
         {
-            if (Arrays.equals(input, i, i + keySeparator.length, keySeparator, 0, keySeparator.length))
-            {
-                return i;
-            }
+            return queueId;
         }
-        return -1;
+        if (null == key && input.queueId() >= 0)
+        {
+            return queues.indexFor(null == input.broker() ? "" : input.broker(), input.queueId());
+        }
+        return Math.floorMod(
+            0 == keys.length ? turn++ : new String(keys, StandardCharsets.UTF_8).hashCode(), queues.count());
+    }
+
+    private OutgoingMessage withProperties(final InputMessage input)
+    {
+        final Map<String, String> all = new LinkedHashMap<>(input.properties());
+        all.putAll(properties);
+        return fill(own.clear(), all);
+    }
+
+    private static OutgoingMessage fill(final OutgoingMessage message, final Map<String, String> properties)
+    {
+        properties.forEach(message::property);
+        return message.tagHash(properties.getOrDefault(MessageText.TAGS_PROPERTY, "").hashCode());
     }
 }
