@@ -107,7 +107,7 @@ class GateCommandTest
         rig = soak                    | .          | 10%  | must be e2e, ack or throughput
         rig = e2e, metrics = [p99]    | .          | 10%  | metrics must be
         rig = e2e, cpus = all         | .          | 10%  | cpus must be
-        command = x, timeout = soon   | .          | 10%  | the scenario is not valid
+        command = x, timeout = soon   | .          | 10%  | timeout must be
         rig = {                       | .          | 10%  | the scenario is not valid
         rig = e2e                     | missing    | 10%  | the baseline missing is not a directory
         rig = e2e                     | git:--help | 10%  | git finds no commit '--help'

@@ -1,5 +1,6 @@
 package io.perigee.perf.gate;
 
+import io.perigee.settings.TypedText;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -57,7 +58,7 @@ public final class Recording
         int number = 1;
         try
         {
-            final List<String> lines = Files.readAllLines(file);
+            final List<String> lines = Files.readAllLines(file).stream().map(TypedText::strip).toList();
             header = MAPPER.readTree(lines.isEmpty() ? "{}" : lines.get(0));
             if (VERSION != header.path("version").asInt(0) || !(budget() > 0 && budget() < 1))
             {
@@ -67,7 +68,11 @@ public final class Recording
             while (number < lines.size())
             {
                 final JsonNode line = MAPPER.readTree(lines.get(number++));
-                runs.add(new Run(Kind.valueOf(line.path("kind").asString().toUpperCase(Locale.ROOT)), Sample.of(line)));
+                if (!line.isMissingNode())
+                {
+                    final Kind kind = Kind.valueOf(line.path("kind").asString().toUpperCase(Locale.ROOT));
+                    runs.add(new Run(kind, Sample.of(line)));
+                }
             }
         }
         catch (final IOException exception)

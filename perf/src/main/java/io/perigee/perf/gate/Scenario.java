@@ -1,18 +1,28 @@
 package io.perigee.perf.gate;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigRenderOptions;
-import com.typesafe.config.ConfigSyntax;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.perigee.perf.process.Shell;
+import io.perigee.server.input.HoconFile;
+import io.perigee.server.input.TextFile;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.SimilarNames;
+import io.perigee.settings.SettingWarnings;
+import io.perigee.settings.TypedText;
+import io.perigee.settings.Unit;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A scenario file.
@@ -28,12 +38,13 @@ public record Scenario(String name, String definition, String build, List<Metric
 {
     private static final List<String> KEYS =
         List.of("rig", "command", "build", "metrics", "control", "cpus", "timeout");
-    private static final Config DEFAULTS = ConfigFactory.parseString("""
-        metrics = [p50, p99]
-        control = "e2e --window 1 --warmup 400ms --duration 600ms --single-jvm --jvm-options=-XX:TieredStopAtLevel=1"
-        cpus = ""
-        timeout = 2m
-        """);
+    private static final List<String> LIST_KEYS = List.of("metrics", "cpus");
+    private static final List<String> SHELL_KEYS = List.of("command", "build");
+    private static final Map<String, String> DEFAULTS = Map.of(
+        "metrics", "p50, p99",
+        "control", "e2e --window 1 --warmup 400ms --duration 600ms --single-jvm --jvm-options=-XX:TieredStopAtLevel=1",
+        "cpus", "",
+        "timeout", "2m");
     /** A checkout of Perigee builds itself if its sources have changed; a distribution has no such script. */
     private static final String PERIGEE_BUILD = "test ! -x scripts/perigee || scripts/perigee perf --version";
 
@@ -65,13 +76,20 @@ public record Scenario(String name, String definition, String build, List<Metric
         }
         try
         {
-            final ConfigParseOptions options = ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF);
-            return of(file.getFileName().toString().replaceFirst("\\.[^.]*$", ""),
-                ConfigFactory.parseFile(file.toFile(), options).resolve(), rigLoads);
+            final Map<String, ConfigValue> given = new TreeMap<>();
+            final HoconFile hocon = new HoconFile(KEYS, SettingWarnings.to(System.err));
+            hocon.parse(TextFile.read(file)).forEach((key, value) ->
+                require(null == given.put(key.toLowerCase(Locale.ROOT), value), "the key '" + key + "' is set twice"));
+            return of(file.getFileName().toString().replaceFirst("\\.[^.]*$", ""), given, rigLoads);
         }
         catch (final ConfigException exception)
         {
-            throw new IllegalArgumentException("the scenario is not valid: " + exception.getMessage(), exception);
+            throw new IllegalArgumentException(
+                "the scenario is not valid: " + exception.getMessage() + ".  " + HoconFile.HINT, exception);
+        }
+        catch (final CommandException exception)
+        {
+            throw new IllegalArgumentException(exception.getMessage(), exception);
         }
         catch (final IllegalArgumentException exception)
         {
@@ -79,27 +97,58 @@ public record Scenario(String name, String definition, String build, List<Metric
         }
     }
 
-    private static Scenario of(final String name, final Config given, final RigLoads rigLoads)
+    private static Scenario of(final String name, final Map<String, ConfigValue> given, final RigLoads rigLoads)
     {
-        given.root().keySet().forEach(Scenario::checkKey);
-        final boolean isRig = given.hasPath("rig");
-        require(isRig != given.hasPath("command"), "exactly one of rig and command must be set");
-        require(!isRig || !given.hasPath("timeout"), "timeout is only for a command: the rig ends its runs itself");
-        final Config config = given.withFallback(DEFAULTS);
-        final Duration timeout = config.getDuration("timeout");
-        require(timeout.toSeconds() >= 1 && timeout.toDays() < 1,
-            "timeout must be at least 1s and less than a day, with a unit as in 60s");
-        final List<String> launcher = launcher(config.getString("cpus"));
-        final String control = config.getString("control");
+        given.keySet().forEach(Scenario::checkKey);
+        final boolean isRig = given.containsKey("rig");
+        require(isRig != given.containsKey("command"), "exactly one of rig and command must be set");
+        require(!isRig || !given.containsKey("timeout"), "timeout is only for a command: the rig ends its runs itself");
+        final Map<String, String> texts = new HashMap<>(DEFAULTS);
+        given.forEach((key, value) -> texts.put(key, text(key, value)));
+        final Duration timeout = timeout(texts.get("timeout"));
+        final List<String> launcher = launcher(
+            String.join(",", parts(texts.get("cpus").replaceAll("\\h*[-\u2013]\\h*", "-"))));
+        final String control = texts.get("control");
 
         return new Scenario(
             name,
-            given.root().render(ConfigRenderOptions.concise()),
-            given.hasPath("build") ? given.getString("build") : isRig ? PERIGEE_BUILD : "",
-            Metric.of(config.getStringList("metrics")),
-            isRig ? rigLoads.of(given.getString("rig"), launcher, false) :
-            new CommandLoad(given.getString("command"), launcher, timeout),
-            "none".equals(control) ? null : rigLoads.of(control, launcher, true));
+            ConfigValueFactory.fromMap(given).render(ConfigRenderOptions.concise()),
+            texts.getOrDefault("build", isRig ? PERIGEE_BUILD : ""),
+            Metric.of(parts(texts.get("metrics").toLowerCase(Locale.ROOT))),
+            isRig ? rigLoads.of(texts.get("rig"), launcher, false) :
+            new CommandLoad(texts.get("command"), launcher, timeout),
+            "none".equalsIgnoreCase(control) ? null : rigLoads.of(control, launcher, true));
+    }
+
+    /** The quotes in a command belong to the shell. */
+    private static String text(final String key, final ConfigValue value)
+    {
+        require(!(value instanceof ConfigList) || LIST_KEYS.contains(key), key + " must be one text, not a list");
+        final String text = HoconFile.text(value);
+        require(text.indexOf('\ufffd') < 0, key + " has bytes that are not UTF-8: save the file as UTF-8");
+        require(!text.isBlank() || !"command".equals(key), "command is empty");
+        return SHELL_KEYS.contains(key) ? text : TypedText.unquote(text);
+    }
+
+    private static List<String> parts(final String list)
+    {
+        return Stream.of(list.split("[\\h,;]+")).map(TypedText::unquote).filter((part) -> !part.isEmpty()).toList();
+    }
+
+    /** A number alone is milliseconds, as in HOCON. */
+    private static Duration timeout(final String text)
+    {
+        final String rule = "timeout must be at least 1s and less than a day, with a unit as in 60s, not " + text;
+        try
+        {
+            final Duration timeout = Duration.ofNanos(Unit.NANOSECOND.parse(text, "ms"));
+            require(timeout.toSeconds() >= 1 && timeout.toDays() < 1, rule);
+            return timeout;
+        }
+        catch (final ArithmeticException | NumberFormatException exception)
+        {
+            throw new IllegalArgumentException(rule, exception);
+        }
     }
 
     private static List<String> launcher(final String cpus)
