@@ -65,7 +65,7 @@ class ProtocolPageTest
     {
         for (final ErrorCode code : ErrorCode.values())
         {
-            if (ErrorCode.OK != code && code == ErrorCode.of(code.status()))
+            if (ErrorCode.OK != code)
             {
                 final String text = sentence(code.sentence()) + " " + code.hint();
                 page.append("| %s `%s` | %s |\n".formatted(code.label(), code.name(), text.replace("|", "\\|")));
