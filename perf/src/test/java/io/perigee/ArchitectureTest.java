@@ -51,17 +51,28 @@ class ArchitectureTest
     void shouldLayerTheJournal()
     {
         check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage("io.perigee.journal..")
+            .layer("upgrade").definedBy("io.perigee.journal.upgrade")
             .layer("inspect").definedBy("io.perigee.journal.inspect")
             .layer("replica").definedBy("io.perigee.journal.replica")
             .layer("queue").definedBy("io.perigee.journal.queue")
             .layer("index").definedBy("io.perigee.journal.index")
             .layer("log").definedBy("io.perigee.journal.log")
             .layer("checkpoint").definedBy("io.perigee.journal.checkpoint")
-            .whereLayer("inspect").mayNotBeAccessedByAnyLayer()
-            .whereLayer("queue").mayOnlyBeAccessedByLayers("inspect")
+            .whereLayer("upgrade").mayNotBeAccessedByAnyLayer()
+            .whereLayer("inspect").mayOnlyBeAccessedByLayers("upgrade")
+            .whereLayer("queue").mayOnlyBeAccessedByLayers("upgrade", "inspect")
             .whereLayer("index").mayOnlyBeAccessedByLayers("inspect")
-            .whereLayer("log").mayOnlyBeAccessedByLayers("inspect", "replica", "queue", "index")
-            .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("inspect", "replica", "log"));
+            .whereLayer("log").mayOnlyBeAccessedByLayers("upgrade", "inspect", "replica", "queue", "index")
+            .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("upgrade", "inspect", "replica", "log"));
+    }
+
+    @Test
+    void shouldKeepOldFormatsOffTheDataPath()
+    {
+        check(noClasses().that(not(name("io.perigee.broker.BrokerLauncher"))).and().resideOutsideOfPackages(
+            "io.perigee.journal.upgrade", "io.perigee.server.command..", "io.perigee.faultlab..")
+            .should().dependOnClassesThat().resideInAPackage("io.perigee.journal.upgrade")
+            .because("a directory is upgraded before a broker opens it"));
     }
 
     @Test
@@ -175,6 +186,7 @@ class ArchitectureTest
     void shouldKeepServerIndependentOfCommands()
     {
         check(noClasses().that().resideOutsideOfPackage("io.perigee.server.command..")
+            .and().areNotAnnotatedWith(Deprecated.class)
             .should().dependOnClassesThat().resideInAPackage("io.perigee.server.command..")
             .because("a server also runs without the command line"));
         check(noClasses().that().resideInAPackage("io.perigee.server.terminal..")
@@ -231,13 +243,14 @@ class ArchitectureTest
 
     /**
      * Every package is a slice. The packages of RocketMQ's shape depend on each other and are one slice.
+     * Deprecated types stay where a released version had them.
      */
     private static final class Packages implements SliceAssignment
     {
         @Override
         public SliceIdentifier getIdentifierOf(final JavaClass javaClass)
         {
-            if (!javaClass.getPackageName().startsWith("io.perigee"))
+            if (!javaClass.getPackageName().startsWith("io.perigee") || javaClass.isAnnotatedWith(Deprecated.class))
             {
                 return SliceIdentifier.ignore();
             }

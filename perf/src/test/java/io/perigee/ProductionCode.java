@@ -111,7 +111,7 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> BROKER_API = topLevelNames("io.perigee.broker.", Set.of(
         "Broker", "BrokerTopics", "config.BrokerContext", "config.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
-        "latency.StageHistogram"))
+        "latency.StageHistogram", "FlushMode"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */
@@ -150,7 +150,9 @@ final class ProductionCode
             "storage.StorageIo",
             "storage.StorageLock",
             "storage.StoragePages",
-            "storage.TwoSlotFile")))
+            "storage.TwoSlotFile",
+            "upgrade.JournalUpgrade",
+            "upgrade.OldDirectory")))
         .as("the journal's API");
 
     private ProductionCode()

@@ -11,17 +11,19 @@ import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageLock;
+import io.perigee.journal.upgrade.JournalUpgrade;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 
 /**
- * Launches a broker of any role, in steps. A master checks its name first. A slave may need its master to copy the log
- * or to repair it. For one thread.
+ * Launches a broker of any role, in steps. A directory of an old format is upgraded first. A master checks its name. A
+ * slave may need its master to copy the log or to repair it. For one thread.
  */
 public final class BrokerLauncher implements AutoCloseable
 {
     private final BrokerContext ctx;
     private StorageLock lock;
+    private JournalUpgrade upgrade;
     private NameCheck nameCheck;
     private SlaveSetup setup;
     private LogRepair repair;
@@ -34,6 +36,10 @@ public final class BrokerLauncher implements AutoCloseable
     public BrokerLauncher(final BrokerContext ctx)
     {
         this.ctx = ctx.conclude();
+        if (JournalUpgrade.isDue(ctx.journal()))
+        {
+            upgrade = new JournalUpgrade(ctx.journal(), ctx.noticeHandler());
+        }
         if (0 == ctx.replica().brokerId() && null != ctx.masterAccess() &&
             StoredRole.State.PROMOTED != ctx.storedRole())
         {
@@ -49,6 +55,10 @@ public final class BrokerLauncher implements AutoCloseable
      */
     public int doWork()
     {
+        if (null != upgrade)
+        {
+            return upgrade();
+        }
         if (null != nameCheck && !nameCheck.isPassed())
         {
             return nameCheck.doWork(ctx.nanoClock().nanoTime());
@@ -102,11 +112,25 @@ public final class BrokerLauncher implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(nameCheck, setup, repair, lock);
+        CloseHelper.closeAll(upgrade, nameCheck, setup, repair, lock);
+        upgrade = null;
         nameCheck = null;
         setup = null;
         repair = null;
         lock = null;
+    }
+
+    private int upgrade()
+    {
+        upgrade.doWork(ctx.nanoClock().nanoTime());
+        if (null != upgrade.result())
+        {
+            // The new log ends before the damage.
+            ctx.journal().set(JournalContext.ACCEPT_LOSS_FROM, -1L);
+            upgrade.close();
+            upgrade = null;
+        }
+        return 1;
     }
 
     private void launch()

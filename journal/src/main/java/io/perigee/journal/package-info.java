@@ -2,6 +2,8 @@
  * The journal: a log of records on files, and what is derived from it. This package holds its settings
  * and the rule of names; the others:
  * <pre>
+ *          upgrade               old formats
+ *             │
  *          inspect               offline tools
  *             │
  *      ┌──────┴──────┐

@@ -32,7 +32,7 @@ public final class DataDirectoryCheck
         DirectoryLayout.SNAPSHOTS, DirectoryLayout.KEY_INDEX, DirectoryLayout.SERVER_LOGS,
         DirectoryLayout.LOST_AND_FOUND,
         DirectoryLayout.ROLE_FILE, DirectoryLayout.NEW_ROLE_FILE, DirectoryLayout.ASIDE,
-        DirectoryLayout.VOTE_FILE);
+        DirectoryLayout.VOTE_FILE, DirectoryLayout.UNFINISHED_UPGRADE);
     /** There, space can run out although it was filled with zeros, or a force may not reach the disk. */
     private static final Set<String> REFUSED_FILE_SYSTEMS = Set.of("btrfs", "zfs");
     private static final String NETWORK_FILE_SYSTEM_PREFIX = "nfs";
@@ -105,11 +105,19 @@ public final class DataDirectoryCheck
     /** Reject unknown files, and the directory of another broker or format. */
     public void checkContent()
     {
-        if (!storageIo.exists(directory))
+        checkNames();
+        final LogIdentity identity = LogIdentity.read(storageIo, directory);
+        if (storageIo.exists(directory.resolve(DirectoryLayout.UNFINISHED_UPGRADE)))
         {
-            return;
+            throw new JournalException(JournalException.Kind.INVALID, directory + " has an unfinished upgrade: run " +
+                "'perigee journal upgrade " + directory + "', or start a broker with it");
         }
+        checkIdentity(identity);
+    }
 
+    /** Reject unknown files. */
+    public void checkNames()
+    {
         for (final String name : storageIo.list(directory))
         {
             if (DirectoryLayout.UNFINISHED_BACKUP_FILE.equals(name))
@@ -129,10 +137,10 @@ public final class DataDirectoryCheck
                     " is a link: only the whole data directory can be one. Move the files here, or mount their disk");
             }
         }
-        checkIdentity(LogIdentity.read(storageIo, directory));
     }
 
-    private void checkIdentity(final LogIdentity identity)
+    /** Reject the identity of another broker or segment length; null passes. */
+    public void checkIdentity(final LogIdentity identity)
     {
         if (null == identity)
         {

@@ -36,7 +36,7 @@ public final class LogIdentity
     /** First four bytes of a slot: "PGID" read as text. */
     public static final int MAGIC = 0x44494750;
     /** Version of all files of the data directory together. Raised when older programs must not read them. */
-    static final int FORMAT_VERSION = 3;
+    public static final int FORMAT_VERSION = 3;
     /** Clients of older ancestors continue at the committed offset of their group, as on an unrelated log. */
     static final int MAX_ANCESTORS = 64;
 
@@ -93,7 +93,7 @@ public final class LogIdentity
     }
 
     /** The identity of a new log. */
-    LogIdentity(final int segmentLength, final String brokerName, final long logId)
+    public LogIdentity(final int segmentLength, final String brokerName, final long logId)
     {
         this(segmentLength, brokerName, logId, false, List.of(), null);
     }
@@ -113,9 +113,8 @@ public final class LogIdentity
             if (file.isPresent() && file.version() < FORMAT_VERSION)
             {
                 throw new JournalException(JournalException.Kind.INVALID, path + " has format " + file.version() +
-                    " and this version of Perigee supports format " + FORMAT_VERSION +
-                    " only: start the version that wrote it, and copy the messages from its 'sub TOPIC --until-end" +
-                    " --raw' to 'pub TOPIC --lines FILE' of a broker of this version with another directory");
+                    ", which needs an upgrade to format " + FORMAT_VERSION + ": run 'perigee journal upgrade " +
+                    dataDirectory + "', or start a broker with it");
             }
             return file.isPresent() ? decode(new UnsafeBuffer(file.payload(), 0, file.payloadLength())) : null;
         }

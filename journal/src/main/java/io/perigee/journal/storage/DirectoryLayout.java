@@ -35,6 +35,8 @@ public final class DirectoryLayout
     public static final String LOST_AND_FOUND = "lost+found";
     /** Marks a backup that is not complete; a data directory with this file is rejected. */
     public static final String UNFINISHED_BACKUP_FILE = "unfinished-backup";
+    /** Directory of the new files while an old format is upgraded. */
+    public static final String UNFINISHED_UPGRADE = "unfinished-upgrade";
 
     private DirectoryLayout()
     {

@@ -288,6 +288,12 @@ public final class FileStorageIo implements StorageIo
     }
 
     @Override
+    public void runBeside(final Runnable task)
+    {
+        new Thread(task, "storage-task").start();
+    }
+
+    @Override
     public long usableSpaceBytes(final Path directory)
     {
         // Asked of the file system itself: Files.getFileStore fails in containers whose mounts cannot be seen.

@@ -118,6 +118,12 @@ public interface StorageIo
         return Long.MAX_VALUE;
     }
 
+    /** Run a task that uses this storage: on a new thread if the storage allows that, otherwise at once. */
+    default void runBeside(final Runnable task)
+    {
+        task.run();
+    }
+
     /** Bytes that this process can still write, 0 if unknown. */
     long usableSpaceBytes(Path directory);
 
