@@ -1,5 +1,6 @@
 package io.perigee.server.command;
 
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.BackupReport;
 import io.perigee.journal.inspect.InspectedRecord;
 import io.perigee.journal.inspect.JournalBackup;
@@ -7,7 +8,10 @@ import io.perigee.journal.inspect.JournalFile;
 import io.perigee.journal.inspect.JournalInspector;
 import io.perigee.journal.inspect.JournalReport;
 import io.perigee.journal.inspect.OutsideLogException;
+import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.journal.upgrade.JournalUpgrade;
+import io.perigee.journal.upgrade.OldDirectory;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.print.JournalReportPrinter;
 import io.perigee.server.command.print.RecordText;
@@ -26,6 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Predicate;
 
@@ -34,7 +39,7 @@ import java.util.function.Predicate;
  */
 @Command(
     name = "journal",
-    description = "List the files of a data directory, verify them, print a record, or make a backup.",
+    description = "List the files of a data directory, verify them, print a record, make a backup, or upgrade it.",
     footer = {"", "Exits with 1 if data is damaged."})
 final class JournalCommand implements Runnable
 {
@@ -53,7 +58,8 @@ final class JournalCommand implements Runnable
     @Override
     public void run()
     {
-        throw new ParameterException(spec.commandLine(), "a verb is missing: verify, ls, dump or backup");
+        throw new ParameterException(
+            spec.commandLine(), "a verb is missing: verify, ls, dump, backup, upgrade or index rebuild");
     }
 
     @Command(
@@ -67,7 +73,14 @@ final class JournalCommand implements Runnable
         final boolean isDeep)
     {
         final InspectionProgress progress = new InspectionProgress(terminal, "verified");
-        final JournalReport report = inspector(directory).verify(isDeep, progress);
+        checkIsDataDirectory(directory);
+        final OldDirectory old = OldDirectory.find(context(directory));
+        final JournalReport report =
+            null == old ? inspector(directory).verify(isDeep, progress) : old.verify(progress);
+        if (null != old)
+        {
+            terminal.err().println(needOfUpgrade(directory));
+        }
         new JournalReportPrinter(terminal, output.isJson()).print(directory, report);
         return exitCode(report);
     }
@@ -79,8 +92,13 @@ final class JournalCommand implements Runnable
         @Mixin final OutputOptions output,
         @Parameters(paramLabel = "DIR", description = DIRECTORY_DESCRIPTION) final Path directory)
     {
+        checkIsDataDirectory(directory);
+        if (JournalUpgrade.isDue(context(directory)))
+        {
+            terminal.err().println(needOfUpgrade(directory));
+        }
         final Table table = new Table("FILE", "KIND", "SIZE=", "=bytes", "STARTS AT=position");
-        for (final JournalFile file : inspector(directory).files())
+        for (final JournalFile file : new JournalInspector(new FileStorageIo(), directory).files())
         {
             table.row(file.name(), file.kind(), Sizes.text(file.lengthBytes()), file.lengthBytes(),
                 file.position() < 0 ? null : file.position());
@@ -154,19 +172,62 @@ final class JournalCommand implements Runnable
         return exitCode(report.verification());
     }
 
+    @Command(
+        name = "upgrade",
+        description = "Convert a data directory of an older version, as the start of a broker does.",
+        footer = {"", "Exits with 0 if the directory has today's format afterwards."})
+    int upgrade(
+        @Mixin final OutputOptions output,
+        @Parameters(paramLabel = "DIR", description = "The data directory; its broker must be stopped.")
+        final Path directory,
+        @Option(
+            names = "--accept-loss-from", paramLabel = "POSITION",
+            description = "Give up the log from the position that a refused upgrade has named.")
+        final Long acceptLossFrom) throws IOException
+    {
+        return new OfflineUpgrade(terminal, output.isJson(), directory)
+            .run(null == acceptLossFrom ? -1 : acceptLossFrom);
+    }
+
     private int exitCode(final JournalReport report)
     {
         return !report.isComplete() ? ExitCode.INTERRUPTED : report.isWhole() ? ExitCode.OK : ExitCode.FAILED;
     }
 
+    /** Rejects a directory that does not have today's format. */
     static JournalInspector inspector(final Path directory)
     {
-        final JournalInspector inspector = new JournalInspector(new FileStorageIo(), directory);
-        if (!inspector.isDataDirectory())
+        checkIsDataDirectory(directory);
+        if (JournalUpgrade.isDue(context(directory)))
+        {
+            throw new CommandException(ErrorCode.JOURNAL_INVALID, needOfUpgrade(directory),
+                "Upgrade it first. For a backup before that, stop its broker and copy it with 'cp -a'.");
+        }
+        final FileStorageIo storageIo = new FileStorageIo();
+        // Throws for a newer format.
+        LogIdentity.read(storageIo, directory);
+        return new JournalInspector(storageIo, directory);
+    }
+
+    static void checkIsDataDirectory(final Path directory)
+    {
+        if (!new JournalInspector(new FileStorageIo(), directory).isDataDirectory())
         {
             throw new CommandException(ErrorCode.FILE_UNREADABLE,
                 directory + " is not a data directory: there is no log in it", "Name the DIR of 'dev --data DIR'.");
         }
-        return inspector;
+    }
+
+    static JournalContext context(final Path directory)
+    {
+        return new JournalContext().set(JournalContext.DIRECTORY, directory);
+    }
+
+    private static String needOfUpgrade(final Path directory)
+    {
+        final OldDirectory old = OldDirectory.find(context(directory));
+        return directory + (null == old ? " has an unfinished upgrade: 'perigee journal upgrade' or the next start " +
+            "of a broker completes it" : " has the old format " + old.format() + ": 'perigee journal upgrade' or " +
+            "the next start of a broker upgrades it");
     }
 }

@@ -132,6 +132,13 @@ final class QueryCommand implements Callable<Integer>
     private List<StoredMessage> byId(final BrokerAdmins brokers)
     {
         final List<StoredMessage> messages = MessageSearch.byId(brokers, topic, what.id);
+        final String reason = messages.isEmpty() ? MessageSearch.missOfHostId(brokers, what.id) : null;
+        if (null != reason)
+        {
+            brokers.checkAllAnswered(reason);
+            throw new CommandException(ErrorCode.MESSAGE_NOT_FOUND, reason, "An offset id of version 0.1 or 0.2 " +
+                "needs its broker at the same address. The id of a producer's client also needs the topic: --topic T");
+        }
         if (messages.isEmpty() && null == topic)
         {
             brokers.checkAllAnswered("no message is stored at the place of id '" + what.id + "'");

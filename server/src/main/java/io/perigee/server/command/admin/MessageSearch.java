@@ -5,8 +5,12 @@ import io.perigee.client.FoundMessages;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.common.MQAdminMethods;
+import io.perigee.common.message.MessageDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.OffsetMessageId;
 
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +44,37 @@ public final class MessageSearch
     public static List<StoredMessage> byId(final BrokerAdmins brokers, final String topic, final String id)
     {
         return newestFirst(brokers.request((admin) -> byId(admin, topic, id)).values());
+    }
+
+    /** Why no broker has the message of an offset id with an address; null for other ids, or if one has it. */
+    public static String missOfHostId(final BrokerAdmins brokers, final String id)
+    {
+        try
+        {
+            if (OffsetMessageId.namesLog((InetSocketAddress)MessageDecoder.decodeMessageId(id).getAddress()))
+            {
+                return null;
+            }
+        }
+        catch (final UnknownHostException | IllegalArgumentException ignore)
+        {
+            return null;
+        }
+        final Collection<String> reasons = brokers.request((admin) -> miss(admin, id)).values();
+        return reasons.isEmpty() || reasons.contains("") ? null : String.join("; ", reasons);
+    }
+
+    private static String miss(final Admin admin, final String id)
+    {
+        try
+        {
+            MQAdminMethods.storedMessage(admin, id);
+            return "";
+        }
+        catch (final PerigeeException ex)
+        {
+            return ex.getMessage();
+        }
     }
 
     private static List<StoredMessage> byId(final Admin admin, final String topic, final String id)

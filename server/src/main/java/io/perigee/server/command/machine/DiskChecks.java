@@ -7,9 +7,12 @@ import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StoragePages;
+import io.perigee.journal.upgrade.JournalUpgrade;
+import io.perigee.journal.upgrade.OldDirectory;
 import io.perigee.server.DataDirectory;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Sizes;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -43,14 +46,19 @@ public final class DiskChecks
         try
         {
             DataDirectory.check(directory);
-            final JournalContext journal = new JournalContext().setAll(context).conclude();
+            final JournalContext journal =
+                new JournalContext().setAll(context).set(JournalContext.MAX_PAYLOAD_LENGTH, 0).conclude();
             final DataDirectoryCheck check = new DataDirectoryCheck(journal);
             check.checkFileSystem();
-            check.checkContent();
+            final Finding upgrade = JournalUpgrade.isDue(journal) ? upgrade(journal) : null;
+            if (null == upgrade)
+            {
+                check.checkContent();
+            }
             final Finding usable = check.warnings().isEmpty() ?
                 Finding.ok("data", directory + " is on " + storageIo.fileSystemType(directory)) :
                 Finding.warning("data", String.join("; ", check.warnings()), "name another directory with --data");
-            return List.of(usable, measure(journal));
+            return null == upgrade ? List.of(usable, measure(journal)) : List.of(usable, upgrade, measure(journal));
         }
         catch (final CommandException | JournalException ex)
         {
@@ -69,6 +77,16 @@ public final class DiskChecks
         }
         return isDirect || !isDirectWanted ? Finding.ok("disk", text) :
             Finding.warning("disk", text + ", so forces take longer under load", "use a directory on ext4 or xfs");
+    }
+
+    private Finding upgrade(final JournalContext journal)
+    {
+        final OldDirectory old = OldDirectory.find(journal);
+        return null == old ?
+            Finding.warning("format", "an upgrade was interrupted", "the next start completes it") :
+            Finding.warning("format", "the data has the old format " + old.format() + ", and the next start upgrades " +
+                "it with " + Sizes.text(old.checkUpgrade(journal)) + " of free space",
+                "copy the directory first if you may go back to the old version");
     }
 
     /** The file has no name while it is measured, so that nothing is left after a crash. */
