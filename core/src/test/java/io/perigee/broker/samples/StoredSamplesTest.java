@@ -1,0 +1,246 @@
+package io.perigee.broker.samples;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
+import io.perigee.client.Publisher;
+import io.perigee.client.StoredMessage;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalInspector;
+import io.perigee.journal.storage.PositionName;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.ReplicaRole;
+import io.perigee.sim.SimulatedHost;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Today's broker serves what each released version has stored.
+ */
+class StoredSamplesTest
+{
+    private static final long AFTER_RETRY_MS = TimeUnit.HOURS.toMillis(3);
+    private static final int SEARCH_STEP = 7;
+    private static final String RETRY_TOPIC = "%RETRY%risk";
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "format-1-stopped", "format-1-killed", "format-2-stopped", "format-2-killed", "format-3-stopped",
+        "format-3-killed"})
+    void shouldServeSampleAndGoOn(final String name)
+    {
+        final Sample sample = new Sample(name);
+        final SimulatedStorageIo storage = sample.storage(1);
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(storage);
+
+        assertEquals(sample.listing(), cluster.listing());
+        assertEquals(name.endsWith("killed"), sample.listing().contains("queue early/0 from 4 to 4"));
+        assertSearchesFind(sample, cluster);
+
+        publish(cluster, "early");
+        final List<String> listing = cluster.listing();
+        assertTrue(listing.stream().anyMatch((line) -> line.matches("message early/0 offset 4 .*'new'")));
+        cluster.stop();
+        assertEquals(
+            List.of(), new JournalInspector(storage, Sample.DIRECTORY).verify(true, InspectionListener.NONE).defects());
+        assertEquals(listing, new SampleCluster(sample.endTimeMs() + 60_000).startAlone(storage).listing());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "checkpoint", "consumequeue", "index", "newest snapshot"})
+    void shouldUpgradeWithoutFilesThatOldVersionDidNotNeed(final String lost)
+    {
+        final Sample sample = new Sample("format-1-killed");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final List<Path> snapshots = filesIn(storage, "snapshot");
+        ("newest snapshot".equals(lost) ? snapshots.subList(1, 2) : filesIn(storage, lost)).forEach(storage::lose);
+
+        assertEquals(sample.listing(), new SampleCluster(sample.endTimeMs()).startAlone(storage).listing());
+    }
+
+    @Test
+    void shouldKeepKeyIndexOfFullSegments()
+    {
+        final Sample sample = new Sample("format-2-killed");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final Path first = filesIn(storage, "index").get(0);
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs());
+        final List<Boolean> isThere = new ArrayList<>();
+        final BrokerContext context = cluster.context(storage, 1)
+            .noticeHandler((notice) -> isThere.add(notice.startsWith("upgraded") && storage.exists(first)));
+
+        assertSearchesFind(sample, cluster.start(context));
+        assertTrue(isThere.contains(true));
+        assertEquals(0, context.counters().remadeIndexFiles().get());
+    }
+
+    @Test
+    void shouldStartOnceLossIsAccepted()
+    {
+        final Sample sample = new Sample("format-1-stopped");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final String damaged = sample.listing().stream().filter((line) -> line.endsWith("'order 3'") &&
+            line.startsWith("message orders")).findFirst().orElseThrow();
+        final long position = Sample.number(damaged, "position");
+        storage.flipBit(Sample.DIRECTORY.resolve("commitlog/" + PositionName.of(0)), position + 140, 0);
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs());
+        final BrokerContext context = cluster.context(storage, 1);
+        context.journal().set(JournalContext.ACCEPT_LOSS_FROM, position);
+
+        assertEquals(
+            messages(sample.listing()).stream().filter((line) -> Sample.number(line, "position") < position).toList(),
+            messages(cluster.start(context).listing()));
+    }
+
+    @Test
+    void shouldLetSlaveCopyUpgradedLog()
+    {
+        final Sample sample = new Sample("format-1-killed");
+        final SimulatedStorageIo copy = new SimulatedStorageIo();
+        final SampleCluster pair = new SampleCluster(sample.endTimeMs()).rebuildsQueues();
+        pair.start(pair.context(sample.storage(1), 1).set(BrokerContext.REQUIRED_SLAVES, 1),
+            pair.context(copy, 2).set(BrokerContext.ROLE, ReplicaRole.SLAVE));
+        publish(pair, "idle");
+        final List<String> listing = pair.listing();
+        pair.stop();
+
+        assertTrue(listing.containsAll(messages(sample.listing())));
+        copy.lose(Sample.DIRECTORY.resolve("role"));
+        final SampleCluster alone = new SampleCluster(sample.endTimeMs() + 60_000).rebuildsQueues().startAlone(copy);
+        assertEquals(listing, alone.listing());
+    }
+
+    @Test
+    void shouldDeliverRetriesOfKilledBroker()
+    {
+        final Sample sample = new Sample("format-3-killed");
+        assertDeliversRetries(
+            sample, new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(sample.storage(1)));
+    }
+
+    @Test
+    void shouldPromoteSlaveAndDeliverItsRetries()
+    {
+        final Sample sample = new Sample("format-3-slave");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final SampleCluster slave = new SampleCluster(sample.endTimeMs()).startAlone(storage);
+        try (Admin lookup = slave.client().admin();
+            Admin admin = slave.client().admin(lookup.replicas("").get(0)))
+        {
+            admin.promote();
+        }
+        slave.awaitRoleChange();
+        slave.stop();
+
+        final SampleCluster master = new SampleCluster(sample.endTimeMs() + 60_000).startAlone(storage);
+        assertEquals(sample.listing(), master.listing());
+        master.stop();
+        assertDeliversRetries(sample, new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(storage));
+    }
+
+    @Test
+    void shouldElectLeaderAndDeliverRetriesOfRaftGroup()
+    {
+        final Sample sample = new Sample("format-3-raft");
+        final List<SimulatedStorageIo> disks = List.of(sample.storage(1), sample.storage(2), sample.storage(3));
+        final SampleCluster group = startGroup(disks, sample.endTimeMs());
+        assertEquals(sample.listing(), group.listing());
+        group.stop();
+
+        assertDeliversRetries(sample, startGroup(disks, sample.endTimeMs() + AFTER_RETRY_MS));
+    }
+
+    private static SampleCluster startGroup(final List<SimulatedStorageIo> disks, final long timeMs)
+    {
+        final SampleCluster group = new SampleCluster(timeMs);
+        final BrokerContext[] members = new BrokerContext[disks.size()];
+        for (int i = 0; i < members.length; i++)
+        {
+            members[i] = group.context(disks.get(i), i + 1)
+                .set(BrokerContext.MEMBERS, SampleCluster.MEMBERS).set(BrokerContext.MEMBER_ID, i + 1);
+        }
+        return group.start(members);
+    }
+
+    private static void assertDeliversRetries(final Sample sample, final SampleCluster cluster)
+    {
+        assertTrue(sample.listing().contains("queue " + RETRY_TOPIC + "/0 from 0 to 0"));
+        try (Admin admin = cluster.client().admin())
+        {
+            cluster.await(() -> admin.queueOffsets(RETRY_TOPIC, 0).maxOffset() >= 3);
+        }
+        assertEquals(List.of("1 'order 300'", "1 'order 301'", "1 'order 302'"), cluster.listing().stream()
+            .filter((line) -> line.startsWith("message " + RETRY_TOPIC))
+            .map((line) -> line.replaceAll(".* reconsumed (\\d+) .* body", "$1")).sorted().toList());
+    }
+
+    /** By offset id, key, unique id and time. */
+    private static void assertSearchesFind(final Sample sample, final SampleCluster cluster)
+    {
+        try (Admin admin = cluster.client().admin())
+        {
+            final List<String> messages = messages(sample.listing());
+            for (int i = 0; i < messages.size(); i += SEARCH_STEP)
+            {
+                final String line = messages.get(i);
+                final long position = Sample.number(line, "position");
+                final StoredMessage message =
+                    admin.messageAt(SimulatedHost.socketAddress("127.0.0.1", 24110), position);
+                final String topic = message.topic();
+                final int queueId = message.record().queueId();
+                final long queueOffset = message.record().queueOffset();
+                assertTrue(line.startsWith("message " + topic + "/" + queueId + " offset " + queueOffset + " "), line);
+
+                final String key = message.keys().split(" ")[0];
+                assertTrue(key.isEmpty() ||
+                    has(admin.queryMessage(topic, key, 32, 0, Long.MAX_VALUE).messages(), position), line);
+                assertTrue(null == message.uniqueId() ||
+                    has(admin.queryByUniqueId(topic, message.uniqueId()).messages(), position), line);
+                final long timeMs = Sample.number(line, "stored");
+                assertEquals(timeMs, admin.searchOffset(topic, queueId, timeMs).storeTimestampMs(), line);
+            }
+        }
+    }
+
+    private static boolean has(final List<StoredMessage> found, final long position)
+    {
+        return found.stream().anyMatch((message) -> position == message.record().position());
+    }
+
+    private static void publish(final SampleCluster cluster, final String topic)
+    {
+        try (Publisher publisher = cluster.client().addPublisher(topic, 0))
+        {
+            publisher.awaitConnected(Duration.ofSeconds(10));
+            assertTrue(publisher.offer(new UnsafeBuffer(new byte[] {'n', 'e', 'w'}), 0, 3) >= 0);
+            assertTrue(publisher.awaitAnswers(Duration.ofSeconds(10)));
+        }
+    }
+
+    private static List<String> messages(final List<String> listing)
+    {
+        final List<String> messages = listing.stream().filter((line) -> line.startsWith("message ")).toList();
+        assertFalse(messages.isEmpty());
+        return messages;
+    }
+
+    private static List<Path> filesIn(final SimulatedStorageIo storage, final String name)
+    {
+        final List<Path> files =
+            storage.files().stream().filter((file) -> file.startsWith(Sample.DIRECTORY.resolve(name))).toList();
+        assertFalse(files.isEmpty(), name);
+        return files;
+    }
+}
