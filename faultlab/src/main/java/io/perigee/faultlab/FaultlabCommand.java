@@ -16,9 +16,11 @@ import io.perigee.faultlab.live.HostileCommand;
 import io.perigee.faultlab.live.Kill9Command;
 import io.perigee.faultlab.live.PowerLossCommand;
 import io.perigee.faultlab.live.RecoveryCommand;
+import io.perigee.faultlab.live.UpgradeSpeedCommand;
 import io.perigee.faultlab.memory.CorruptionCommand;
 import io.perigee.faultlab.memory.CrashImagesCommand;
 import io.perigee.faultlab.memory.EioCommand;
+import io.perigee.faultlab.memory.UpgradeCommand;
 import io.perigee.faultlab.mutants.MutantsCommand;
 import io.perigee.faultlab.scale.ScaleCommand;
 import io.perigee.perf.process.Shutdown;
@@ -57,7 +59,9 @@ import picocli.CommandLine.Spec;
         ScaleCommand.class,
         SimulationCommand.class,
         SteadyCommand.class,
-        UdpCommand.class},
+        UdpCommand.class,
+        UpgradeCommand.class,
+        UpgradeSpeedCommand.class},
     synopsisSubcommandLabel = "EXPERIMENT",
     optionListHeading = "%nOptions:%n",
     commandListHeading = "%nExperiments:%n",

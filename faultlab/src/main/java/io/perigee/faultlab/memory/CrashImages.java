@@ -114,7 +114,7 @@ final class CrashImages implements Experiment
     }
 
     /** The machine stops in the middle of an access. */
-    private static final class StoppedHere extends RuntimeException
+    static final class StoppedHere extends RuntimeException
     {
         private static final long serialVersionUID = 1L;
 

@@ -37,6 +37,14 @@ class MemoryExperimentsTest
     }
 
     @Test
+    void shouldUpgradeOldFormatsAfterPowerLosses()
+    {
+        final String said = run("upgrade", "--count", "40", "--seed", "1");
+        assertTrue(said.contains("the old files count") && said.contains("the new files count"), said);
+        assertTrue(said.endsWith("40 passed, 0 failed" + System.lineSeparator()), said);
+    }
+
+    @Test
     void shouldLoseNothingWhenAForceFails()
     {
         final String said = run("eio", "--runs", "20", "--seed", "1");
