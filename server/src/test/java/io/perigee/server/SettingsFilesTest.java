@@ -121,6 +121,15 @@ class SettingsFilesTest
         assertEquals(List.of(), warnings);
     }
 
+    @Test
+    void shouldExpandAVariableWithTheNameOfSuchAKey()
+    {
+        final HoconFile hocon = new HoconFile(List.of("a.path", "a.path.b"), warnings::add);
+
+        assertEquals(System.getenv("PATH") + ":1",
+            HoconFile.text(hocon.parse(new TextFile(directory, "a.path = ${PATH}:1")).get("a.path")));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"[a:1, b:2]", "[\n 'a:1'\n b:2,\n]", "\"a:1\", \"b:2\"", "a:1,b:2, perigee.raft.id = 0"})
     void shouldReadAListOfAddresses(final String list) throws IOException

@@ -77,7 +77,7 @@ final class HoconText
     /** The key under which the parser keeps a value. */
     static String extend(final String key, final Set<String> prefixEnds)
     {
-        final String end = key.substring(key.lastIndexOf('.') + 1).replace("\"", "").replace("?", "").strip();
+        final String end = key.substring(key.lastIndexOf('.') + 1).replace("\"", "").strip();
         return prefixEnds.stream().anyMatch(end::equalsIgnoreCase) ? key.stripTrailing() + "." + LEAF : key;
     }
 
@@ -250,7 +250,9 @@ final class HoconText
             final Matcher variable = match(SUBSTITUTION, at);
             if (null != variable)
             {
-                return take(variable.end(), "${" + extend(variable.group(1), prefixEnds) + "}");
+                // A name without a point is one of the environment.
+                final String name = variable.group(1);
+                return take(variable.end(), "${" + (name.contains(".") ? extend(name, prefixEnds) : name) + "}");
             }
             final Matcher address = match(IPV6, at);
             return null != address && takeReserved(address.group());
