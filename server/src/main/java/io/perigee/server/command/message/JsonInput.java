@@ -85,7 +85,7 @@ public final class JsonInput implements MessageInput
         {
             throw invalid("is not UTF-8; save the file as UTF-8");
         }
-        catch (final ConfigException ex)
+        catch (final ConfigException | IllegalArgumentException ex)
         {
             throw invalid("is not valid JSON: " + ex.getMessage().replaceFirst("^String: [\\d-]+: ", ""));
         }

@@ -116,7 +116,8 @@ class MessageInputTest
 
     @ParameterizedTest
     @ValueSource(strings = {"text", "{\"body\":\"a", "{\"body\":}", "{\"key\":\"a\"}", "{\"body\":{}}",
-        "{\"bodyBase64\":\"?\"}", "{\"body\":\"\",\"queue\":-1}", "{\"body\":\"\",\"properties\":[]}"})
+        "{\"bodyBase64\":\"?\"}", "{\"body\":\"\",\"queue\":-1}", "{\"body\":\"\",\"properties\":[]}",
+        "{\"body\":\"\\u-123\"}"})
     void shouldNameTheLineThatIsNoMessage(final String line)
     {
         final String message =
