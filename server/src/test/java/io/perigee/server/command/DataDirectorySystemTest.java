@@ -68,7 +68,7 @@ class DataDirectorySystemTest
     }
 
     @Test
-    void shouldStartBrokerWithOptionThatItsRefusalNames() throws IOException
+    void shouldStartBrokerWithOptionThatItsRefusalNames() throws IOException, InterruptedException
     {
         data = directory.resolve("data");
         demo();
@@ -88,7 +88,7 @@ class DataDirectorySystemTest
                 while (broker.lines().isEmpty())
                 {
                     assertTrue(broker.isAlive(), broker::errors);
-                    Thread.yield();
+                    Thread.sleep(10);
                 }
                 assertTrue(broker.lines().get(0).startsWith("ready "), broker.lines()::toString);
             }
