@@ -3,6 +3,7 @@ package io.perigee.api;
 import io.perigee.client.annotation.Internal;
 
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -56,7 +57,9 @@ final class ApiTypes
 
     boolean contains(final Class<?> type)
     {
-        return isWhole(type) || contexts.contains(type);
+        return isWhole(type) || contexts.contains(type) || !isOfClient(type) &&
+            Modifier.isPublic(type.getModifiers()) &&
+            JavaApi.members(type).stream().anyMatch((member) -> isDeprecated((AnnotatedElement)member));
     }
 
     /** Whether a public or protected member of a type of the API belongs to it. */
@@ -66,8 +69,9 @@ final class ApiTypes
         if (!isWhole(type))
         {
             // Most accessors of a server's contexts wire its parts.
-            return isDeprecated(owner) || isDeprecated((AnnotatedElement)member) ||
-                (member instanceof Field field ? isOperatorSetting(field) : owner.getName().equals(member.getName()));
+            return owner.getName().startsWith(Product.PREFIX) &&
+                (isDeprecated(owner) || isDeprecated((AnnotatedElement)member)) || contexts.contains(type) &&
+                (member instanceof Field field ? isOperatorSetting(field) : member instanceof Constructor);
         }
         if (member instanceof Field field && isSetting(field) && !isOfClient(owner))
         {

@@ -96,15 +96,27 @@ final class JavaApi
             member instanceof Constructor && Modifier.isAbstract(type.getModifiers());
         final boolean isFinal = Modifier.isFinal(modifiers) && !Modifier.isStatic(modifiers) &&
             (member instanceof Field || isExtendable(type));
+        implyWeakerForms(entry, member, isProtected, isFinal);
+        if (isOffered && (!isProtected || isExtendable(type)))
+        {
+            api.offer(entry + (isProtected ? " protected" : "") + (isFinal ? " final" : ""));
+        }
+    }
+
+    private void implyWeakerForms(
+        final String entry, final Member member, final boolean isProtected, final boolean isFinal)
+    {
         // A member may become public, or cease to be final.
         for (final String access : isProtected ? List.of(" protected") : List.of("", " protected"))
         {
             api.imply(entry + access + " final");
             api.imply(entry + access + (isFinal ? " final" : ""));
         }
-        if (isOffered && (!isProtected || isExtendable(type)))
+        if (member instanceof Method method && 1 == method.getTypeParameters().length &&
+            method.getGenericReturnType().equals(method.getTypeParameters()[0]))
         {
-            api.offer(entry + (isProtected ? " protected" : "") + (isFinal ? " final" : ""));
+            // A result may become a type variable with the former type as its bound.
+            api.imply(entry.replace("): " + name(method.getGenericReturnType()), "): " + name(method.getReturnType())));
         }
     }
 

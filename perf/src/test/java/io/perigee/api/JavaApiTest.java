@@ -28,6 +28,7 @@ class JavaApiTest
             public void run() { }
             public void send(java.util.List<String> keys) { }
             public void moved() { }
+            public Parent parent() { return null; }
             protected void hook() { }
             public int hashCode() { return 1; }
             @Internal public void wire() { }
@@ -73,12 +74,14 @@ class JavaApiTest
             .replace("class Parent { }", "class Parent { public void moved() { } }")
             .replace("protected void", "public void")
             .replace("public int hashCode() { return 1; }", "")
+            .replace("Parent parent()", "<P extends Parent> P parent()")
             .replace("wire()", "wire(int other)")
             .replace("class Hidden { }", "class Hidden { public int count; }"));
 
         assertEquals(List.of(), changed.breaks(listed));
         assertEquals(List.of(
             "java client.Sample$Child#hook(): void",
+            "java client.Sample$Child#parent(): P",
             "java client.Sample$Listener#onC(): void",
             "java client.Sample$Parent#moved(): void"),
             changed.unlisted(listed));
