@@ -24,7 +24,7 @@ public final class ReplicationCommand extends ExperimentCommand
     private long cycles;
 
     @Option(names = "--upgrade-from", paramLabel = "DIR",
-        description = "start each pair with this distribution; upgrade the slave, and four cycles later the master")
+        description = "start each pair with this distribution; upgrade the slave and the master, and go back")
     private Path oldDistribution;
 
     @Override

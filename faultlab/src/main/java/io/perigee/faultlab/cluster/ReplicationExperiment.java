@@ -21,6 +21,7 @@ import io.perigee.protocol.ErrorCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -40,10 +41,11 @@ final class ReplicationExperiment implements Experiment
     /** Some stops outlast the slave timeout, and a few the sessions of clients. */
     private static final int MAX_STOP_MS = 6_000;
     private static final int MAX_DOWN_MS = 1_000;
-    /** Cycles between the upgrades of slave and master. */
-    private static final int UPGRADE_CYCLES = 4;
     private static final int MASTER = 0;
     private static final int SLAVE = 1;
+    /** By the cycles that are left. Each version serves as the master of the other, and the newer one is promoted. */
+    private static final Map<Long, Integer> UPGRADED = Map.of(9L, SLAVE, 7L, MASTER, 2L, SLAVE);
+    private static final Map<Long, Integer> DOWNGRADED = Map.of(5L, SLAVE, 3L, MASTER);
 
     private final long cycleCount;
     private final Path oldDistribution;
@@ -83,10 +85,15 @@ final class ReplicationExperiment implements Experiment
                 awaitHealthy(cluster, load);
                 for (long left = Math.min(CYCLES, cycleCount - run.number() * CYCLES); left > 0; left--)
                 {
-                    if (null != oldDistribution && 0 == left % UPGRADE_CYCLES)
+                    if (null != oldDistribution && UPGRADED.containsKey(left))
                     {
-                        cluster.upgradeBroker(UPGRADE_CYCLES == left ? MASTER : SLAVE);
+                        cluster.replaceBroker(UPGRADED.get(left), null);
                         run.counts().count("brokers upgraded");
+                    }
+                    else if (null != oldDistribution && DOWNGRADED.containsKey(left))
+                    {
+                        cluster.replaceBroker(DOWNGRADED.get(left), oldDistribution);
+                        run.counts().count("brokers downgraded");
                     }
                     else if (1 == left && requiredSlaves > 0)
                     {

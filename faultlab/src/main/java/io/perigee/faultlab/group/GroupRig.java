@@ -80,6 +80,7 @@ final class GroupRig implements AutoCloseable
         {
             settings.put(id, new BrokerSettings(directory.resolve("member-" + id).resolve("data"), port + 2 * id)
                 .registerWith(host + ":" + port, NAME)
+                .distribution(fault.firstDistribution())
                 .prefix(null == network ? List.of() : network.prefix(id))
                 .option("--id", Integer.toString(id), "--members", list, "--level", options.level())
                 .property("perigee.broker.admin.token", TOKEN)
@@ -152,6 +153,13 @@ final class GroupRig implements AutoCloseable
     {
         CloseHelper.close(members.get(id));
         members.put(id, new BrokerProcess(settings.get(id), settings.get(id).directory().getParent(), jvmOptions));
+    }
+
+    /** Start a member that has ended with another distribution; null for this one. */
+    void restart(final int id, final Path distribution)
+    {
+        settings.get(id).distribution(distribution);
+        restart(id);
     }
 
     void transferLeader(final int id)

@@ -126,11 +126,11 @@ public final class BrokerCluster implements AutoCloseable
             settings.get(index), directory.resolve(brokerName(index)), List.of()));
     }
 
-    /** Stop a broker of another distribution, and start that of this one. It is not ready yet. */
-    public void upgradeBroker(final int index)
+    /** Stop a broker, and start that of another distribution; null for this one. It is not ready yet. */
+    public void replaceBroker(final int index, final Path distribution)
     {
         brokers.get(index).terminate();
-        settings.get(index).distribution(null);
+        settings.get(index).distribution(distribution);
         startBroker(index);
     }
 
