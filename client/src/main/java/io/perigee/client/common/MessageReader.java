@@ -23,10 +23,14 @@ import java.util.zip.CRC32;
 public final class MessageReader
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** At the start of a unique id. */
+    private static final int ADDRESS_DIGITS = 8;
 
     private final CRC32 crc = new CRC32();
     private BrokerInfo lastBroker;
     private InetSocketAddress lastBrokerAddress;
+    private String lastUniqId = "";
+    private InetSocketAddress lastBornHost;
     private boolean isCompressionFaultLogged;
 
     /**
@@ -114,11 +118,20 @@ public final class MessageReader
         return properties;
     }
 
-    private static InetSocketAddress bornHost(final MessageClientExt message)
+    private InetSocketAddress bornHost(final MessageClientExt message)
     {
         final String uniqId = MessageClientIDSetter.getUniqID(message);
-        final byte[] address = null == uniqId ? null : MessageClientIDSetter.getIPFromID(uniqId);
-        return null == address ? null : new InetSocketAddress(inetAddress(null, address), 0);
+        if (null == uniqId)
+        {
+            return null;
+        }
+        if (uniqId.length() != lastUniqId.length() || !uniqId.regionMatches(0, lastUniqId, 0, ADDRESS_DIGITS))
+        {
+            final byte[] address = MessageClientIDSetter.getIPFromID(uniqId);
+            lastUniqId = uniqId;
+            lastBornHost = null == address ? null : new InetSocketAddress(inetAddress(null, address), 0);
+        }
+        return lastBornHost;
     }
 
     private static InetAddress inetAddress(final String host, final byte[] address)

@@ -32,6 +32,8 @@ final class BrokerQueues implements MessageHandler
     private final Consumer<FailedMessage> failedMessages;
     private final int batchMaxSize;
     private final MessageReader reader = new MessageReader();
+    private final DecimalText minOffsetText = new DecimalText();
+    private final DecimalText maxOffsetText = new DecimalText();
     private final UnsafeBuffer heldBuffer = new UnsafeBuffer(0, 0);
     private final RecordView heldView = new RecordView();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
@@ -225,9 +227,8 @@ final class BrokerQueues implements MessageHandler
         final long queueOffset = view.queueOffset();
         final long minOffset = Math.min(Math.max(0, subscriber.minOffset(view.topicId(), view.queueId())), queueOffset);
         final long maxOffset = Math.max(subscriber.maxOffset(view.topicId(), view.queueId()), queueOffset + 1);
-        MessageAccessor.putProperty(
-            message, MessageConst.PROPERTY_MIN_OFFSET, 0 == minOffset ? "0" : Long.toString(minOffset));
-        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MAX_OFFSET, Long.toString(maxOffset));
+        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MIN_OFFSET, minOffsetText.of(minOffset));
+        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MAX_OFFSET, maxOffsetText.of(maxOffset));
         final String originalTopic = message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC);
         if (null != originalTopic && topic.startsWith(Subscription.RETRY_TOPIC_PREFIX))
         {

@@ -60,9 +60,8 @@ final class ConcurrentDispatcher implements MessageDispatcher
     /**
      * The messages for a listener, with the time of the call. The list cannot be changed.
      */
-    static List<MessageExt> forListener(final List<CachedMessage> messages, final long timeMs)
+    static List<MessageExt> forListener(final List<CachedMessage> messages, final String startTimestampMs)
     {
-        final String startTimestampMs = Long.toString(timeMs);
         final List<MessageExt> list = new ArrayList<>(messages.size());
         for (final CachedMessage message : messages)
         {

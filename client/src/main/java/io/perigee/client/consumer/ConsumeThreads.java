@@ -36,6 +36,7 @@ final class ConsumeThreads implements AutoCloseable
     private final Map<Thread, Call> running = new ConcurrentHashMap<>();
     private final String group;
     private final EpochClock epochClock;
+    private final DecimalText timeText = new DecimalText();
     private final NanoClock nanoClock;
     private final long consumeTimeoutNs;
     private final long awaitTerminationMs;
@@ -88,9 +89,9 @@ final class ConsumeThreads implements AutoCloseable
     /**
      * The time for listeners.
      */
-    long timeMs()
+    String timeMs()
     {
-        return epochClock.time();
+        return timeText.of(epochClock.time());
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.perigee.common.message;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -18,7 +20,8 @@ public final class MessageClientIDSetter
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
     private static final int ADDRESS_LENGTH = 4;
     private static final int PREFIX_LENGTH = ADDRESS_LENGTH + Short.BYTES + Integer.BYTES;
-    private static final String PREFIX = prefix();
+    private static final byte[] DIGITS = "0123456789ABCDEF".getBytes(StandardCharsets.ISO_8859_1);
+    private static final byte[] PREFIX = prefix().getBytes(StandardCharsets.ISO_8859_1);
     private static final AtomicInteger COUNTER = new AtomicInteger();
 
     /** Start of this month and of the next one, replaced together. */
@@ -42,7 +45,13 @@ public final class MessageClientIDSetter
             current = monthOf(nowMs);
             month = current;
         }
-        return PREFIX + HEX.toHexDigits((int)(nowMs - current[0])) + HEX.toHexDigits((short)COUNTER.getAndIncrement());
+        final byte[] digits = Arrays.copyOf(PREFIX, MessageDecoder.MSG_ID_LENGTH_IPV4);
+        long rest = nowMs - current[0] << Short.SIZE | COUNTER.getAndIncrement() & 0xFFFF;
+        for (int i = digits.length - 1; i >= PREFIX.length; i--, rest >>>= 4)
+        {
+            digits[i] = DIGITS[(int)rest & 0xF];
+        }
+        return new String(digits, StandardCharsets.ISO_8859_1);
     }
 
     /**

@@ -42,6 +42,8 @@ final class ClientTrunk implements FrameHandler
     private final AtomicBoolean isPolled = new AtomicBoolean();
     /** Guarded by this. */
     private final Int2ObjectHashMap<ClientBranch> branches = new Int2ObjectHashMap<>();
+    /** Of the thread that polls: saves the lock for frames in a row. */
+    private ClientBranch lastRead;
     private int lastBranchId;
     private long lastUsedNs;
     private long nextHelloNs;
@@ -240,7 +242,12 @@ final class ClientTrunk implements FrameHandler
 
     private void onBranchFrame(final int type, final DirectBuffer buffer, final int offset, final int length)
     {
-        final ClientBranch branch = branch(TrunkLayout.branchId(buffer, offset));
+        final int branchId = TrunkLayout.branchId(buffer, offset);
+        if (null == lastRead || lastRead.branchId() != branchId || lastRead.isClosed())
+        {
+            lastRead = branch(branchId);
+        }
+        final ClientBranch branch = lastRead;
         if (null == branch || branch.isClosedByPeer())
         {
             return;
