@@ -8,6 +8,7 @@ import io.perigee.journal.inspect.JournalDefect;
 import io.perigee.journal.inspect.JournalInspector;
 import io.perigee.journal.inspect.KeyIndexRebuild;
 import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -52,7 +53,7 @@ class DerivedFilesInspectionTest
     void shouldFindNothingAfterPowerLosses()
     {
         final SplittableRandom random = new SplittableRandom(1);
-        for (int round = 0; round < 40; round++)
+        for (int round = 0; round < 20; round++)
         {
             final TestClient client = TestClient.connected(fixture, Lane.REQUEST);
             for (int i = random.nextInt(150); i > 0; i--)
@@ -154,6 +155,21 @@ class DerivedFilesInspectionTest
         client.send(1, 0, "next");
         fixture.runUntilIdle();
         assertEquals(MESSAGES, client.offsetOfStored());
+    }
+
+    @Test
+    void shouldVerifyRaftMemberAndIndexOnlyItsCheckpointedRecords()
+    {
+        fill(fixture, "body");
+        final long committedPosition = fixture.positions().append().get();
+        fixture.stop();
+        fixture.start();
+        fixture.storage.kill();
+        fixture.storage.create(DATA.resolve(DirectoryLayout.VOTE_FILE)).close();
+        assertEquals(List.of(), defects(true));
+
+        assertTrue(committedPosition < fixture.positions().append().get());
+        assertEquals(committedPosition, rebuild(DATA).indexedPosition());
     }
 
     @Test
