@@ -11,6 +11,7 @@ import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.TwoSlotFile;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,6 +27,7 @@ final class OldLog implements AutoCloseable
     private final OldRecord record = new OldRecord();
     private final CRC32C crc32c = new CRC32C();
     private Checkpoint checkpoint = Checkpoint.EMPTY;
+    private long[] starts;
     private long minPosition;
     private long filesEnd;
     private long endPosition;
@@ -138,7 +140,7 @@ final class OldLog implements AutoCloseable
 
     private void findFiles(final boolean isMinKnown)
     {
-        final long[] starts = storageIo.list(directory).stream().mapToLong(PositionName::parse)
+        starts = storageIo.list(directory).stream().mapToLong(PositionName::parse)
             .filter((start) -> start >= checkpoint.minPosition()).toArray();
         for (final long start : starts)
         {
@@ -198,7 +200,7 @@ final class OldLog implements AutoCloseable
             final int offset = reader.load(candidate, OldRecord.HEADER_LENGTH);
             if (SegmentReader.MISSING == offset)
             {
-                candidate = (candidate & -segmentLength) + segmentLength;
+                candidate = segmentAfter(candidate);
             }
             else if (record.wrap(reader.buffer(), offset).hasMagic() && RecordDefect.NONE == verify(candidate))
             {
@@ -213,6 +215,11 @@ final class OldLog implements AutoCloseable
             }
         }
         return mark;
+    }
+
+    private long segmentAfter(final long position)
+    {
+        return Arrays.stream(starts).filter((start) -> start > position).findFirst().orElse(filesEnd);
     }
 
     private void seek(final long position, final boolean isCrcKnown, final int crc)

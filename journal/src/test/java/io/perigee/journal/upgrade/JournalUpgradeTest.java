@@ -126,6 +126,8 @@ class JournalUpgradeTest
         writer.message(1, TIME_MS, NONE, NONE, bytes(3900));
         writer.finish(Checkpoint.EMPTY);
         damage(torn.position() + 140);
+        // The search for durable marks must not visit each missing segment before this one.
+        storage.create(segment(1L << 60)).close();
 
         upgrade();
         assertEquals(positions(), read());
