@@ -78,9 +78,11 @@ record DefaultDirectories(
             return inInstallation;
         }
 
-        // Other programs use this name as well.
+        // Other programs use this name as well. An interrupted upgrade can lack the log, and a copy the lock.
         final Path inCurrent = current.resolve("data").resolve(name);
-        return DEV.equals(name) && Files.isDirectory(inCurrent.resolve(DirectoryLayout.COMMIT_LOG)) ? inCurrent : null;
+        final boolean isOurs = Files.isDirectory(inCurrent.resolve(DirectoryLayout.COMMIT_LOG)) ||
+            Files.exists(inCurrent.resolve(DirectoryLayout.LOCK_FILE));
+        return DEV.equals(name) && isOurs ? inCurrent : null;
     }
 
     private static boolean canCreate(final Path directory)

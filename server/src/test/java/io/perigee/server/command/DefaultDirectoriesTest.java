@@ -67,12 +67,16 @@ class DefaultDirectoriesTest
     }
 
     @Test
-    void shouldUseCurrentDirectoryOnlyIfItHasLog() throws IOException
+    void shouldUseCurrentDirectoryOnlyIfItHasLogOrLock() throws IOException
     {
         final Path former = create("current/data/dev");
         assertEquals(root.resolve("my home/.local/share/perigee/dev"), find("dev"));
 
-        create("current/data/dev/commitlog");
+        final Path log = create("current/data/dev/commitlog");
+        assertEquals(former, find("dev"));
+
+        Files.delete(log);
+        Files.createFile(former.resolve("perigee.lock"));
         assertEquals(former, find("dev"));
     }
 
