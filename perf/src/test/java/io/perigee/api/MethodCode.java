@@ -22,6 +22,7 @@ final class MethodCode extends MethodVisitor
 {
     private final Call self;
     private final Set<Call> calls = new HashSet<>();
+    private final Set<String> readFields = new HashSet<>();
     private final List<Literal> literals = new ArrayList<>();
     private final List<Label> labels = new ArrayList<>();
     private final Deque<String> constructed = new ArrayDeque<>();
@@ -37,7 +38,8 @@ final class MethodCode extends MethodVisitor
      * A string literal and its place.
      *
      * @param receiver    descriptor or signature of the value before it: that of {@code a} in {@code a.b("text")}.
-     * @param constructed class whose constructor it is an argument of; empty if there is none.
+     * @param constructed class whose constructor it is an argument of, or the field that gets this object, as
+     *                    {@code CLASS.NAME}; empty if there is none.
      * @param slot        of the variable that is the receiver, otherwise -1.
      * @param labelCount  labels before it, which locate it in the scopes of variables.
      */
@@ -82,6 +84,11 @@ final class MethodCode extends MethodVisitor
     List<Literal> literals()
     {
         return literals;
+    }
+
+    boolean reads(final String field)
+    {
+        return readFields.contains(field);
     }
 
     boolean calls(final String owner, final String... names)
@@ -129,6 +136,15 @@ final class MethodCode extends MethodVisitor
         if (Opcodes.GETSTATIC == opcode)
         {
             calls.add(new Call(owner, "<clinit>", "()V"));
+        }
+        else if (Opcodes.GETFIELD == opcode)
+        {
+            readFields.add(owner + "." + name);
+        }
+        else if (Opcodes.PUTFIELD == opcode)
+        {
+            literals.replaceAll((found) -> descriptor.equals("L" + found.constructed + ";") ?
+                new Literal(found.text, found.receiver, owner + "." + name, found.slot, found.labelCount) : found);
         }
         pushed(Opcodes.GETFIELD == opcode ? descriptor : "", -1);
     }

@@ -134,7 +134,7 @@ final class OutputApi
     }
 
     /** The JSON key that a literal stands for; otherwise a text that is no key. */
-    private static String key(final MethodCode method, final Literal literal)
+    private String key(final MethodCode method, final Literal literal)
     {
         final String text = literal.text();
         if (JSON_OBJECTS.contains(literal.receiver()) || (CONSOLE + "Listing").equals(literal.constructed()))
@@ -146,9 +146,12 @@ final class OutputApi
             return text.substring(text.indexOf('=') + 1);
         }
 
-        // A table that its method neither passes on nor converts is only printed as text.
-        final boolean isJsonTable = TABLE.equals(literal.constructed()) && (method.calls(TABLE, "text", "addTo") ||
-            method.self().descriptor().endsWith(TABLE + ";") || "<init>".equals(method.self().name()));
+        // A table that is neither returned nor converted is only printed as text.
+        final String made = literal.constructed();
+        final boolean isJsonTable = TABLE.equals(made) ?
+            method.calls(TABLE, "text", "addTo") || method.self().descriptor().endsWith(TABLE + ";") :
+            made.contains(".") &&
+            methods.values().stream().anyMatch((other) -> other.reads(made) && other.calls(TABLE, "text", "addTo"));
         return isJsonTable ? text.toLowerCase(Locale.ROOT) : "";
     }
 
