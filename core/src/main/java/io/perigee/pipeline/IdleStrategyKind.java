@@ -4,7 +4,9 @@ import io.perigee.transport.RestingIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.YieldingIdleStrategy;
 
+import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,6 +23,39 @@ public enum IdleStrategyKind
      * ten after a second without work.
      */
     BACKOFF;
+
+    /**
+     * The strategy of a name in any case.
+     *
+     * @deprecated use {@link #valueOf(String)}.
+     */
+    @Deprecated(since = "0.2")
+    public static IdleStrategyKind of(final String name)
+    {
+        return valueOf(name.toUpperCase(Locale.ROOT));
+    }
+
+    /**
+     * The default of version 0.1 for a number of cores.
+     *
+     * @deprecated the default is {@link #YIELD} on every machine.
+     */
+    @Deprecated(since = "0.2")
+    public static IdleStrategyKind defaultFor(final int coreCount)
+    {
+        return coreCount <= 4 ? YIELD : SPIN;
+    }
+
+    /**
+     * Create a strategy that does not watch the log, so that {@link #YIELD} never parks.
+     *
+     * @deprecated use {@link #newStrategy(LongSupplier, LongSupplier, NanoClock)}.
+     */
+    @Deprecated(since = "0.2")
+    public IdleStrategy newStrategy()
+    {
+        return YIELD == this ? YieldingIdleStrategy.INSTANCE : newStrategy(null, null, null);
+    }
 
     /**
      * Create a strategy for one agent; strategies have state.
