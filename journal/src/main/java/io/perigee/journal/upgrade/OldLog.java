@@ -276,8 +276,12 @@ final class OldLog implements AutoCloseable
         final long position = position();
         final String what = storageIo.exists(fileOf(position)) ?
             " is damaged at position " + position + ": the record there " + defect : " is missing";
+        // The old version does not read this part at its start, and serves the rest.
+        final String wait = position < checkpoint.checkpointPosition() && storageIo.exists(fileOf(position)) ?
+            "run the version that wrote it until retention has deleted that segment, " : "";
         return new JournalException(JournalException.Kind.CORRUPT, fileOf(position) + what +
-            ", though the log was on the disk up to " + mark + ", so the directory keeps its old format: restore " +
-            "it from a backup, or lose everything from there on with --accept-loss-from " + position).at(position);
+            ", though the log was on the disk up to " + mark + ", so the directory keeps its old format: " + wait +
+            "restore it from a backup, or lose everything from there on, about " +
+            OldDirectory.mibText(mark - position) + " or more, with --accept-loss-from " + position).at(position);
     }
 }

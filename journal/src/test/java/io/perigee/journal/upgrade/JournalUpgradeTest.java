@@ -167,6 +167,7 @@ class JournalUpgradeTest
             assertRefused(CORRUPT, "--accept-loss-from " + position);
             assertEquals(position, OldDirectory.find(context()).verify(InspectionListener.NONE).defects().get(0)
                 .position());
+            assertRefused(CORRUPT, isKilled ? "format: restore" : "until retention has deleted that segment");
             acceptLossFrom = position - 8;
             assertRefused(CORRUPT, "--accept-loss-from " + position);
             acceptLossFrom = position;
