@@ -12,6 +12,7 @@ import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageLock;
 import io.perigee.journal.upgrade.JournalUpgrade;
+import io.perigee.journal.upgrade.OldDirectory;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 
@@ -38,6 +39,7 @@ public final class BrokerLauncher implements AutoCloseable
         this.ctx = ctx.conclude();
         if (JournalUpgrade.isDue(ctx.journal()))
         {
+            checkMayUpgrade();
             upgrade = new JournalUpgrade(ctx.journal(), ctx.noticeHandler());
         }
         if (0 == ctx.replica().brokerId() && null != ctx.masterAccess() &&
@@ -118,6 +120,17 @@ public final class BrokerLauncher implements AutoCloseable
         setup = null;
         repair = null;
         lock = null;
+    }
+
+    /** An upgrade cannot be undone, and the master or leader may then refuse the log. */
+    private void checkMayUpgrade()
+    {
+        if ((ctx.replica().isSlave() || ctx.replica().isMember()) && null != OldDirectory.find(ctx.journal()))
+        {
+            throw new JournalException(JournalException.Kind.INVALID, ctx.journal().get(JournalContext.DIRECTORY) +
+                " has the data of a standalone broker in an old format: give a replica an empty directory, or run " +
+                "'perigee journal upgrade' first if this one is to found a Raft group");
+        }
     }
 
     private int upgrade()

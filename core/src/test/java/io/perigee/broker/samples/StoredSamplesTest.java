@@ -7,6 +7,7 @@ import io.perigee.client.StoredMessage;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalInspector;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ReplicaRole;
@@ -24,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -102,6 +104,23 @@ class StoredSamplesTest
         assertEquals(
             messages(sample.listing()).stream().filter((line) -> Sample.number(line, "position") < position).toList(),
             messages(cluster.start(context).listing()));
+    }
+
+    @Test
+    void shouldNotUpgradeForReplica()
+    {
+        final SimulatedStorageIo storage = new Sample("format-1-stopped").storage(1);
+        final long writeCount = storage.writeCount();
+        final SampleCluster cluster = new SampleCluster(0);
+        for (final BrokerContext replica : List.of(
+            cluster.context(storage, 2).set(BrokerContext.ROLE, ReplicaRole.SLAVE),
+            cluster.context(storage, 1).set(BrokerContext.MEMBERS, SampleCluster.MEMBERS)
+                .set(BrokerContext.MEMBER_ID, 1)))
+        {
+            assertTrue(assertThrows(JournalException.class, () -> cluster.start(replica)).getMessage()
+                .contains("in an old format"));
+        }
+        assertEquals(writeCount, storage.writeCount());
     }
 
     @Test
