@@ -151,7 +151,7 @@ final class OutputApi
         final boolean isJsonTable = TABLE.equals(made) ?
             method.calls(TABLE, "text", "addTo") || method.self().descriptor().endsWith(TABLE + ";") :
             made.contains(".") &&
-            methods.values().stream().anyMatch((other) -> other.reads(made) && other.calls(TABLE, "text", "addTo"));
+            methods.values().stream().anyMatch((other) -> other.reads(made) && other.calls(TABLE, "addTo"));
         return isJsonTable ? text.toLowerCase(Locale.ROOT) : "";
     }
 
