@@ -148,6 +148,8 @@ class ArchitectureTest
             .layer("metadata").definedBy("io.perigee.broker.metadata")
             .layer("latency").definedBy("io.perigee.broker.latency")
             .layer("delay").definedBy("io.perigee.broker.delay")
+            // Test code, which is imported because the experiments of faultlab refer to it.
+            .ignoreDependency(resideInAPackage("io.perigee.broker.samples"), resideInAPackage("io.perigee.broker"))
             .whereLayer("broker").mayNotBeAccessedByAnyLayer()
             .whereLayer("request").mayOnlyBeAccessedByLayers("broker")
             .whereLayer("append").mayOnlyBeAccessedByLayers("broker", "request", "replication")
