@@ -150,6 +150,7 @@ class GateCommandTest
 
     @Test
     @Tag("system")
+    @Tag("long")
     void shouldRunTheRigWithTheJarsOfABuildAndPlantADelay() throws IOException
     {
         final Manifest manifest = new Manifest();

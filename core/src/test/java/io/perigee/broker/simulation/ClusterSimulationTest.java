@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 class ClusterSimulationTest
 {
     private static final int SEEDS_FOR_ALL_KINDS = 24;
-    private static final int SEEDS = Seeds.count(8, 100);
+    private static final int SEEDS = Seeds.count(4, 100);
     private static final int REPEATED_SEEDS = Seeds.count(1, 2);
     private static final Set<TraceKind> KINDS = EnumSet.of(
         TraceKind.BROKER_STARTED, TraceKind.BROKER_KILLED, TraceKind.BROKER_POWER_LOST, TraceKind.BROKER_CLOSED,

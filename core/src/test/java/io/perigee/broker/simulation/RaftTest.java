@@ -8,6 +8,7 @@ import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.RaftLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,6 +117,7 @@ class RaftTest extends RaftFixture
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void shouldSurviveADeathAtEachStepOfACut(final boolean isPowerLoss)
     {
         for (int access = 1; access < 30; access++)

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 class ReplicationSimulationTest
 {
     private static final int FULL_SEEDS = 100;
-    private static final int SEEDS = Seeds.count(25, FULL_SEEDS);
+    private static final int SEEDS = Seeds.count(12, FULL_SEEDS);
 
     @Test
     void shouldKeepItsPromisesUnderFaults()

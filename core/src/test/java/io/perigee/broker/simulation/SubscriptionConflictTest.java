@@ -6,6 +6,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.Seeds;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class SubscriptionConflictTest
 {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = Seeds.count(8, 20);
     private static final int BROKERS = 3;
     private static final int KILLS = 8;
     private static final long KILL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);

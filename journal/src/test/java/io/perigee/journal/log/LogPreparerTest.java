@@ -2,6 +2,7 @@ package io.perigee.journal.log;
 
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +18,7 @@ class LogPreparerTest
     private long nowNs;
 
     @Test
+    @Tag("long")
     void shouldReserveInSyncFlushOnlyWhileTheLogGrowsFast()
     {
         assertEquals(LogPreparer.SLICE_LENGTH, longestStepOfASecond(17));

@@ -6,6 +6,7 @@ import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -147,6 +148,7 @@ class ConsumeQueueTest
     }
 
     @Test
+    @Tag("long")
     void shouldBoundThePagesOfOneQueue()
     {
         try (ConsumeQueueStore store = open(2 * ConsumeQueue.PAGE_SLOTS))

@@ -44,6 +44,7 @@ class ClusterSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldKillAndRestartBrokers() throws Exception
     {
         final List<String> started = start("--nameservers", "2", "--brokers", "2");

@@ -60,6 +60,7 @@ class ConsoleCommandSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldBeReadOnlyAndOutliveItsBroker() throws Exception
     {
         try (ChildCommand dev = ChildCommand.start(directory, List.of(),

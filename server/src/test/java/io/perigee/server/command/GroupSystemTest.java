@@ -71,6 +71,7 @@ class GroupSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldTakeOverTheQueuesOfAKilledMember() throws Exception
     {
         launch();

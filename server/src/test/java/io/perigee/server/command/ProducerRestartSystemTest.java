@@ -60,6 +60,7 @@ class ProducerRestartSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldStoreEachMessageOnceAndInOrder() throws Exception
     {
         startBroker();

@@ -113,6 +113,7 @@ class ReplicationSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldServeReadersWhileEachOfAPairIsRestarted() throws Exception
     {
         final ChildCommand master = startMaster();

@@ -62,6 +62,7 @@ class RetrySystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldKeepFailingMessagesAsDeadLettersAndConsumeTheOthersOnce() throws Exception
     {
         startBroker();

@@ -72,6 +72,7 @@ class StopSystemTest
 
     @ParameterizedTest
     @ValueSource(strings = {"ipc", "udp"})
+    @Tag("long")
     void shouldResumeStoppedSubscriber(final String transport) throws Exception
     {
         launch();

@@ -34,6 +34,7 @@ class SupportBundleSystemTest
     private Path directory;
 
     @Test
+    @Tag("long")
     void shouldCollectRunningAndKilledServerWithoutSecrets() throws IOException
     {
         final int port = FreePorts.find("127.0.0.1", 3);

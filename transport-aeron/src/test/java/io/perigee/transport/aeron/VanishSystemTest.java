@@ -71,6 +71,7 @@ class VanishSystemTest
 
     @ParameterizedTest
     @EnumSource(value = ChannelPreference.class, names = {"IPC", "UDP"})
+    @Tag("long")
     void shouldLetAStoppedClientComeBack(final ChannelPreference preference) throws IOException, InterruptedException
     {
         pair = new TransportPair(preference).launch();
@@ -102,6 +103,7 @@ class VanishSystemTest
 
     @ParameterizedTest
     @EnumSource(value = ChannelPreference.class, names = {"IPC", "UDP"})
+    @Tag("long")
     void shouldServeAgainAfterAStop(final ChannelPreference preference) throws IOException, InterruptedException
     {
         pair = new TransportPair(preference).launch();
