@@ -29,7 +29,9 @@ final class TopicsExperiment implements Experiment
         final long[] durationsMs = new long[THOUSANDS];
         try (TemporaryDirectory directory = new TemporaryDirectory("scale"))
         {
-            final BrokerSettings settings = ScaleSetup.broker(directory);
+            // The broker has a topic of its own.
+            final BrokerSettings settings =
+                ScaleSetup.broker(directory).property("perigee.broker.max.topics", THOUSANDS * THOUSAND + 1);
             try (BrokerProcess broker = ScaleSetup.start(settings, directory))
             {
                 createTopics(settings);
