@@ -50,7 +50,7 @@ final class ReleasedPrograms extends URLClassLoader
         return new ReleasedPrograms(directory);
     }
 
-    /** Run a main method, and return the lines that the process has printed meanwhile. */
+    /** Run a main method, and return the lines that the process printed during it. */
     List<String> run(final String className, final String... args) throws Exception
     {
         final PrintStream before = System.out;

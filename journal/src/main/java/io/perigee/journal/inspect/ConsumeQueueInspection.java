@@ -157,7 +157,7 @@ final class ConsumeQueueInspection
         }
         catch (final JournalException ignore)
         {
-            // Retention has deleted the segment meanwhile, or the check of the log has reported it.
+            // Retention has since deleted the segment, or the check of the log has reported it.
             return false;
         }
     }

@@ -164,7 +164,7 @@ final class OldLog implements AutoCloseable
             if (RecordDefect.NONE != advance())
             {
                 final long mark = durablePosition(position());
-                // Once more: a broker that runs meanwhile may have written the record.
+                // Reread: a running broker may have written the record since.
                 reader.close();
                 final RecordDefect defect = advance();
                 if (RecordDefect.NONE != defect)

@@ -10,7 +10,7 @@ import java.util.concurrent.FutureTask;
 import static org.agrona.LangUtil.rethrowUnchecked;
 
 /**
- * Tasks that run beside the conversion, so that the disk and a second core work meanwhile. For one thread.
+ * Tasks that run beside the conversion, so that it also uses the disk and a second core. For one thread.
  */
 final class SideTasks
 {
