@@ -35,6 +35,8 @@ public final class RecordType
     public static final int MEMBERS = 14;
     /** Raises the version of the records that may follow, which stands in the place of the topic id. */
     public static final int VERSION = 15;
+    /** Several messages under one header: {@link BatchLayout}. */
+    public static final int BATCH = 16;
 
     private RecordType()
     {
