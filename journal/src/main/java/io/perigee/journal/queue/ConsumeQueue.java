@@ -104,6 +104,17 @@ public final class ConsumeQueue
      */
     public boolean append(final long queueOffset, final long position, final int length, final long tagHash)
     {
+        return append(queueOffset, position, length, tagHash, 0);
+    }
+
+    /**
+     * The same for a message that may be an entry of a batch record.
+     *
+     * @param distance as of {@link ConsumeQueueEntry#distance()}.
+     */
+    public boolean append(
+        final long queueOffset, final long position, final int length, final long tagHash, final int distance)
+    {
         if (queueOffset != nextOffset && isAppended(queueOffset))
         {
             return true;
@@ -113,7 +124,7 @@ public final class ConsumeQueue
             return false;
         }
 
-        final boolean isFull = page.add(position, length, tagHash);
+        final boolean isFull = page.add(position, length, tagHash, distance);
         nextOffset = queueOffset + 1;
         MAX_OFFSET.setRelease(this, queueOffset + 1);
         if (isFull)

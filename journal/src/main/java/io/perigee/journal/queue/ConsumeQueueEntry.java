@@ -12,11 +12,12 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * Where a message of a queue lies in the log. An owner reads one entry after the other into the same instance, which
  * keeps a copy of the block that it has read last from a file.
  * <pre>
- *   0               8       12              20
- *  +---------------+-------+---------------+
- *  | log position  | length| tag hash      |
- *  +---------------+-------+---------------+
+ *   0               8        12         16         20
+ *  +---------------+--------+----------+----------+
+ *  | log position  | length | tag hash | distance |
+ *  +---------------+--------+----------+----------+
  * </pre>
+ * The distance is positive for an entry of a batch record, and otherwise the sign of the tag hash: 0 or -1.
  * Little-endian. The queue's max offset determines which entries are valid.
  */
 public final class ConsumeQueueEntry
@@ -40,14 +41,27 @@ public final class ConsumeQueueEntry
     private long position;
     private long tagHash;
     private int length;
+    private int distance;
 
-    /** Position of the record in the log. */
+    /** Position of the message in the log: that of its record, or of its entry in a batch record. */
     public long position()
     {
         return position;
     }
 
-    /** Length of the record in bytes. */
+    /** Bytes from the start of a batch record to the message; 0 if the message has a record of its own. */
+    public int distance()
+    {
+        return distance;
+    }
+
+    /** Position of the record that holds the message. */
+    public long recordPosition()
+    {
+        return position - distance;
+    }
+
+    /** Length in bytes of the record that a consumer gets. */
     public int length()
     {
         return length;
@@ -88,14 +102,28 @@ public final class ConsumeQueueEntry
     {
         position = source.getLong(offset + POSITION_OFFSET, LITTLE_ENDIAN);
         length = source.getInt(offset + LENGTH_OFFSET, LITTLE_ENDIAN);
-        tagHash = source.getLong(offset + TAG_HASH_OFFSET, LITTLE_ENDIAN);
+        final long tagAndDistance = source.getLong(offset + TAG_HASH_OFFSET, LITTLE_ENDIAN);
+        tagHash = (int)tagAndDistance;
+        distance = Math.max(0, (int)(tagAndDistance >> Integer.SIZE));
     }
 
     static void write(
         final MutableDirectBuffer buffer, final int offset, final long position, final int length, final long tagHash)
     {
+        write(buffer, offset, position, length, tagHash, 0);
+    }
+
+    static void write(
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final long position,
+        final int length,
+        final long tagHash,
+        final int distance)
+    {
         buffer.putLong(offset + POSITION_OFFSET, position, LITTLE_ENDIAN);
         buffer.putInt(offset + LENGTH_OFFSET, length, LITTLE_ENDIAN);
-        buffer.putLong(offset + TAG_HASH_OFFSET, tagHash, LITTLE_ENDIAN);
+        buffer.putLong(offset + TAG_HASH_OFFSET,
+            0 == distance ? (int)tagHash : tagHash & 0xFFFF_FFFFL | (long)distance << Integer.SIZE, LITTLE_ENDIAN);
     }
 }

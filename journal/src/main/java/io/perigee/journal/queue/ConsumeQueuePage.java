@@ -49,10 +49,10 @@ final class ConsumeQueuePage
     }
 
     /** Dispatcher: add an entry; true if the page is full then. */
-    boolean add(final long position, final int length, final long tagHash)
+    boolean add(final long position, final int length, final long tagHash, final int distance)
     {
         final int index = (int)(endOffset - baseOffset);
-        ConsumeQueueEntry.write(buffer, index * ConsumeQueueEntry.LENGTH, position, length, tagHash);
+        ConsumeQueueEntry.write(buffer, index * ConsumeQueueEntry.LENGTH, position, length, tagHash, distance);
         endOffset++;
         return ENTRIES - 1 == index;
     }
