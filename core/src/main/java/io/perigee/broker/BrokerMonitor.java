@@ -238,7 +238,7 @@ public final class BrokerMonitor
         try
         {
             if (ConsumeQueue.FOUND == queue.read(queueOffset, entry) && !entry.isLost() &&
-                reader.verifiedAt(entry.position()) > 0)
+                reader.verifiedAt(entry.recordPosition()) > 0)
             {
                 offset.datedOffset = queueOffset;
                 offset.datedTimestampMs = RecordLayout.storeTimestampMs(reader.buffer(), reader.offset());

@@ -2,8 +2,6 @@ package io.perigee.broker.append;
 
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
 import org.agrona.collections.LongArrayQueue;
 
 import java.util.ArrayDeque;
@@ -199,10 +197,7 @@ public final class UncommittedMetadata
         reader.seek(endPosition);
         while (reader.next(appendPosition) > 0)
         {
-            if (RecordType.hasMessage(RecordLayout.type(reader.buffer(), reader.offset())))
-            {
-                metadata.revertMessage(reader.buffer(), reader.offset());
-            }
+            metadata.revertMessages(reader.buffer(), reader.offset());
         }
         reader.release();
         metadata.producers().cut(endPosition);

@@ -23,6 +23,7 @@ final class CatchUpReader implements PullReader
     @Override
     public boolean send(final PullSession pull, final long nowNs)
     {
+        records.begin();
         if (null != pull.startSearch && !pull.startSearch.isFound(pull, records))
         {
             return false;

@@ -4,7 +4,10 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
@@ -19,6 +22,7 @@ final class Prefetcher implements Duty
     /** Bytes of pages and entries for one reader before the next has its turn; less where segments are short. */
     private static final int STRETCH_LENGTH = 1024 * 1024;
     private static final int STRETCHES_IN_SEGMENT = 4;
+    private static final long NO_BATCH = -1;
 
     private final PrefetchQueue single;
     private final PrefetchQueue stretches;
@@ -27,6 +31,9 @@ final class Prefetcher implements Duty
     private final int stretchLength;
     private final AtomicCounter prefetchedBytes;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    private final UnsafeBuffer lengthField = new UnsafeBuffer(new byte[Integer.BYTES]);
+    /** Of the batch record that was prefetched last in this cycle. */
+    private long batchPosition;
 
     /**
      * Create for the queues of delivery.
@@ -53,6 +60,7 @@ final class Prefetcher implements Duty
     public int perform(final long nowNs)
     {
         int workCount = 0;
+        batchPosition = NO_BATCH;
         final PullSession next = single.next();
         if (null != next)
         {
@@ -87,7 +95,7 @@ final class Prefetcher implements Duty
         first.prefetchedOffset = first.prefetchOffset + 1;
         if (isFound(first, first.prefetchOffset))
         {
-            prefetchedBytes.getAndAddRelease(reader.prefetch(entry.position(), entry.length()));
+            prefetchedBytes.getAndAddRelease(prefetchRecord());
         }
     }
 
@@ -103,10 +111,10 @@ final class Prefetcher implements Duty
         boolean isMore = true;
         while (isMore)
         {
-            isMore = isFound(behind, queueOffset) && entry.position() < limitPosition;
+            isMore = isFound(behind, queueOffset) && entry.recordPosition() < limitPosition;
             if (isMore && behind.wants(entry.tagHash()))
             {
-                length += reader.prefetch(entry.position(), entry.length());
+                length += prefetchRecord();
             }
             length += ConsumeQueueEntry.LENGTH;
             queueOffset++;
@@ -114,6 +122,26 @@ final class Prefetcher implements Duty
         }
         behind.prefetchedOffset = queueOffset;
         prefetchedBytes.getAndAddRelease(length);
+    }
+
+    /** Prefetch the record of the entry: all of a batch record, as delivery verifies all of it. */
+    private int prefetchRecord()
+    {
+        final long position = entry.recordPosition();
+        if (0 == entry.distance())
+        {
+            return reader.prefetch(position, entry.length());
+        }
+        if (position == batchPosition || !reader.copy(position, Integer.BYTES, lengthField, 0))
+        {
+            return 0;
+        }
+        batchPosition = position;
+
+        // The length is not verified.
+        final int length = Math.max(entry.distance(), RecordLayout.length(lengthField, 0));
+
+        return reader.prefetch(position, Math.min(length, BatchLayout.MAX_LENGTH));
     }
 
     private boolean isFound(final PullSession behind, final long queueOffset)

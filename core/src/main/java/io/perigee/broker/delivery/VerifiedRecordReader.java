@@ -2,10 +2,11 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads messages by queue offset, and verifies each record that does not lie in the {@link HotTail}. Part of delivery.
@@ -21,6 +22,7 @@ final class VerifiedRecordReader
 
     private final HotTail hotTail;
     private final LogReader reader;
+    private final MessageReader messages;
     private final DamagedRecordReporter damaged;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
 
@@ -28,6 +30,7 @@ final class VerifiedRecordReader
     {
         this.hotTail = hotTail;
         this.reader = reader;
+        this.messages = new MessageReader(reader);
         this.damaged = damaged;
     }
 
@@ -51,30 +54,23 @@ final class VerifiedRecordReader
     /** Verify the record of the entry that was read last. */
     int verify(final TopicQueue queue, final long queueOffset)
     {
-        final long position = entry.position();
-        if (position >= hotTail.startPosition())
+        final long position = entry.recordPosition();
+        if (0 == entry.distance() && position >= hotTail.startPosition())
         {
             return LogReader.NO_RECORD == reader.at(position) ? REMOVED : VALID;
         }
 
-        final int length = reader.verifiedAt(position);
+        final int length = messages.verifiedAt(entry.position(), entry.distance());
         if (LogReader.NO_RECORD == length)
         {
             return REMOVED;
         }
-        if (LogReader.DAMAGED == length)
-        {
-            damaged.add(position, reader.fileName(position), reader.defect());
-            return DAMAGED;
-        }
 
-        final UnsafeBuffer buffer = reader.buffer();
-        final int record = reader.offset();
-        if (queue.topicId() != RecordLayout.topicId(buffer, record) ||
-            queue.queueId() != RecordLayout.queueId(buffer, record) ||
-            queueOffset != RecordLayout.queueOffset(buffer, record))
+        final MessageCursor message = messages.message();
+        if (LogReader.DAMAGED == length || queue.topicId() != message.topicId() ||
+            queue.queueId() != message.queueId() || queueOffset != message.queueOffset())
         {
-            damaged.add(position, reader.fileName(position), "is that of another message");
+            damaged.add(position, reader.fileName(position), messages.defect());
             return DAMAGED;
         }
         return entry.length() == length ? VALID : DAMAGED;
@@ -83,7 +79,13 @@ final class VerifiedRecordReader
     /** Term of the record that was verified last. */
     long term()
     {
-        return RecordLayout.term(reader.buffer(), reader.offset());
+        return 0 == entry.distance() ? RecordLayout.term(reader.buffer(), reader.offset()) : messages.message().term();
+    }
+
+    /** Begin a series of reads. A batch record is verified once in it. */
+    void begin()
+    {
+        messages.forget();
     }
 
     /**
@@ -96,7 +98,7 @@ final class VerifiedRecordReader
     boolean isHot(final TopicQueue queue, final long queueOffset, final long prefetchedOffset)
     {
         return (queueOffset < prefetchedOffset || queue.consumeQueue().isEntryInMemory(queueOffset)) &&
-            VALID == readEntry(queue, queueOffset) && entry.position() >= hotTail.startPosition() &&
+            VALID == readEntry(queue, queueOffset) && entry.recordPosition() >= hotTail.startPosition() &&
             !reader.isRemoved(entry.position());
     }
 

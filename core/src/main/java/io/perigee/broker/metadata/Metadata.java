@@ -4,6 +4,7 @@ import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -26,6 +27,7 @@ public final class Metadata
     private final ProducerTable producers = new ProducerTable();
     private final DelayedMessages delayedMessages = new DelayedMessages();
     private final RecordView message = new RecordView();
+    private final MessageCursor cursor = new MessageCursor();
     private boolean isInBatch;
     private byte[] members = {};
 
@@ -93,7 +95,7 @@ public final class Metadata
         final int bodyLength = RecordLayout.bodyLength(buffer, offset);
         switch (type)
         {
-            case RecordType.MESSAGE -> applyMessage(buffer, offset, position);
+            case RecordType.MESSAGE, RecordType.BATCH -> applyMessages(buffer, offset, position);
 
             case RecordType.TOPIC -> topics.add(
                 RecordLayout.topicId(buffer, offset),
@@ -138,22 +140,27 @@ public final class Metadata
     }
 
     /**
-     * Take back a message, delayed or not, that is cut off the log. Those after it were taken back, or will be.
+     * Take back the messages, delayed or not, of a record that is cut off the log. Those after it were taken back, or
+     * will be.
      *
-     * @param buffer that holds the message.
-     * @param offset of the message.
+     * @param buffer that holds the record.
+     * @param offset of the record.
      */
-    public void revertMessage(final DirectBuffer buffer, final int offset)
+    public void revertMessages(final DirectBuffer buffer, final int offset)
     {
         if (RecordLayout.isExtended(buffer, offset) &&
             DelayedMessages.PRODUCER_ID == message.wrap(buffer, offset).producerId())
         {
             delayedMessages.putBack(message.producerSequence());
         }
-        final TopicQueue queue = queueOf(buffer, offset);
-        if (null != queue && RecordType.MESSAGE == RecordLayout.type(buffer, offset))
+        cursor.wrap(buffer, offset, 0);
+        while (cursor.next())
         {
-            queue.nextAppendOffset = Math.min(queue.nextAppendOffset, RecordLayout.queueOffset(buffer, offset));
+            final TopicQueue queue = queueAtCursor();
+            if (null != queue)
+            {
+                queue.nextAppendOffset = Math.min(queue.nextAppendOffset, cursor.queueOffset());
+            }
         }
     }
 
@@ -168,26 +175,31 @@ public final class Metadata
         groups.addQueues(topicId, countBefore, topics.byId(topicId).queueCount());
     }
 
-    private void applyMessage(final DirectBuffer buffer, final int offset, final long position)
+    private void applyMessages(final DirectBuffer buffer, final int offset, final long position)
     {
-        final TopicQueue queue = queueOf(buffer, offset);
-        if (null != queue)
+        final long producerId = message.wrap(buffer, offset).producerId();
+        cursor.wrap(buffer, offset, position);
+        while (cursor.next())
         {
-            // The sequencer has appended more since it has delivered a delayed message.
-            queue.nextAppendOffset = Math.max(queue.nextAppendOffset, RecordLayout.queueOffset(buffer, offset) + 1);
-        }
-        if (RecordLayout.isExtended(buffer, offset))
-        {
-            applyProducer(message.wrap(buffer, offset), position);
+            final TopicQueue queue = queueAtCursor();
+            if (null != queue)
+            {
+                // The sequencer has appended more since it has delivered a delayed message.
+                queue.nextAppendOffset = Math.max(queue.nextAppendOffset, cursor.queueOffset() + 1);
+            }
+            if (0 != producerId)
+            {
+                applyProducer(message, position);
+            }
         }
         isInBatch = RecordLayout.isBatchContinued(buffer, offset);
     }
 
     /** Returns null if the topic was deleted: messages that were on their way may follow the deletion in the log. */
-    private TopicQueue queueOf(final DirectBuffer buffer, final int offset)
+    private TopicQueue queueAtCursor()
     {
-        final Topic topic = topics.byId(RecordLayout.topicId(buffer, offset));
-        return null == topic ? null : topic.queue(RecordLayout.queueId(buffer, offset));
+        final Topic topic = topics.byId(cursor.topicId());
+        return null == topic ? null : topic.queue(cursor.queueId());
     }
 
     private void applyProducer(final RecordView record, final long position)
@@ -197,14 +209,14 @@ public final class Metadata
         {
             delayedMessages.remove(record.producerSequence());
         }
-        else if (0 != record.producerId() && isInBatch)
+        else if (isInBatch)
         {
             producers.extendLast(endPosition);
         }
-        else if (0 != record.producerId())
+        else
         {
-            producers.add(record.producerId(), record.producerEpoch(), record.producerSequence(), position,
-                record.queueOffset(), record.length(), endPosition);
+            producers.add(record.producerId(), record.producerEpoch(), record.producerSequence() + cursor.index(),
+                cursor.position(), cursor.queueOffset(), cursor.storedLength(), endPosition);
         }
     }
 

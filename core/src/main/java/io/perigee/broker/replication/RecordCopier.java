@@ -96,7 +96,7 @@ final class RecordCopier
                 lastTerm = RecordLayout.term(buffer, offset);
                 storeTimestampMs = RecordLayout.storeTimestampMs(buffer, offset);
             }
-            if (RecordType.MESSAGE != RecordLayout.type(buffer, offset))
+            if (!RecordType.isOfQueues(RecordLayout.type(buffer, offset)))
             {
                 listener.onRecord(buffer, offset, records.position());
             }

@@ -14,6 +14,7 @@ import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -65,16 +66,17 @@ final class RetryCoordinator
     private final GroupMembers members;
     private final TopicCoordinator topicCoordinator;
     private final DelayedMessageLoader loader;
-    private final LogReader reader;
+    private final MessageReader reader;
     private final Position commit;
     private final SteadyClock steadyClock = new SteadyClock();
-    private final RecordView message = new RecordView();
     private final RetryOrigin origin;
     private final List<Long> delaysNs;
     private final int maxDelayed;
     private final int maxPayloadLength;
     private final int maxRecordPayloadLength;
     private final long segmentLength;
+    /** The message that was read last. */
+    private RecordView message;
     private DelayedMessage next;
     private long nextNs;
     private long steadyMs;
@@ -96,7 +98,7 @@ final class RetryCoordinator
         this.members = members;
         this.topicCoordinator = topicCoordinator;
         this.loader = loader;
-        this.reader = reader;
+        this.reader = new MessageReader(reader);
         this.commit = ctx.positions().commit();
         this.delaysNs = ctx.get(DELAY_LEVELS);
         this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
@@ -149,10 +151,16 @@ final class RetryCoordinator
         final boolean isValid = reader.verifiedAt(position) > 0;
         if (isValid)
         {
-            message.wrap(reader.buffer(), reader.offset());
+            message = reader.message().view();
         }
 
         return isValid;
+    }
+
+    /** Of the message that was read last. */
+    private long position()
+    {
+        return reader.message().position();
     }
 
     private boolean hasCopyOf(final long position, final Group group)
@@ -214,7 +222,7 @@ final class RetryCoordinator
      */
     private int encodeOrigin(final String topic)
     {
-        final int length = origin.encode(message, reader.position(), topic, topic.startsWith(RETRY_TOPIC_PREFIX));
+        final int length = origin.encode(message, position(), topic, topic.startsWith(RETRY_TOPIC_PREFIX));
         final int ownLength = message.propertiesLength() - message.originLength();
         final int payloadLength = message.keysLength() + ownLength + message.bodyLength();
         final int recordRoom = Math.min(RecordLayout.U16_MAX - ownLength, maxRecordPayloadLength - payloadLength);
@@ -363,14 +371,13 @@ final class RetryCoordinator
             .storeTimestampAndQueue(writer.storeTimestampMs(), 0)
             .tagHashAndUserFlag(message.tagHash(), message.userFlag())
             .bornDelayAndLengths(0, message.keysLength(), keptLength + addedLength)
-            .extension(isDelayed ? DelayedMessages.PRODUCER_ID : 0, isDelayed ? delayedPosition : reader.position(),
+            .extension(isDelayed ? DelayedMessages.PRODUCER_ID : 0, isDelayed ? delayedPosition : position(),
                 0 == addedLength ? message.originLength() : addedLength, reconsumeCount, message.bornTimestampMs());
         final int payload = record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
         final UnsafeBuffer target = log.buffer();
         target.putBytes(payload, message.buffer(), message.keysOffset(), attributesLength);
         target.putBytes(payload + attributesLength, origin.buffer(), 0, addedLength);
-        final long bodyPosition = reader.position() + message.bodyOffset() - message.offset();
-        if (bodyLength > 0 && !reader.copy(bodyPosition, bodyLength, target, payload + attributesLength + addedLength))
+        if (bodyLength > 0 && !reader.copyBody(target, payload + attributesLength + addedLength))
         {
             log.abandon();
             return RecordWriter.NOT_READY;

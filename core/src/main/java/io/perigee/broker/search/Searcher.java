@@ -8,16 +8,15 @@ import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
-import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
@@ -44,7 +43,8 @@ public final class Searcher implements Duty
     private final SearchRequestPool requests;
     private final KeyIndex index;
     private final KeyLookup lookup;
-    private final LogReader reader;
+    private final LogReader log;
+    private final MessageReader reader;
     private final TopicTable topics;
     private final long startPosition;
     private final Position dispatch;
@@ -78,7 +78,8 @@ public final class Searcher implements Duty
         this.requests = requests;
         this.index = index;
         this.lookup = index.newLookup();
-        this.reader = reader;
+        this.log = reader;
+        this.reader = new MessageReader(reader);
         this.topics = topics;
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
@@ -243,8 +244,7 @@ public final class Searcher implements Duty
     private boolean isFoundByPosition()
     {
         if (search.position >= targetPosition || reader.verifiedAt(search.position) <= 0 ||
-            RecordType.MESSAGE != RecordLayout.type(reader.buffer(), reader.offset()) ||
-            null == topics.byId(RecordLayout.topicId(reader.buffer(), reader.offset())))
+            !reader.message().isAtMessage() || null == topics.byId(reader.message().topicId()))
         {
             return answer(ErrorCode.MESSAGE_NOT_FOUND);
         }
@@ -270,7 +270,7 @@ public final class Searcher implements Duty
             {
                 return answerUnreadable(queue, byTime.probeOffset(), nowNs);
             }
-            byTime.onProbe(storeTimestampMs());
+            byTime.onProbe(reader.message().storeTimestampMs());
         }
 
         return byTime.isDone() && isFoundAt(queue, byTime.queueOffset(), nowNs);
@@ -325,7 +325,7 @@ public final class Searcher implements Duty
     private boolean read(final ConsumeQueue queue, final long queueOffset)
     {
         readResult = queue.read(queueOffset, entry);
-        return ConsumeQueue.FOUND == readResult && reader.verifiedAt(entry.position()) > 0;
+        return ConsumeQueue.FOUND == readResult && reader.verifiedAt(entry.position(), entry.distance()) > 0;
     }
 
     /** The message was deleted just now, and the search restarts; or it is not readable yet; or it is damaged. */
@@ -336,7 +336,7 @@ public final class Searcher implements Duty
             beginIn(queue, 0);
             return false;
         }
-        if (ConsumeQueue.FOUND == readResult && !entry.isLost() && reader.isRemoved(entry.position()))
+        if (ConsumeQueue.FOUND == readResult && !entry.isLost() && log.isRemoved(entry.position()))
         {
             // The queue is not trimmed yet.
             beginIn(queue, queueOffset + 1);
@@ -364,14 +364,8 @@ public final class Searcher implements Duty
 
     private void addRow()
     {
-        final UnsafeBuffer buffer = reader.buffer();
-        final int offset = reader.offset();
-        search.addRow(reader.position(), RecordLayout.queueOffset(buffer, offset),
-            storeTimestampMs(), RecordLayout.topicId(buffer, offset), RecordLayout.queueId(buffer, offset));
-    }
-
-    private long storeTimestampMs()
-    {
-        return RecordLayout.storeTimestampMs(reader.buffer(), reader.offset());
+        final MessageCursor message = reader.message();
+        search.addRow(message.position(), message.queueOffset(),
+            message.storeTimestampMs(), message.topicId(), message.queueId());
     }
 }

@@ -213,8 +213,8 @@ public class MetadataTest
         message(1, 0, 0);
         message(1, 0, 1);
         message(1, 0, 2);
-        metadata.revertMessage(messageAt(1, 0, 1), 0);
-        metadata.revertMessage(messageAt(1, 0, 2), 0);
+        metadata.revertMessages(messageAt(1, 0, 1), 0);
+        metadata.revertMessages(messageAt(1, 0, 2), 0);
 
         assertEquals(1, metadata.topics().byId(1).queue(0).nextAppendOffset);
     }

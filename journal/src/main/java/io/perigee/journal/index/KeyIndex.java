@@ -4,9 +4,14 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogSegment;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.log.SegmentTable;
+import io.perigee.journal.record.MessageCursor;
+import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordVerifier;
+import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.OpenFiles;
@@ -45,6 +50,8 @@ public final class KeyIndex implements AutoCloseable
     private static final int INITIAL_CAPACITY = 1024;
     /** Each entry needs memory in the run and twice to sort it. */
     private static final int BYTES_PER_ENTRY = 3 * KeyIndexEntry.LENGTH;
+    /** A run is full without room for these. Its last record may be a batch record with more. */
+    private static final int ENTRIES_PER_MESSAGE = MessageKeys.MAX_KEYS + 1;
 
     private final StorageIo storageIo;
     private final OpenFiles files;
@@ -60,14 +67,13 @@ public final class KeyIndex implements AutoCloseable
     private final LogReader reader;
     /** In the order of the log. One at most is in memory. */
     private final ArrayList<KeyIndexRun> runs = new ArrayList<>();
-    private final long[] entries = new long[MessageKeys.MAX_KEYS + 1];
     private final MessageKeys.Visitor visitor = this::onKey;
+    private final MessageCursor message = new MessageCursor();
     private MemoryRun memory;
     /** Memory of the run before, for the next one. */
     private long[] spareEntries = new long[INITIAL_CAPACITY];
     private List<String> names;
     private int nextName;
-    private int entryCount;
     private int topicId;
     private int segmentOffset;
     private long indexedPosition;
@@ -151,7 +157,7 @@ public final class KeyIndex implements AutoCloseable
     /** A lookup for the housekeeping agent, to be used again and again. */
     public KeyLookup newLookup()
     {
-        return new KeyLookup(this, log.newReader());
+        return new KeyLookup(this, new MessageReader(log.newReader()));
     }
 
     /** Close the files. The next start rebuilds the part in memory from the log. */
@@ -331,7 +337,7 @@ public final class KeyIndex implements AutoCloseable
         final long end = index == runs.size() ?
             segment.endPosition() : Math.min(segment.endPosition(), runs.get(index).beginPosition);
         final int workCount = read(segment, Math.min(limitPosition, end), plainPosition);
-        final boolean isFull = memory.endPosition == end || !memory.hasRoom(entries.length);
+        final boolean isFull = memory.endPosition == end || !memory.hasRoom(ENTRIES_PER_MESSAGE);
         if (isFull)
         {
             memory.seal();
@@ -343,7 +349,7 @@ public final class KeyIndex implements AutoCloseable
     {
         final long sliceEnd = Math.min(limit, memory.endPosition + BYTES_PER_CYCLE);
         int records = 0;
-        while (memory.endPosition < sliceEnd && records < RECORDS_PER_CYCLE && memory.hasRoom(entries.length))
+        while (memory.endPosition < sliceEnd && records < RECORDS_PER_CYCLE && memory.hasRoom(ENTRIES_PER_MESSAGE))
         {
             final long position = memory.endPosition;
             final int length = lengthOf(segment, position);
@@ -379,7 +385,9 @@ public final class KeyIndex implements AutoCloseable
             return Math.max(0, reader.verifiedAt(position));
         }
         // This process has appended it.
-        return reader.at(position);
+        final int length = reader.at(position);
+        return length > 0 &&
+            RecordDefect.NONE == RecordVerifier.verifyEntries(reader.buffer(), reader.offset(), length) ? length : 0;
     }
 
     /** Find the next record after damage, in this slice. */
@@ -409,24 +417,26 @@ public final class KeyIndex implements AutoCloseable
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
         if (segment.endPosition() - position < RecordLayout.HEADER_LENGTH ||
-            RecordType.MESSAGE != RecordLayout.type(buffer, offset))
+            !RecordType.isOfQueues(RecordLayout.type(buffer, offset)))
         {
             return;
         }
         memory.addRecord(position, RecordLayout.crc(buffer, offset), RecordLayout.storeTimestampMs(buffer, offset));
-        entryCount = 0;
-        topicId = RecordLayout.topicId(buffer, offset);
-        segmentOffset = (int)(position - segment.startPosition());
-        MessageKeys.visit(buffer, offset, visitor);
-        for (int i = 0; i < entryCount; i++)
+        message.wrap(buffer, offset, position);
+        while (message.next())
         {
-            memory.addEntry(entries[i]);
+            if (message.hasAttributes())
+            {
+                topicId = message.topicId();
+                segmentOffset = (int)(message.position() - segment.startPosition());
+                final RecordView view = message.view();
+                MessageKeys.visit(view.buffer(), view.offset(), visitor);
+            }
         }
     }
 
     private void onKey(final int kind, final DirectBuffer buffer, final int offset, final int length)
     {
-        entries[entryCount] = KeyIndexEntry.of(keyHash.hash(kind, topicId, buffer, offset, length), segmentOffset);
-        entryCount++;
+        memory.addEntry(KeyIndexEntry.of(keyHash.hash(kind, topicId, buffer, offset, length), segmentOffset));
     }
 }

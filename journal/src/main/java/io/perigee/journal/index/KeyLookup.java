@@ -1,8 +1,8 @@
 package io.perigee.journal.index;
 
-import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -22,7 +22,7 @@ public final class KeyLookup
     static final int CANDIDATES_PER_RUN = 8;
 
     private final KeyIndex index;
-    private final LogReader reader;
+    private final MessageReader reader;
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[MessageKeys.MAX_KEY_LENGTH]);
     private final long[] positions = new long[MAX_COUNT];
     private int keyLength;
@@ -38,7 +38,7 @@ public final class KeyLookup
     private boolean isCut;
     private boolean isDamaged;
 
-    KeyLookup(final KeyIndex index, final LogReader reader)
+    KeyLookup(final KeyIndex index, final MessageReader reader)
     {
         this.index = index;
         this.reader = reader;
@@ -153,7 +153,7 @@ public final class KeyLookup
      * Where a message is.
      *
      * @param i 0 for the newest, up to {@link #count()} less one.
-     * @return absolute log position of its record.
+     * @return its position in the log.
      */
     public long position(final int i)
     {
@@ -184,16 +184,13 @@ public final class KeyLookup
 
     private boolean isWanted()
     {
-        if (reader.verifiedAt(before) <= 0)
+        if (reader.verifiedAt(before) <= 0 || !reader.message().isAtMessage())
         {
             return false;
         }
-        final UnsafeBuffer buffer = reader.buffer();
-        final int offset = reader.offset();
-        final long storeTimestampMs = RecordLayout.storeTimestampMs(buffer, offset);
-        return RecordType.MESSAGE == RecordLayout.type(buffer, offset) &&
-            topicId == RecordLayout.topicId(buffer, offset) &&
-            storeTimestampMs >= fromMs && storeTimestampMs <= toMs &&
-            MessageKeys.matches(buffer, offset, kind, key, 0, keyLength);
+        final RecordView message = reader.message().view();
+        return topicId == message.topicId() &&
+            message.storeTimestampMs() >= fromMs && message.storeTimestampMs() <= toMs &&
+            MessageKeys.matches(message.buffer(), message.offset(), kind, key, 0, keyLength);
     }
 }

@@ -8,6 +8,8 @@ import io.perigee.journal.log.LogScanner;
 import io.perigee.journal.queue.ConsumeQueueBlockReader;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.queue.ConsumeQueueFile;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -15,7 +17,6 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
@@ -44,8 +45,9 @@ final class ConsumeQueueInspection
     private final Map<String, Queue> queues;
     private final ConsumeQueueBlockReader blocks = new ConsumeQueueBlockReader();
     /** Headers are read from here, since the scanner would read far more for each entry. */
-    private final ByteBuffer page = ByteBuffer.allocateDirect(StoragePages.PAGE_LENGTH);
+    private final ByteBuffer page = ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH + StoragePages.PAGE_LENGTH);
     private final UnsafeBuffer pageBuffer = new UnsafeBuffer(page);
+    private final MessageCursor message = new MessageCursor();
     private long pagePosition;
 
     /**
@@ -142,18 +144,18 @@ final class ConsumeQueueInspection
 
     private boolean isWrong(final ConsumeQueueEntry entry, final Queue queue, final long queueOffset)
     {
-        final long position = entry.position();
+        final long position = entry.recordPosition();
         final long segment = logFiles.segmentOf(position);
         try
         {
-            if (segment < 0 || load(segment, position) &&
-                matches(pageBuffer, (int)(position - pagePosition), entry, queue, queueOffset))
+            if (segment < 0 || load(segment, position, entry.distance()) &&
+                matches(message.wrap(pageBuffer, (int)(position - pagePosition), position), entry, queue, queueOffset))
             {
                 return false;
             }
             // The record may be in the tail window only.
             return RecordDefect.NONE == scanner.verify(position) ?
-                !matches(scanner.header(), 0, entry, queue, queueOffset) : isLogWhole;
+                !matches(scanner.messages(), entry, queue, queueOffset) : isLogWhole;
         }
         catch (final JournalException ignore)
         {
@@ -162,29 +164,27 @@ final class ConsumeQueueInspection
         }
     }
 
-    /** Bring the header of a record into the page; false if the segment ends before. */
-    private boolean load(final long segment, final long position)
+    /** Bring a record up to the header of a message into the page; false if the segment ends before. */
+    private boolean load(final long segment, final long position, final int distance)
     {
-        if (position < pagePosition || position + RecordLayout.HEADER_LENGTH > pagePosition + page.position())
+        final long end = position + distance + RecordLayout.HEADER_LENGTH;
+        if (position < pagePosition || end > pagePosition + page.position())
         {
             pagePosition = position;
-            page.clear();
+            page.clear().limit(Math.min(distance, BatchLayout.MAX_LENGTH) + StoragePages.PAGE_LENGTH);
             logFiles.file(segment).read(position - segment, page);
         }
-        return position + RecordLayout.HEADER_LENGTH <= pagePosition + page.position();
+        return end <= pagePosition + page.position();
     }
 
     private static boolean matches(
-        final DirectBuffer header,
-        final int offset,
-        final ConsumeQueueEntry entry,
-        final Queue queue,
-        final long queueOffset)
+        final MessageCursor message, final ConsumeQueueEntry entry, final Queue queue, final long queueOffset)
     {
-        return entry.length() == RecordLayout.length(header, offset) &&
-            entry.tagHash() == RecordLayout.tagHash(header, offset) &&
-            queue.topicId() == RecordLayout.topicId(header, offset) &&
-            queue.queueId() == RecordLayout.queueId(header, offset) &&
-            queueOffset == RecordLayout.queueOffset(header, offset);
+        return message.seek(entry.position()) &&
+            entry.length() == message.length() &&
+            entry.tagHash() == message.tagHash() &&
+            queue.topicId() == message.topicId() &&
+            queue.queueId() == message.queueId() &&
+            queueOffset == message.queueOffset();
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -18,8 +19,8 @@ import java.nio.ByteBuffer;
 /**
  * A cursor over the records of the log, owned by one agent; the caller limits what is visible. The newest records are
  * read from the {@link TailWindow}, where the appender may overwrite them at any time. So they are copied first,
- * without the bodies of messages, which {@link #copy(long, int, MutableDirectBuffer, int)} returns. Once the copy
- * buffer is long enough, nothing here allocates.
+ * without the bodies of messages, which {@link #copy(long, int, MutableDirectBuffer, int)} returns; a batch record is
+ * copied whole. Once the copy buffer is long enough, nothing here allocates.
  * <pre>
  *     while (reader.next(commitPosition) &gt; 0)
  *     {
@@ -55,8 +56,6 @@ public final class LogReader implements AutoCloseable
         }
     }
 
-    private static final int COPY_LENGTH = 4096;
-
     private final SegmentTable segments;
     private final SegmentMappings mappings;
     private final TailWindow window;
@@ -69,7 +68,7 @@ public final class LogReader implements AutoCloseable
     private long cursor;
 
     private final ByteBuffer windowView;
-    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(COPY_LENGTH));
+    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
     private SegmentMapping mapping;
     private UnsafeBuffer buffer;
     private long segmentStart;
@@ -223,6 +222,35 @@ public final class LogReader implements AutoCloseable
         }
         target.putBytes(targetOffset, buffer, offset, lengthBytes);
         return true;
+    }
+
+    /**
+     * {@link #copy} a whole message. That of an entry of a batch record is {@linkplain BatchLayout#expand expanded}.
+     *
+     * @param distance    from the start of the record, 0 if that is the message.
+     * @param lengthBytes of the message as it is delivered.
+     * @return false as of {@link #copy}, or if the entry has another length.
+     */
+    public boolean copyMessage(
+        final long position, final int distance, final int lengthBytes, final MutableDirectBuffer target, final int at)
+    {
+        if (0 == distance)
+        {
+            return copy(position, lengthBytes, target, at);
+        }
+        final long start = position - distance;
+        if (window.holds(start))
+        {
+            final int record = window.offset(start);
+            final boolean isExpanded =
+                BatchLayout.expand(window.buffer(), record, record + distance, position, target, at, lengthBytes);
+            if (window.holds(start))
+            {
+                return isExpanded;
+            }
+        }
+        return position < window.writtenPosition() && !isGone(start) && wrap(start) &&
+            BatchLayout.expand(buffer, offset, offset + distance, position, target, at, lengthBytes);
     }
 
     /** Whether a position lies before the first segment. Reads nothing. */

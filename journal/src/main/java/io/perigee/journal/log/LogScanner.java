@@ -1,8 +1,10 @@
 package io.perigee.journal.log;
 
 import io.perigee.journal.record.DurableMark;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordVerifier;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageErrors;
@@ -37,7 +39,10 @@ public final class LogScanner
     private final CRC32C crc32c = new CRC32C();
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(READ_LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+    private final MessageCursor messages = new MessageCursor();
     private StorageFile openFile;
+    /** Where the last batch record starts in the buffer. */
+    private int batchIndex;
     private int loadedOffset;
     private int loadedLength;
     private long cursor;
@@ -184,6 +189,13 @@ public final class LogScanner
         return header;
     }
 
+    /** The messages of that record, until the next one is read. Only a batch record has more than its header. */
+    public MessageCursor messages()
+    {
+        return RecordType.BATCH == RecordLayout.type(header, 0) ?
+            messages.wrap(buffer, batchIndex, headerPosition) : messages.wrap(header, 0, headerPosition);
+    }
+
     public int length()
     {
         return RecordLayout.length(header, 0);
@@ -228,7 +240,22 @@ public final class LogScanner
         header.putBytes(0, buffer, index, RecordLayout.HEADER_LENGTH);
         headerPosition = candidate;
         final RecordDefect defect = RecordVerifier.verifyHeader(header, 0, segments.segmentLength() - offset);
-        return RecordDefect.NONE == defect ? verifyContent(offset) : defect;
+        if (RecordDefect.NONE != defect)
+        {
+            return defect;
+        }
+        return RecordType.BATCH == RecordLayout.type(header, 0) ? verifyBatch(offset) : verifyContent(offset);
+    }
+
+    private RecordDefect verifyBatch(final int offset)
+    {
+        batchIndex = load(offset, length());
+        if (batchIndex < 0)
+        {
+            return UNREADABLE == batchIndex ? RecordDefect.UNREADABLE : RecordDefect.SHORT;
+        }
+        final RecordDefect defect = verifyContent(offset);
+        return RecordDefect.NONE == defect ? RecordVerifier.verifyEntries(buffer, batchIndex, length()) : defect;
     }
 
     private RecordDefect verifyContent(final int offset)

@@ -2,9 +2,9 @@ package io.perigee.journal.queue;
 
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogScanner;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.JournalException;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -134,14 +134,7 @@ final class ConsumeQueueRebuild
         final RecordDefect defect = scanner.next();
         if (RecordDefect.NONE == defect)
         {
-            final UnsafeBuffer header = scanner.header();
-            final long key = keyOf(RecordLayout.topicId(header, 0), RecordLayout.queueId(header, 0));
-            final Run run = RecordType.MESSAGE == RecordLayout.type(header, 0) ? walking.get(key) : null;
-            if (null != run && run.add(header))
-            {
-                walking.remove(key);
-                completedRuns++;
-            }
+            addMessages(scanner.messages());
         }
         else if (RecordDefect.CHAIN == defect)
         {
@@ -166,6 +159,20 @@ final class ConsumeQueueRebuild
         }
     }
 
+    private void addMessages(final MessageCursor message)
+    {
+        while (message.next())
+        {
+            final long key = keyOf(message.topicId(), message.queueId());
+            final Run run = walking.get(key);
+            if (null != run && run.add(message))
+            {
+                walking.remove(key);
+                completedRuns++;
+            }
+        }
+    }
+
     private static long keyOf(final int topicId, final int queueId)
     {
         return (long)topicId << Integer.SIZE | queueId;
@@ -177,7 +184,7 @@ final class ConsumeQueueRebuild
         private final ConsumeQueue queue;
         private final ByteBuffer view = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
         private final UnsafeBuffer block = new UnsafeBuffer(view);
-        /** End of the record before the next entry. */
+        /** End of the record before the next entry, or start of a batch record that may hold that entry, too. */
         private long position;
         private long nextOffset;
 
@@ -191,20 +198,21 @@ final class ConsumeQueueRebuild
                 first = queue.files().startOfMissing(first - 1);
             }
             nextOffset = Math.max(first, minOffset);
-            position = first > minOffset ? entry.position() + Math.max(0, entry.length()) : 0;
+            position = first <= minOffset ? 0 :
+                entry.recordPosition() + (entry.distance() > 0 ? 0 : Math.max(0, entry.length()));
         }
 
         /** Add a message; true if the next block is good, or there is none. */
-        boolean add(final UnsafeBuffer header)
+        boolean add(final MessageCursor message)
         {
-            final long queueOffset = RecordLayout.queueOffset(header, 0);
+            final long queueOffset = message.queueOffset();
             if (queueOffset < nextOffset)
             {
                 return false;
             }
             final boolean isDone = skipTo(queueOffset);
             position = scanner.cursor();
-            return isDone || add(scanner.position(), scanner.length(), RecordLayout.tagHash(header, 0));
+            return isDone || add(message.position(), message.length(), message.tagHash(), message.distance());
         }
 
         /** The log has no record for entries before an offset: they have left it, or are lost in damage. */
@@ -219,14 +227,15 @@ final class ConsumeQueueRebuild
             }
             while (nextOffset < queueOffset && !isDone)
             {
-                isDone = add(Math.max(damagePosition, position), ConsumeQueueEntry.LOST, 0);
+                isDone = add(Math.max(damagePosition, position), ConsumeQueueEntry.LOST, 0, 0);
             }
             return isDone;
         }
 
-        private boolean add(final long recordPosition, final int length, final long tagHash)
+        private boolean add(final long messagePosition, final int length, final int tagHash, final int distance)
         {
-            ConsumeQueueEntry.write(block, ConsumeQueuePage.offsetOf(nextOffset), recordPosition, length, tagHash);
+            ConsumeQueueEntry.write(
+                block, ConsumeQueuePage.offsetOf(nextOffset), messagePosition, length, tagHash, distance);
             nextOffset++;
             final long endOffset = queue.files().endOffset();
             final boolean isWhole = 0 == nextOffset % ConsumeQueuePage.ENTRIES;

@@ -252,6 +252,14 @@ public final class BatchLayout
         return true;
     }
 
+    /** Whether the length, flags and lengths of attributes in a header are those of a batch record. */
+    static boolean hasValidHeader(final DirectBuffer buffer, final int record)
+    {
+        return RecordLayout.length(buffer, record) <= MAX_LENGTH &&
+            RecordLayout.EXTENSION_FLAG == RecordLayout.flags(buffer, record) &&
+            0 == RecordLayout.keysLength(buffer, record) + RecordLayout.propertiesLength(buffer, record);
+    }
+
     /**
      * Whether the entries of a record fill it exactly, and each has its own distance and index. Safe for arbitrary
      * bytes.

@@ -17,6 +17,8 @@ public enum RecordDefect
     HEADER("has an impossible header"),
     /** The parts are longer than the record, or padding does not reach the end of the segment. */
     PARTS("has inconsistent lengths"),
+    /** The entries of a batch record do not fill it, or one has a wrong distance or index. */
+    ENTRIES("has inconsistent entries"),
     /** It does not follow the record before it. */
     CHAIN("does not follow the record before it"),
     /** It is not the record that the checkpoint names. */

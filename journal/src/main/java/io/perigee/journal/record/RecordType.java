@@ -48,6 +48,12 @@ public final class RecordType
         return RecordFormat.CURRENT.versionOf(type) <= RecordFormat.CURRENT.version();
     }
 
+    /** Whether a record holds messages of queues: {@link MessageCursor} walks through them. */
+    public static boolean isOfQueues(final int type)
+    {
+        return MESSAGE == type || BATCH == type;
+    }
+
     /** Whether a record has keys, properties and a body, as a message has. */
     public static boolean hasMessage(final int type)
     {

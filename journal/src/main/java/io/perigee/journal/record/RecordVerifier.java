@@ -39,7 +39,18 @@ public final class RecordVerifier
         view.limit(end).position(offset + RecordLayout.CRC_BEGIN_OFFSET);
         crc32c.update(view);
         return RecordLayout.crcAt(crc32c.getValue(), position) == RecordLayout.crc(buffer, offset) ?
-            RecordDefect.NONE : RecordDefect.CRC;
+            verifyEntries(buffer, offset, end - offset) : RecordDefect.CRC;
+    }
+
+    /**
+     * Verify the entries, if it is a batch record.
+     *
+     * @param length of the record, which lies within the buffer.
+     */
+    public static RecordDefect verifyEntries(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return RecordType.BATCH != RecordLayout.type(buffer, offset) ||
+            BatchLayout.hasValidEntries(buffer, offset, length) ? RecordDefect.NONE : RecordDefect.ENTRIES;
     }
 
     /**
@@ -65,7 +76,8 @@ public final class RecordVerifier
             return RecordDefect.MAGIC;
         }
         if (0 == RecordLayout.type(buffer, offset) ||
-            0 != (RecordLayout.flags(buffer, offset) & ~RecordLayout.KNOWN_FLAGS))
+            0 != (RecordLayout.flags(buffer, offset) & ~RecordLayout.KNOWN_FLAGS) ||
+            RecordType.BATCH == RecordLayout.type(buffer, offset) && !BatchLayout.hasValidHeader(buffer, offset))
         {
             return RecordDefect.HEADER;
         }

@@ -1,0 +1,162 @@
+package io.perigee.journal.record;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Walks through the messages of a record: one of a record of type {@link RecordType#MESSAGE}, those of the entries of a
+ * batch record, and none of another type. Before the first message, the accessors describe the record itself. The
+ * record must be valid. One owner.
+ */
+public final class MessageCursor
+{
+    private final RecordView view = new RecordView();
+    /** Created for the first entry that is expanded. */
+    private UnsafeBuffer expanded;
+    private DirectBuffer buffer;
+    private int record;
+    private int type;
+    private long recordPosition;
+    private int distance;
+    private boolean isAtMessage;
+
+    /** Go before the first message of the record at a position of the log. */
+    public MessageCursor wrap(final DirectBuffer recordBuffer, final int offset, final long position)
+    {
+        buffer = recordBuffer;
+        record = offset;
+        type = RecordLayout.type(recordBuffer, offset);
+        recordPosition = position;
+        distance = 0;
+        isAtMessage = false;
+
+        return this;
+    }
+
+    /** Go to the next message; false if there is none. */
+    public boolean next()
+    {
+        final int next = isAtMessage ? distance + storedLength() :
+            RecordType.BATCH == type ? BatchLayout.FIRST_ENTRY_OFFSET : 0;
+        if (!RecordType.isOfQueues(type) || next >= RecordLayout.length(buffer, record))
+        {
+            return false;
+        }
+        distance = next;
+        isAtMessage = true;
+
+        return true;
+    }
+
+    /** Go to the message at a position of the log; false if none starts there. A body can imitate an entry. */
+    public boolean seek(final long position)
+    {
+        if (position < position())
+        {
+            wrap(buffer, record, recordPosition);
+        }
+        boolean hasMessage = isAtMessage || next();
+        while (hasMessage && position() < position)
+        {
+            hasMessage = next();
+        }
+
+        return hasMessage && position() == position;
+    }
+
+    /** Whether the cursor is at a message. */
+    public boolean isAtMessage()
+    {
+        return isAtMessage;
+    }
+
+    /** Position of the message in the log. */
+    public long position()
+    {
+        return recordPosition + distance;
+    }
+
+    /** Bytes from the start of the record to the entry of the message; 0 if the record is the message. */
+    public int distance()
+    {
+        return distance;
+    }
+
+    /** Length of the message as it is delivered. */
+    public int length()
+    {
+        return 0 == distance ?
+            RecordLayout.length(buffer, record) : BatchLayout.expandedLength(buffer, record, record + distance);
+    }
+
+    /** Length of the message in the log. */
+    public int storedLength()
+    {
+        return 0 == distance ? RecordLayout.length(buffer, record) : BatchLayout.entryLength(buffer, record + distance);
+    }
+
+    /** Number of the message in its record, from 0. */
+    public int index()
+    {
+        return 0 == distance ? 0 : BatchLayout.index(buffer, record + distance);
+    }
+
+    public int topicId()
+    {
+        return 0 == distance ?
+            RecordLayout.topicId(buffer, record) : BatchLayout.topicId(buffer, record, record + distance);
+    }
+
+    public int queueId()
+    {
+        return 0 == distance ?
+            RecordLayout.queueId(buffer, record) : BatchLayout.queueId(buffer, record, record + distance);
+    }
+
+    public long queueOffset()
+    {
+        return 0 == distance ?
+            RecordLayout.queueOffset(buffer, record) : BatchLayout.queueOffset(buffer, record, record + distance);
+    }
+
+    public int tagHash()
+    {
+        return 0 == distance ?
+            (int)RecordLayout.tagHash(buffer, record) : BatchLayout.tagHash(buffer, record, record + distance);
+    }
+
+    public long term()
+    {
+        return RecordLayout.term(buffer, record);
+    }
+
+    public long storeTimestampMs()
+    {
+        return RecordLayout.storeTimestampMs(buffer, record);
+    }
+
+    /** Whether the message has keys or properties. */
+    public boolean hasAttributes()
+    {
+        final int entry = record + distance;
+
+        return 0 == distance ? RecordLayout.keysLength(buffer, entry) + RecordLayout.propertiesLength(buffer, entry) > 0 :
+            BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry) > 0;
+    }
+
+    /** The message as a record of its own, until the next call. Copies the message of an entry. */
+    public RecordView view()
+    {
+        if (0 == distance)
+        {
+            return view.wrap(buffer, record);
+        }
+        if (null == expanded)
+        {
+            expanded = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
+        }
+        BatchLayout.expand(buffer, record, record + distance, position(), expanded, 0, length());
+
+        return view.wrap(expanded, 0);
+    }
+}
