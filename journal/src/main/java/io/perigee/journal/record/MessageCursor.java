@@ -140,7 +140,8 @@ public final class MessageCursor
     {
         final int entry = record + distance;
 
-        return 0 == distance ? RecordLayout.keysLength(buffer, entry) + RecordLayout.propertiesLength(buffer, entry) > 0 :
+        return 0 == distance ?
+            RecordLayout.keysLength(buffer, entry) + RecordLayout.propertiesLength(buffer, entry) > 0 :
             BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry) > 0;
     }
 
