@@ -8,6 +8,8 @@ import io.perigee.broker.metadata.Topic;
 import io.perigee.broker.metadata.TopicQueue;
 import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.Duty;
@@ -33,7 +35,7 @@ public final class Dispatcher implements Duty
     private final PlainMessages plainMessages;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
-    private long batch;
+    private long batch = 1;
     private boolean isRecordPending;
     private long plainPosition;
     private long lastPosition;
@@ -68,17 +70,17 @@ public final class Dispatcher implements Duty
             return 0;
         }
 
-        batch++;
         int workCount = 0;
         while (workCount < RECORDS_PER_CYCLE && (isRecordPending || reader.next(limit) > 0))
         {
-            isRecordPending = !enter();
+            final int count = enter();
+            isRecordPending = 0 == count;
             if (isRecordPending)
             {
                 break;
             }
             lastPosition = reader.position();
-            workCount++;
+            workCount += count;
         }
         plainMessages.set(plainPosition, lastPosition);
         // Past padding, even if no record follows it yet.
@@ -98,45 +100,86 @@ public final class Dispatcher implements Duty
         return "dispatcher";
     }
 
-    private boolean enter()
+    /** Returns the number of messages, 1 for any other record, or 0 if a queue has no room now. */
+    private int enter()
     {
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
+        final int type = RecordLayout.type(buffer, offset);
+        if (RecordType.BATCH == type)
+        {
+            return enterBatch(buffer, offset);
+        }
         if (!RecordLayout.isPlainMessage(buffer, offset))
         {
             plainPosition = reader.cursor();
         }
-        if (RecordType.MESSAGE != RecordLayout.type(buffer, offset))
-        {
-            return true;
-        }
 
-        final Topic topic = topics.byId(RecordLayout.topicId(buffer, offset));
+        final ConsumeQueue queue = RecordType.MESSAGE != type ? null :
+            pass(RecordLayout.topicId(buffer, offset), RecordLayout.queueId(buffer, offset));
+        return null == queue || queue.append(
+            RecordLayout.queueOffset(buffer, offset),
+            reader.position(),
+            RecordLayout.length(buffer, offset),
+            RecordLayout.tagHash(buffer, offset)) ? 1 : 0;
+    }
+
+    /** After a queue had no room, all entries are entered again, which changes nothing for the first ones. */
+    private int enterBatch(final UnsafeBuffer buffer, final int record)
+    {
+        final ConsumeQueue first = pass(RecordLayout.topicId(buffer, record), RecordLayout.queueId(buffer, record));
+        final long position = reader.position();
+        boolean isPlain = 0 == buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
+        int count = 0;
+        for (int distance = BatchLayout.FIRST_ENTRY_OFFSET; distance < reader.length(); count++)
+        {
+            final int entry = record + distance;
+            ConsumeQueue queue = first;
+            if (BatchLayout.isFull(buffer, entry))
+            {
+                queue = pass(BatchLayout.topicId(buffer, record, entry), BatchLayout.queueId(buffer, record, entry));
+                isPlain &= 0 == BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry);
+            }
+            if (null != queue && !queue.append(
+                BatchLayout.queueOffset(buffer, record, entry),
+                position + distance,
+                BatchLayout.expandedLength(buffer, record, entry),
+                BatchLayout.tagHash(buffer, record, entry),
+                distance))
+            {
+                return 0;
+            }
+            distance += BatchLayout.entryLength(buffer, entry);
+        }
+        plainPosition = isPlain ? plainPosition : reader.cursor();
+
+        return count;
+    }
+
+    /** A queue that gets a message, and whose pulls are woken for it. Null if its topic was deleted. */
+    private ConsumeQueue pass(final int topicId, final int queueId)
+    {
+        final Topic topic = topics.byId(topicId);
         if (null == topic)
         {
             // It was deleted, perhaps by a record that follows. The queue does not have the offset, so the next
             // snapshot needs the record itself.
             plainPosition = reader.cursor();
-            return true;
+            return null;
         }
 
-        final TopicQueue queue = topic.queue(RecordLayout.queueId(buffer, offset));
-        final boolean isEntered = queue.consumeQueue().append(
-            RecordLayout.queueOffset(buffer, offset),
-            reader.position(),
-            RecordLayout.length(buffer, offset),
-            RecordLayout.tagHash(buffer, offset));
-        if (isEntered && batch != queue.dispatchBatch)
+        final TopicQueue queue = topic.queue(queueId);
+        if (batch != queue.dispatchBatch)
         {
             queue.dispatchBatch = batch;
             passedQueues.add(queue);
         }
-
-        return isEntered;
+        return queue.consumeQueue();
     }
 
     private void wakePassedQueues()
     {
+        batch++;
         wakeQueue.beforeWake();
         for (int i = passedQueues.size() - 1; i >= 0; i--)
         {

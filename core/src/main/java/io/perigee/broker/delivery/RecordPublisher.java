@@ -9,6 +9,7 @@ import io.perigee.broker.replication.LogShipper;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -18,6 +19,7 @@ import io.perigee.protocol.RecordsEncoder;
 import io.perigee.protocol.TraceEncoder;
 import io.perigee.transport.Link;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.concurrent.TimeUnit;
 
@@ -25,7 +27,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Encodes the frames of a pull: whole records, copied from the log into the transport's buffer, neighbours in one
- * piece; a part of a record that is longer than a frame; and the end of the pull. Part of delivery.
+ * piece; a part of a record that is longer than a frame; and the end of the pull. An entry of a batch record is sent as
+ * a record of its own. Part of delivery.
  */
 final class RecordPublisher
 {
@@ -52,6 +55,9 @@ final class RecordPublisher
     private final TraceEncoder traceEncoder = new TraceEncoder();
     private final long[] slicePositions = new long[MAX_SLICES];
     private final int[] sliceLengths = new int[MAX_SLICES];
+    private final int[] sliceDistances = new int[MAX_SLICES];
+    /** Holds an entry of a batch record that is sent in parts. */
+    private final UnsafeBuffer expanded = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
     private int sliceCount;
     private int recordCount;
     private int totalLength;
@@ -120,7 +126,8 @@ final class RecordPublisher
             return false;
         }
         final int last = sliceCount - 1;
-        if (last >= 0 && position == slicePositions[last] + sliceLengths[last] && 0 != (position & segmentMask))
+        if (last >= 0 && 0 == (entry.distance() | sliceDistances[last]) &&
+            position == slicePositions[last] + sliceLengths[last] && 0 != (position & segmentMask))
         {
             sliceLengths[last] += length;
         }
@@ -131,6 +138,7 @@ final class RecordPublisher
         else
         {
             slicePositions[sliceCount] = position;
+            sliceDistances[sliceCount] = entry.distance();
             sliceLengths[sliceCount++] = length;
         }
         totalLength += length;
@@ -193,11 +201,7 @@ final class RecordPublisher
         target += RecordsEncoder.recordsHeaderLength();
         for (int i = 0; i < sliceCount; i++)
         {
-            if (!reader.copy(slicePositions[i], sliceLengths[i], buffer, target))
-            {
-                return abort(link);
-            }
-            if (!putPositions(buffer, target, sliceLengths[i], slicePositions[i]))
+            if (!copySlice(i, buffer, target))
             {
                 return abort(link);
             }
@@ -258,8 +262,9 @@ final class RecordPublisher
     /** Measure the first sample in the frame. The consumer gets its position first, and returns its own times. */
     private void trace()
     {
+        final int last = sliceCount - 1;
         final long sample = tracer.find(pull.nextSample, pull.queue().topicId(), pull.queue().queueId(),
-            slicePositions[0], slicePositions[sliceCount - 1] + sliceLengths[sliceCount - 1]);
+            slicePositions[0], slicePositions[last] + (sliceDistances[last] > 0 ? 1 : sliceLengths[last]));
         final DeliverySession session = pull.session();
         if (LatencyTracer.NONE == sample ||
             session.isTraced && !claim(session, MessageHeaderEncoder.ENCODED_LENGTH + TraceEncoder.BLOCK_LENGTH))
@@ -327,7 +332,7 @@ final class RecordPublisher
         final int target = partEncoder.limit();
         buffer.putInt(target, length, LITTLE_ENDIAN);
         final int slice = target + RecordPartEncoder.sliceHeaderLength();
-        if (!reader.copy(slicePositions[0] + partOffset, length, buffer, slice))
+        if (!copyPart(partOffset, length, buffer, slice))
         {
             return abort(link);
         }
@@ -348,6 +353,27 @@ final class RecordPublisher
             pull.queue().sentMessages++;
         }
         return true;
+    }
+
+    private boolean copySlice(final int index, final MutableDirectBuffer buffer, final int target)
+    {
+        final long position = slicePositions[index];
+        final int length = sliceLengths[index];
+
+        return sliceDistances[index] > 0 ? reader.copyMessage(position, sliceDistances[index], length, buffer, target) :
+            reader.copy(position, length, buffer, target) && putPositions(buffer, target, length, position);
+    }
+
+    private boolean copyPart(final int partOffset, final int length, final MutableDirectBuffer buffer, final int target)
+    {
+        if (0 == sliceDistances[0])
+        {
+            return reader.copy(slicePositions[0] + partOffset, length, buffer, target);
+        }
+
+        final boolean isCopied = copySlice(0, expanded, 0);
+        buffer.putBytes(target, expanded, partOffset, length);
+        return isCopied;
     }
 
     /** Write the position of each record over its durable mark. False if the copy is not one record after the other. */
