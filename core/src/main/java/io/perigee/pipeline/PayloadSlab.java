@@ -68,6 +68,17 @@ public final class PayloadSlab
     }
 
     /**
+     * Make the last claim longer, before an event refers to it. Called by the producer only.
+     *
+     * @param lengthBytes to add, a multiple of 8.
+     * @return false if there is no contiguous room.
+     */
+    public boolean extend(final int lengthBytes)
+    {
+        return lengthBytes <= (-(int)head & capacity - 1) && NO_ROOM != claim(lengthBytes);
+    }
+
+    /**
      * Undo the last claim, before an event refers to it. Called by the producer only.
      *
      * @param position that {@link #claim(int)} returned.

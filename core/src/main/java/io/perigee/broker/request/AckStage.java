@@ -239,6 +239,10 @@ public final class AckStage implements Duty
             session.replies.add(event);
             markDirty(session);
         }
+        if (EventKind.SEND_RUN == event.kind)
+        {
+            RunResults.release(event);
+        }
         if (null != event.resetMembers)
         {
             for (final GroupMembers.Member member : event.resetMembers)

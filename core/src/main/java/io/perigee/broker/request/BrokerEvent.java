@@ -39,6 +39,14 @@ public final class BrokerEvent
     long slabPosition;
     /** The payload if it came in parts, else null. */
     LargePayload largePayload;
+    /** Of a run, whose payload is the entries of a batch record: their length if all are short and equal, else 0. */
+    int stride;
+    /** Of a run that is appended message by message: how many are done, and the length of their entries. */
+    int doneCount;
+    int doneLength;
+    /** Of a run: where the outcomes of its messages are, and in how many rows. */
+    RunResults results;
+    int resultCount;
 
     /** Of a group's request: generation of the membership or of a lease. */
     long generation;
@@ -166,7 +174,7 @@ public final class BrokerEvent
 
     boolean isSend()
     {
-        return EventKind.SEND == kind || EventKind.SEND_BATCH == kind;
+        return EventKind.SEND == kind || EventKind.SEND_RUN == kind || EventKind.SEND_BATCH == kind;
     }
 
     /** Copy the fields that the first frame of a message or batch has. */

@@ -11,6 +11,8 @@ enum EventKind
     CLOSE,
     /** Store one message. */
     SEND,
+    /** Store consecutive messages of a session, each with an outcome of its own. */
+    SEND_RUN,
     /** Store several messages of one queue. */
     SEND_BATCH,
     /** Create a topic. */

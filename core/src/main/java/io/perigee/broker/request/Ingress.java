@@ -24,7 +24,8 @@ import static io.perigee.broker.config.BrokerContext.MAX_IN_FLIGHT;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /**
- * Receives the request lane, and fills a ring event for each request. The only producer of the ring.
+ * Receives the request lane, and fills a ring event for each request, or for each run of sends. A run ends with the
+ * duty cycle, so no message waits for another. The only producer of the ring.
  */
 public final class Ingress extends SessionReceiver<ClientSession> implements Duty
 {
@@ -34,6 +35,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
 
     private final EventRing<BrokerEvent> ring;
     private final SendAdapter sendAdapter;
+    private final RunAdapter runs;
     private final RequestAdapter requestAdapter;
     private final AtomicCounter ringFull;
     private final AtomicCounter sessionCount;
@@ -48,6 +50,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     /** Time without the pauses of this process, which are no fault of the senders of large messages. */
     private long servedNs;
     private long nextTickNs;
+    /** Whether the next message is a latency sample. Only the first one of a run can be. */
+    private boolean isSampleDue;
 
     public Ingress(
         final BrokerContext ctx,
@@ -59,6 +63,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         super(ctx, acceptor, Lane.REQUEST);
         this.ring = ring;
         this.sendAdapter = sendAdapter;
+        this.runs = sendAdapter.runs();
         this.requestAdapter = requestAdapter;
         this.ringFull = ctx.counters().ringFull();
         this.sessionCount = ctx.counters().sessions();
@@ -89,7 +94,14 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             ring.publish();
             workCount++;
         }
-        workCount += poll(nowNs);
+        try
+        {
+            workCount += poll(nowNs);
+        }
+        finally
+        {
+            endRun();
+        }
         sessionCount.setRelease(sessions().size());
         if (nowNs - nextTickNs >= 0)
         {
@@ -115,6 +127,23 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public ClientSession newSession(final Link link)
     {
         return new ClientSession(link);
+    }
+
+    @Override
+    public FrameAction onFrame(final Link link, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final ClientSession session = runs.session();
+        if (null != session && link == session.link() && !isSampleDue && session.inFlight() < session.maxInFlight &&
+            runs.join(buffer, offset, length))
+        {
+            session.nextReceiveSequence++;
+            session.claimed++;
+            isSampleDue = sampler.isSampled(traceInterval, nowNs());
+            return FrameAction.CONTINUE;
+        }
+
+        endRun();
+        return super.onFrame(link, buffer, offset, length);
     }
 
     @Override
@@ -172,10 +201,17 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
         else if (null != event.kind)
         {
-            event.isSampled = event.isSend() && !event.isRepeated && sampler.isSampled(traceInterval, nowNs());
-            event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
+            if (event.isSend() && !event.isRepeated)
+            {
+                event.isSampled = sampler.isSampled(traceInterval, nowNs()) || isSampleDue;
+                event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
+                isSampleDue = false;
+            }
             session.claimed++;
-            ring.publish();
+            if (null == runs.session())
+            {
+                ring.publish();
+            }
         }
         return FrameAction.CONTINUE;
     }
@@ -187,6 +223,15 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.closeStatus = status;
         sendAdapter.abandon(session);
         closing.add(session);
+    }
+
+    private void endRun()
+    {
+        if (null != runs.session())
+        {
+            runs.end();
+            ring.publish();
+        }
     }
 
     private BrokerEvent claim(final ClientSession session)

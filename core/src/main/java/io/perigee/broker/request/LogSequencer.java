@@ -32,6 +32,7 @@ public final class LogSequencer implements Duty
     private final EventRing<BrokerEvent> ring;
     private final RecordWriter writer;
     private final MessageAppender messages;
+    private final RunAppender runs;
     private final MetadataCoordinator coordinator;
     private final OffsetCoordinator offsets;
     private final RetryCoordinator retries;
@@ -68,6 +69,7 @@ public final class LogSequencer implements Duty
         this.ring = ring;
         this.writer = writer;
         this.messages = messages;
+        this.runs = new RunAppender(writer, uncommitted.committed(), messages);
         this.coordinator = coordinator;
         this.offsets = coordinator.offsets();
         this.retries = coordinator.retries();
@@ -288,7 +290,7 @@ public final class LogSequencer implements Duty
             }
             else if (event.isSend())
             {
-                final int result = messages.append(event);
+                final int result = EventKind.SEND_RUN == event.kind ? runs.append(event) : messages.append(event);
                 if (MessageAppender.DONE != result)
                 {
                     workCount += MessageAppender.UNFINISHED == result ? 1 : 0;

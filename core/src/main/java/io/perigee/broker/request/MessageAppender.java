@@ -114,6 +114,17 @@ public final class MessageAppender
             appendSingle(event, target, source, sourceOffset) : appendBatch(event, target, source, sourceOffset);
     }
 
+    /** The queue of the first message of a run; null if that message would not be appended. */
+    TopicQueue targetIfNew(final BrokerEvent run)
+    {
+        return 0 != run.producerId && isDecided(run) || !findTarget(run) ? null : target;
+    }
+
+    PayloadSlab slab()
+    {
+        return slab;
+    }
+
     private boolean findTarget(final BrokerEvent event)
     {
         final Topic topic = topics.byId(event.topicId);
@@ -394,7 +405,8 @@ public final class MessageAppender
         return REFUSED;
     }
 
-    private void finish(final BrokerEvent event)
+    /** The payload of an event is not needed any more. */
+    void finish(final BrokerEvent event)
     {
         if (null == event.largePayload)
         {

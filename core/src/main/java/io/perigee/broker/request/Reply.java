@@ -55,16 +55,4 @@ final class Reply
         limit = event.limit;
         runLength = 1;
     }
-
-    /** Whether a send continues the run: its sequence, position and queue offset follow. */
-    boolean isContinuedBy(final BrokerEvent event)
-    {
-        return EventKind.SEND == kind && EventKind.SEND == event.kind &&
-            requestSequence + runLength == event.requestSequence &&
-            queueOffset + runLength == event.queueOffset &&
-            queueId == event.queueId &&
-            recordLength == event.recordLength &&
-            position + (long)runLength * recordLength == event.position &&
-            0 == status && 0 == event.status;
-    }
 }

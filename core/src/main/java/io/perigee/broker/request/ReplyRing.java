@@ -43,18 +43,45 @@ final class ReplyRing
      */
     void add(final BrokerEvent event)
     {
-        if (head != tail && row(size() - 1).isContinuedBy(event))
+        switch (event.kind)
         {
-            row(size() - 1).runLength++;
+            case SEND_RUN -> RunResults.answer(event, this);
+            case SEND -> addSends(event.requestSequence, 1, event.status,
+                event.queueId, event.queueOffset, event.position, event.recordLength);
+            default -> addRow().set(event);
+        }
+    }
+
+    /** Add the answer to consecutive sends, each one queue offset and record length after the last. */
+    void addSends(
+        final long requestSequence,
+        final int count,
+        final int status,
+        final int queueId,
+        final long queueOffset,
+        final long position,
+        final int recordLength)
+    {
+        final Reply last = row(size() - 1);
+        if (head != tail && EventKind.SEND == last.kind && 0 == (status | last.status) &&
+            queueId == last.queueId && recordLength == last.recordLength &&
+            requestSequence == last.requestSequence + last.runLength &&
+            queueOffset == last.queueOffset + last.runLength &&
+            position == last.position + (long)last.runLength * recordLength)
+        {
+            last.runLength += count;
             return;
         }
 
-        if (size() == rows.length)
-        {
-            grow();
-        }
-        tail++;
-        row(size() - 1).set(event);
+        final Reply row = addRow();
+        row.kind = EventKind.SEND;
+        row.requestSequence = requestSequence;
+        row.runLength = count;
+        row.status = status;
+        row.queueId = queueId;
+        row.queueOffset = queueOffset;
+        row.position = position;
+        row.recordLength = recordLength;
     }
 
     /**
@@ -84,6 +111,16 @@ final class ReplyRing
         head += rowCount;
 
         return requests;
+    }
+
+    private Reply addRow()
+    {
+        if (size() == rows.length)
+        {
+            grow();
+        }
+        tail++;
+        return row(size() - 1);
     }
 
     private void grow()

@@ -33,6 +33,7 @@ public final class SendAdapter
     private final SendPartDecoder partDecoder = new SendPartDecoder();
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
     private final PayloadSlab slab;
+    private final RunAdapter runs;
     private final AtomicCounter slabFull;
     private final LargePayloadPool largePayloads;
     private final ArrayList<ClientSession> unfinished;
@@ -45,6 +46,7 @@ public final class SendAdapter
     public SendAdapter(final BrokerContext ctx, final PayloadSlab slab, final LargePayloadPool largePayloads)
     {
         this.slab = slab;
+        this.runs = new RunAdapter(ctx, slab);
         this.slabFull = ctx.counters().slabFull();
         this.largePayloads = largePayloads;
         this.unfinished = new ArrayList<>(ctx.get(LARGE_MESSAGES));
@@ -52,6 +54,12 @@ public final class SendAdapter
         this.maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
         this.maxPayloadLength = ctx.maxPayloadLength();
         this.assemblyTimeoutNs = ctx.get(REASSEMBLY_TIMEOUT);
+    }
+
+    /** Has the run that a send has opened. */
+    RunAdapter runs()
+    {
+        return runs;
     }
 
     static boolean isSend(final int templateId)
@@ -82,11 +90,11 @@ public final class SendAdapter
         {
             readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
             return readFirst(
-                event, buffer, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
+                event, buffer, offset, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
         }
         readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return readFirst(
-            event, buffer, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
+            event, buffer, offset, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
     }
 
     /** Forget the large message that a session has begun and will not finish. */
@@ -135,7 +143,12 @@ public final class SendAdapter
 
     /** Read a message or batch that comes in one frame, or the first part of a longer one. */
     private ErrorCode readFirst(
-        final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final int slice, final long nowNs)
+        final BrokerEvent event,
+        final DirectBuffer buffer,
+        final int offset,
+        final int sliceOffset,
+        final int slice,
+        final long nowNs)
     {
         final ErrorCode fault = null == event.session.largePayload ? fault(event, slice) : ErrorCode.REQUEST_INVALID;
         if (ErrorCode.OK != fault)
@@ -147,11 +160,15 @@ public final class SendAdapter
             return beginLarge(event, buffer, sliceOffset, slice, nowNs);
         }
 
+        if (runs.canBegin(event))
+        {
+            return runs.begin(event, buffer, offset, sliceOffset) ? ErrorCode.OK : noRoom();
+        }
+
         final long slabPosition = slab.claim(slice);
         if (PayloadSlab.NO_ROOM == slabPosition)
         {
-            slabFull.increment();
-            return null;
+            return noRoom();
         }
         final int slabOffset = slab.offset(slabPosition);
         slab.buffer().putBytes(slabOffset, buffer, sliceOffset, slice);
@@ -162,6 +179,12 @@ public final class SendAdapter
             slab.unclaim(slabPosition);
         }
         return entryFault;
+    }
+
+    private ErrorCode noRoom()
+    {
+        slabFull.increment();
+        return null;
     }
 
     private ErrorCode beginLarge(

@@ -118,7 +118,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     }
 
     @Override
-    public final FrameAction onFrame(
+    public FrameAction onFrame(
         final Link link, final DirectBuffer buffer, final int offset, final int length)
     {
         final S session = sessionOf(link);

@@ -203,7 +203,7 @@ final class BrokerRules implements FrameTap
         while (record < end)
         {
             final int recordLength = RecordLayout.length(buffer, record);
-            checkCommitted("shows", RecordLayout.deliveredPosition(buffer, record) + recordLength);
+            checkShown(buffer, record);
             record += recordLength;
             count++;
         }
@@ -221,7 +221,7 @@ final class BrokerRules implements FrameTap
         if (0 == partDecoder.recordOffset())
         {
             final int record = partDecoder.limit() + RecordPartDecoder.sliceHeaderLength();
-            checkCommitted("shows", RecordLayout.deliveredPosition(buffer, record) + partDecoder.recordLengthBytes());
+            checkShown(buffer, record);
         }
     }
 
@@ -276,6 +276,12 @@ final class BrokerRules implements FrameTap
         {
             trace.record(TraceKind.SEQUENCE_GAP, actorId, 0);
         }
+    }
+
+    /** A message may be shorter in the log than in a frame, but no position of the broker lies inside a record. */
+    private void checkShown(final DirectBuffer buffer, final int record)
+    {
+        checkCommitted("shows", RecordLayout.deliveredPosition(buffer, record) + RecordLayout.ALIGNMENT);
     }
 
     private void checkCommitted(final String verb, final long endPosition)

@@ -1,0 +1,297 @@
+package io.perigee.broker;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ConnectReplyDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.SendAckDecoder;
+import io.perigee.protocol.SendEncoder;
+import io.perigee.transport.Lane;
+import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Sends that arrive together have the outcome that they would have had alone.
+ */
+class RunTest
+{
+    private static final int WITHOUT_BATCH_RECORDS = 2;
+    private static final long BORN_MS = 1_700_000_000_000L;
+    private static final int OK = ErrorCode.OK.status();
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void shouldAnswerAndDeliverAsIfEachMessageHadComeAlone(final long seed)
+    {
+        final List<Send> sends = sends(new Random(seed), seed % 2 * 77);
+        try (Side alone = new Side(0); Side runs = new Side(0); Side gated = new Side(WITHOUT_BATCH_RECORDS))
+        {
+            final List<Ack> expected = alone.send(sends, () -> 1);
+            final Random bursts = new Random(seed);
+            for (final Side side : List.of(runs, gated))
+            {
+                final List<Ack> acks = side.send(sends, () -> 1 + bursts.nextInt(40));
+                assertEquals(outcomes(expected), outcomes(acks), "seed " + seed);
+                for (int queueId = 0; queueId < 2; queueId++)
+                {
+                    assertEquals(alone.read(queueId, expected), side.read(queueId, acks), "seed " + seed);
+                }
+            }
+
+            assertTrue(runs.length() < alone.length(), "batch records are shorter");
+            assertEquals(alone.length(), gated.length());
+        }
+    }
+
+    @Test
+    void shouldAnswerRepeatsOfBatchRecordAfterKill()
+    {
+        final List<Send> sends = new ArrayList<>();
+        for (int i = 0; i < 30; i++)
+        {
+            sends.add(new Send(1, i / 20, 0, 0, BORN_MS, 77, i, 0, 0, new byte[10]));
+        }
+        try (Side side = new Side(0))
+        {
+            final List<Ack> acks = side.send(sends, () -> 10);
+            assertEquals(24, acks.get(19).position - acks.get(18).position);
+
+            side.fixture.killAndStart();
+            side.connect();
+            assertEquals(acks, side.send(sends, () -> 30));
+            assertEquals(20, side.read(0, acks).size());
+        }
+    }
+
+    @Test
+    void shouldStoreRunUpToInvalidFrame()
+    {
+        final List<Consumer<SendEncoder>> faults = List.of(
+            (send) -> send.keysLengthBytes(-1),
+            (send) -> send.keysLengthBytes(6).propertiesLengthBytes(5),
+            (send) -> send.keysLengthBytes(Integer.MAX_VALUE).propertiesLengthBytes(Integer.MAX_VALUE),
+            (send) -> send.payloadLengthBytes(9),
+            (send) -> send.sessionId(-5),
+            (send) -> send.sequence(1),
+            (send) -> send.payloadLengthBytes(900).buffer().putInt(send.limit() - 14, 900));
+        for (final Consumer<SendEncoder> fault : faults)
+        {
+            try (Side side = new Side(0))
+            {
+                final Send send = new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[10]);
+                side.write(send, (encoder) -> {});
+                side.write(send, (encoder) -> {});
+                side.write(send, fault);
+                side.write(send, (encoder) -> {});
+
+                final List<Ack> acks = side.acks(2);
+                assertTrue(OK != side.producer.closeStatus());
+                assertEquals(2, side.read(0, acks).size());
+            }
+        }
+    }
+
+    @Test
+    void shouldAnswerEachMessageOfRunThatSlavesLack()
+    {
+        try (Side side = new Side(0))
+        {
+            final List<Send> sends = List.of(
+                new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[8]),
+                new Send(1, 0, 0, 0, BORN_MS, 0, 0, 0, 0, new byte[8]));
+            side.send(sends, () -> 2);
+            side.fixture.requireSlaves(1);
+            side.fixture.pass(2_500_000_000L);
+            side.connect();
+
+            final List<Ack> acks = side.send(sends, () -> 2);
+            final int status = ErrorCode.SLAVE_NOT_AVAILABLE.status();
+            assertEquals(List.of(status + " 0 2", status + " 0 3"), outcomes(acks));
+            assertEquals(16, acks.get(1).position - acks.get(0).position);
+        }
+    }
+
+    private static List<String> outcomes(final List<Ack> acks)
+    {
+        return acks.stream().map((ack) -> ack.status + " " + ack.queueId + " " + ack.queueOffset).toList();
+    }
+
+    /** Mostly like the message before; sometimes refused, a duplicate, or born at a distant time. */
+    private static List<Send> sends(final Random random, final long producerId)
+    {
+        final List<Send> sends = new ArrayList<>();
+        int length = 100;
+        for (int i = 0; i < 300; i++)
+        {
+            final int odds = i / 100 == 1 ? 60 : 5;
+            length = 0 == random.nextInt(odds) ? random.nextInt(200) : length;
+            final byte[] payload = new byte[length];
+            random.nextBytes(payload);
+            final int keysLength = 0 == random.nextInt(odds) ? random.nextInt(length + 1) : 0;
+            final long bornMs = BORN_MS + (0 == random.nextInt(50) ? random.nextLong() >> 20 : random.nextInt(9) - 4);
+            sends.add(new Send(
+                0 == random.nextInt(80) ? 9 : 1,
+                0 == random.nextInt(80) ? 65_536 * random.nextInt(2) + 2 * random.nextInt(2) : pick(random, odds) & 1,
+                pick(random, odds),
+                pick(random, odds),
+                bornMs,
+                producerId,
+                0 == producerId ? 0 : 0 == random.nextInt(80) ? Math.max(0, i - 3) : i,
+                keysLength,
+                0 == random.nextInt(odds) ? random.nextInt(length - keysLength + 1) : 0,
+                payload));
+        }
+        return sends;
+    }
+
+    private static int pick(final Random random, final int odds)
+    {
+        return 0 == random.nextInt(odds) ? random.nextInt() : 0;
+    }
+
+    private record Send(
+        int topicId,
+        int queueId,
+        int tagHash,
+        int userFlag,
+        long bornMs,
+        long producerId,
+        long producerSequence,
+        int keysLength,
+        int propertiesLength,
+        byte[] payload)
+    {
+    }
+
+    private record Ack(int status, int queueId, long queueOffset, long position)
+    {
+    }
+
+    private static final class Side implements AutoCloseable
+    {
+        final BrokerFixture fixture;
+        TestClient producer;
+
+        Side(final int maxVersion)
+        {
+            fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx
+                .set(BrokerContext.MAX_RECORD_VERSION, maxVersion).set(BrokerContext.TRACE_INTERVAL, 0));
+            connect();
+        }
+
+        void connect()
+        {
+            producer = new TestClient(fixture, Lane.REQUEST);
+            producer.connect(ProtocolVersion.CURRENT, Lane.REQUEST, 32);
+            producer.sessionId =
+                new ConnectReplyDecoder().wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).sessionId();
+        }
+
+        long length()
+        {
+            return fixture.positions().append().get();
+        }
+
+        List<Ack> send(final List<Send> sends, final IntSupplier burstLength)
+        {
+            final List<Ack> acks = new ArrayList<>();
+            while (acks.size() < sends.size())
+            {
+                final int count = Math.min(burstLength.getAsInt(), sends.size() - acks.size());
+                sends.subList(acks.size(), acks.size() + count).forEach((send) -> write(send, (encoder) -> {}));
+                acks.addAll(acks(count));
+                assertNull(producer.reply());
+            }
+            return acks;
+        }
+
+        void write(final Send send, final Consumer<SendEncoder> change)
+        {
+            final SendEncoder encoder = new SendEncoder().wrapAndApplyHeader(producer.buffer, 0, producer.header)
+                .sessionId(producer.sessionId).sequence(producer.nextSequence++)
+                .topicId(send.topicId).queueId(send.queueId).tagHash(send.tagHash).userFlag(send.userFlag)
+                .bornTimestampMs(send.bornMs)
+                .producerId(send.producerId).producerSequence(send.producerSequence).producerEpoch(0)
+                .payloadLengthBytes(send.payload.length)
+                .keysLengthBytes(send.keysLength).propertiesLengthBytes(send.propertiesLength)
+                .putPayload(send.payload, 0, send.payload.length);
+            change.accept(encoder);
+            producer.deliver(encoder.encodedLength());
+        }
+
+        List<Ack> acks(final int count)
+        {
+            final List<Ack> acks = new ArrayList<>();
+            while (acks.size() < count)
+            {
+                for (final SendAckDecoder.ResultsDecoder row :
+                    new SendAckDecoder().wrapAndApplyHeader(producer.reply(), 0, producer.replyHeader()).results())
+                {
+                    assertTrue(OK == row.status() || 1 == row.runLength());
+                    for (int i = 0; i < row.runLength(); i++)
+                    {
+                        acks.add(new Ack(row.status(), row.queueId(), row.queueOffset() + i,
+                            row.position() + (long)i * row.recordLengthBytes()));
+                    }
+                }
+            }
+            assertEquals(count, acks.size());
+            return acks;
+        }
+
+        /** The messages of a queue, each of which must be at the position of its acknowledgement. */
+        List<String> read(final int queueId, final List<Ack> acks)
+        {
+            final TestClient consumer = TestClient.connected(fixture, Lane.DELIVERY);
+            consumer.pullQueue(1, queueId);
+            final List<String> messages = new ArrayList<>();
+            for (DirectBuffer frame = consumer.reply(); null != frame; frame = consumer.reply())
+            {
+                final RecordsDecoder records =
+                    new RecordsDecoder().wrapAndApplyHeader(frame, 0, consumer.replyHeader());
+                int offset = records.limit() + RecordsDecoder.recordsHeaderLength();
+                for (int i = 0; i < records.recordCount(); i++)
+                {
+                    final RecordView view = new RecordView().wrap(frame, offset);
+                    assertTrue(acks.contains(new Ack(OK, queueId, view.queueOffset(), view.position())));
+                    messages.add(describe(view));
+                    offset += view.length();
+                }
+            }
+            return messages;
+        }
+
+        private static String describe(final RecordView view)
+        {
+            final byte[] payload = new byte[view.keysLength() + view.propertiesLength() + view.bodyLength()];
+            view.buffer().getBytes(view.keysOffset(), payload);
+
+            return List.of(view.type(), view.length(), view.term(), view.topicId(), view.queueId(), view.queueOffset(),
+                view.tagHash(), view.userFlag(), view.bornTimestampMs(), view.producerId(), view.producerSequence(),
+                view.keysLength(), view.propertiesLength()) + HexFormat.of().formatHex(payload);
+        }
+
+        @Override
+        public void close()
+        {
+            fixture.close();
+            assertEquals(List.of(), fixture.errors);
+        }
+    }
+}
