@@ -53,13 +53,13 @@ final class BrokerThreads
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            scheduler.start(agent("hot", duties), newIdleStrategy());
+            scheduler.start(hotAgent("hot", duties), newIdleStrategy());
         }
         else
         {
             for (final Duty duty : duties)
             {
-                scheduler.start(agent(duty.roleName(), duty), newIdleStrategy());
+                scheduler.start(hotAgent(duty.roleName(), duty), newIdleStrategy());
             }
         }
     }
@@ -89,6 +89,12 @@ final class BrokerThreads
     private DutyAgent agent(final String roleName, final Duty... duties)
     {
         return new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties);
+    }
+
+    private DutyAgent hotAgent(final String roleName, final Duty... duties)
+    {
+        return new DutyAgent(
+            "perigee-" + roleName, true, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties);
     }
 
     private IdleStrategy newIdleStrategy()

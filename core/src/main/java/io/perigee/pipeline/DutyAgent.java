@@ -13,6 +13,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 public final class DutyAgent implements Agent
 {
     private final String roleName;
+    private final boolean isHot;
     private final Duty[] duties;
     private final NanoClock nanoClock;
     private final AtomicCounter maxCycleTimeNs;
@@ -24,17 +25,36 @@ public final class DutyAgent implements Agent
      * Create an agent.
      *
      * @param roleName       becomes the name of its thread.
+     * @param isHot          whether messages wait for it.
      * @param nanoClock      read once a cycle.
      * @param maxCycleTimeNs counter of the longest cycle so far.
      * @param duties         in the order in which they are performed.
      */
     public DutyAgent(
-        final String roleName, final NanoClock nanoClock, final AtomicCounter maxCycleTimeNs, final Duty... duties)
+        final String roleName,
+        final boolean isHot,
+        final NanoClock nanoClock,
+        final AtomicCounter maxCycleTimeNs,
+        final Duty... duties)
     {
         this.roleName = roleName;
+        this.isHot = isHot;
         this.nanoClock = nanoClock;
         this.maxCycleTimeNs = maxCycleTimeNs;
         this.duties = duties.clone();
+    }
+
+    /** Create an agent that is not hot. */
+    public DutyAgent(
+        final String roleName, final NanoClock nanoClock, final AtomicCounter maxCycleTimeNs, final Duty... duties)
+    {
+        this(roleName, false, nanoClock, maxCycleTimeNs, duties);
+    }
+
+    /** Whether messages wait for this agent, so that its thread may get a core of its own. */
+    public boolean isHot()
+    {
+        return isHot;
     }
 
     @Override

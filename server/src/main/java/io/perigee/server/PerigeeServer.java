@@ -32,6 +32,7 @@ import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.mux.MuxServerTransport;
+import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
@@ -73,6 +74,7 @@ public final class PerigeeServer implements AutoCloseable
     private Broker broker;
     private RegistrationAgent registration;
     private HttpEndpoint http;
+    private CoreLayout layout;
     private volatile CommandException fault;
     private boolean isClosed;
 
@@ -125,6 +127,12 @@ public final class PerigeeServer implements AutoCloseable
     public String httpAddress()
     {
         return null == http ? null : http.address();
+    }
+
+    /** How its threads are placed; null if they are not. */
+    public CoreLayout coreLayout()
+    {
+        return layout;
     }
 
     public String driverDirectory()
@@ -213,6 +221,9 @@ public final class PerigeeServer implements AutoCloseable
     private void start()
     {
         FileBudget.ofProcess().apply(context, this::warn);
+        final BrokerPlacement placement =
+            CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
+        launched.add(placement);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
         final UdpDatagramTransport datagrams = new UdpDatagramTransport();
         final DatagramPort port = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
@@ -223,6 +234,11 @@ public final class PerigeeServer implements AutoCloseable
         launched.add(http);
         final CounterMetrics counters = new CounterMetrics(transport.counters());
         final BrokerContext brokerContext = brokerContext().counterFactory(counters).noticeHandler(this::onNotice);
+        if (null != placement)
+        {
+            brokerContext.set(BrokerContext.THREAD_FACTORY, placement);
+            layout = placement.layout();
+        }
         final List<InetSocketAddress> nameServers = nameServers();
         if (!context.hasNameServer())
         {

@@ -11,6 +11,7 @@ import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.thread.CoreLayout;
 
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -43,6 +44,10 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         "perigee.http.address", "",
         "HOST:PORT, HOST or :PORT of /metrics and /health, or off. By default 127.0.0.1, and the TCP port with the " +
         "number of the server's UDP port.");
+    public static final Setting<String> CORES = text(
+        "perigee.broker.cores", CoreLayout.OFF, CoreLayout::isChoice, CoreLayout.CHOICES,
+        "Cores for the hot threads of the broker and its clients, which all other threads keep off: off, auto or a " +
+        "list such as 2-3.");
 
     private static final int PORT_COUNT = 3;
     private static final int BROKER_PORT_COUNT = 2;

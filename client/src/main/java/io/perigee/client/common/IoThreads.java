@@ -1,6 +1,7 @@
 package io.perigee.client.common;
 
 import io.perigee.transport.DozingIdleStrategy;
+import io.perigee.transport.thread.ThreadPlacement;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -175,6 +176,7 @@ final class IoThreads
 
     private void runAlone(final SharedAgent agent, final PacedIdleStrategy own)
     {
+        ThreadPlacement.follow();
         while (!agent.isClosing() && agent.load() >= BUSY_LOAD / 2)
         {
             own.idle(agent.doWork());
@@ -203,6 +205,7 @@ final class IoThreads
         public void run()
         {
             rounds = this;
+            ThreadPlacement.follow();
             while (isCurrent())
             {
                 round();

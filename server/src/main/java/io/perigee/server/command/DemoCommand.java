@@ -1,19 +1,25 @@
 package io.perigee.server.command;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.HotThread;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.BrokerPlacement;
 import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.transport.PrivateDirectory;
+import io.perigee.transport.TransportException;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,6 +37,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
+import static io.perigee.server.PerigeeServerContext.CORES;
 import static io.perigee.server.PerigeeServerContext.PORT;
 
 /**
@@ -54,6 +61,7 @@ final class DemoCommand implements Callable<Integer>
     private static final double NS_PER_US = 1e3;
 
     private final Terminal terminal;
+    private String notPlaced = "threads are not placed";
 
     @Mixin
     private ServerOptions options;
@@ -84,7 +92,7 @@ final class DemoCommand implements Callable<Integer>
         final List<byte[]> lines =
             readLines(null == file ? Path.of(System.getProperty("perigee.home", ""), FILE_DEFAULT) : file);
         final Path directory = null == dataDirectory ? Files.createTempDirectory("perigee-demo-") : dataDirectory;
-        try (PerigeeServer server = PerigeeServer.launch(DevCommand.acceptAnyFileSystem(options.newContext()
+        try (PerigeeServer server = PerigeeServer.launch(DevCommand.acceptAnyFileSystem(newContext()
             .set(JournalContext.DIRECTORY, directory)
             .set(PORT, port)
             .topic(DevCommand.TOPIC, DevCommand.QUEUE_COUNT)
@@ -94,6 +102,8 @@ final class DemoCommand implements Callable<Integer>
             terminal.out().println("server     NameServer " + server.nameServer() + ", broker " +
                 server.address().host() + ":" + server.address().requestPort() + ", media driver " +
                 server.driverDirectory() + ", all in this process");
+            terminal.out().println("cores      " +
+                (null == server.coreLayout() ? notPlaced : BrokerPlacement.text(server.coreLayout())));
             terminal.out().flush();
             run(server, lines);
             ServerOptions.checkFault(server);
@@ -109,10 +119,32 @@ final class DemoCommand implements Callable<Integer>
         return terminal.shutdownSignal().isRequested() ? ExitCode.INTERRUPTED : ExitCode.OK;
     }
 
+    /** Threads are placed if that is possible, unless the user has chosen. */
+    private PerigeeServerContext newContext()
+    {
+        final PerigeeServerContext context = options.newContext();
+        if (!options.hasCores())
+        {
+            try
+            {
+                ThreadPlacement.layout(CoreLayout.AUTO);
+                context.set(CORES, CoreLayout.AUTO);
+            }
+            catch (final TransportException ex)
+            {
+                notPlaced = ex.getMessage();
+            }
+        }
+
+        return context;
+    }
+
+    @SuppressWarnings("try")
     private void run(final PerigeeServer server, final List<byte[]> lines)
     {
         final ClientContext context = new ClientContext().nameServers(server.nameServer());
-        try (PerigeeClient sending = PerigeeClient.connect(context.clientId("demo-publisher"));
+        try (HotThread ignore = HotThread.place(server.context().get(CORES));
+            PerigeeClient sending = PerigeeClient.connect(context.clientId("demo-publisher"));
             Publisher publisher = sending.addPublisher(DevCommand.TOPIC, QUEUE_ID))
         {
             publisher.awaitConnected(CONNECT_TIMEOUT);

@@ -38,6 +38,11 @@ final class DoctorCommand implements Callable<Integer>
         description = "Data directory to check. Default: " + DefaultDirectories.USUAL + "/dev.")
     private Path dataDirectory;
 
+    @Option(
+        names = "--cores", paramLabel = "CORES",
+        description = "Placement of threads to check, as for dev. Default: that of the settings.")
+    private String cores;
+
     DoctorCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -51,6 +56,7 @@ final class DoctorCommand implements Callable<Integer>
         {
             final PerigeeServerContext context = new PerigeeServerContext();
             ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
+            ServerOptions.apply(context, PerigeeServerContext.CORES, cores);
             findings.addAll(new MachineChecks(context).run());
             findings.add(LogoutCheck.run());
             findings.addAll(new DiskChecks(context).run());

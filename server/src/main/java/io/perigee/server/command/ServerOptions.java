@@ -54,6 +54,9 @@ final class ServerOptions
     @Option(names = "--idle", paramLabel = "STRATEGY")
     private IdleStrategyKind idleStrategy;
 
+    @Option(names = "--cores", paramLabel = "CORES")
+    private String cores;
+
     @Option(names = "--aeron-dir", paramLabel = "DIR")
     private String driverDirectory;
 
@@ -76,6 +79,11 @@ final class ServerOptions
         return null != flushMode;
     }
 
+    boolean hasCores()
+    {
+        return null != cores || PerigeeServerContext.CORES.isConfigured();
+    }
+
     /** Creates a context from the command line, the settings file, and defaults. */
     PerigeeServerContext newContext()
     {
@@ -85,6 +93,7 @@ final class ServerOptions
         apply(context, BrokerContext.FLUSH_MODE, flushMode);
         apply(context, BrokerContext.THREADING, threading);
         apply(context, BrokerContext.IDLE_STRATEGY, idleStrategy);
+        apply(context, PerigeeServerContext.CORES, cores);
         apply(context, MediaDriverContext.DIRECTORY, driverDirectory);
         apply(context, AeronServerContext.BIND_HOST, bindHost);
         apply(context, AeronServerContext.ADVERTISED_HOST, advertisedHost);
@@ -114,6 +123,7 @@ final class ServerOptions
                     {"flush", describe(BrokerContext.FLUSH_MODE)},
                     {"threading", describe(BrokerContext.THREADING)},
                     {"idle", describe(BrokerContext.IDLE_STRATEGY)},
+                    {"cores", describe(PerigeeServerContext.CORES)},
                     {"aeron-dir", describe(MediaDriverContext.DIRECTORY)},
                     {"bind", describe(AeronServerContext.BIND_HOST)},
                     {"advertise", describe(AeronServerContext.ADVERTISED_HOST)},
@@ -222,7 +232,7 @@ final class ServerOptions
         final PerigeeServerContext context = server.context();
         final ReplicaRole role = server.broker().role();
         out.printf(Locale.ROOT,
-            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%s%n",
+            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%s%s%n",
             (System.currentTimeMillis() - startedMs) / MS_PER_S, server.nameServer(),
             server.address().host(), server.address().requestPort(),
             server.isMember() ? "member " + context.get(BrokerContext.MEMBER_ID) + " of " +
@@ -231,7 +241,7 @@ final class ServerOptions
             ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
                 "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
             context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess(),
-            httpText(server.httpAddress()));
+            null == server.coreLayout() ? "" : "  cores " + server.coreLayout().hot(), httpText(server.httpAddress()));
         out.flush();
     }
 

@@ -4,17 +4,22 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.server.BrokerPlacement;
 import io.perigee.server.FileBudget;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.Sizes;
+import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
+import static io.perigee.server.PerigeeServerContext.CORES;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.MIN_SHARED_MEMORY;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.SOCKET_BUFFER_LENGTH;
@@ -50,6 +55,7 @@ public final class MachineChecks
             // Without the flags that buffers need, no command runs.
             Finding.ok("java", Runtime.version() + " with the flags that Perigee needs"),
             cores(cores),
+            placement(),
             scheduler(cores, isAutogroupEnabled()),
             sharedMemory(DriverDirectories.usableBytes(
                 driverDirectory.isEmpty() ? DriverDirectories.sharedMemory().toString() : driverDirectory)),
@@ -61,7 +67,8 @@ public final class MachineChecks
     Finding cores(final int cores)
     {
         final int spinners = spinners();
-        if (spinners >= cores)
+        // Placed threads yield where they share a core.
+        if (spinners >= cores && CoreLayout.isOff(context.get(CORES)))
         {
             return Finding.failed("cores", spinners + " threads would spin on " + cores + " cores",
                 "set " + BrokerContext.IDLE_STRATEGY + "=yield");
@@ -69,6 +76,28 @@ public final class MachineChecks
         return cores < MIN_CORES ?
             Finding.warning("cores", cores + " core is shared by the data path and the disk", "use at least two") :
             Finding.ok("cores", cores + ", for " + (0 == spinners ? "no" : spinners) + " spinning threads");
+    }
+
+    /** Without the setting it is no fault that threads cannot be placed. */
+    Finding placement()
+    {
+        final boolean isOff = CoreLayout.isOff(context.get(CORES));
+        try
+        {
+            final CoreLayout layout = ThreadPlacement.layout(isOff ? CoreLayout.AUTO : context.get(CORES));
+            if (isOff)
+            {
+                return Finding.ok("placement", "off; --cores auto would put " + BrokerPlacement.text(layout));
+            }
+            return BrokerPlacement.mustYield(context, layout) ?
+                Finding.warning("placement", BrokerPlacement.yieldText(layout), "name more cores in " + CORES) :
+                Finding.ok("placement", BrokerPlacement.text(layout));
+        }
+        catch (final TransportException ex)
+        {
+            return isOff ? Finding.ok("placement", "off; " + ex.getMessage()) :
+                Finding.failed("placement", ex.getMessage(), "change " + CORES + ", or set it to off");
+        }
     }
 
     static Finding scheduler(final int cores, final boolean isAutogroupEnabled)

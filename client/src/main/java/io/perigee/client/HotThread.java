@@ -1,0 +1,90 @@
+package io.perigee.client;
+
+import io.perigee.transport.TransportException;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
+
+/**
+ * Places a thread that sends or polls on the hot cores, and keeps all other threads of the process off them: those of
+ * the JVM and of the application, and later ones. The I/O threads of producers and consumers join the placed thread.
+ * Give the broker on this host the same choice with {@code --cores}.
+ * <pre>{@code
+ * HotThread.place();
+ * while (isRunning)
+ * {
+ *     if (0 == subscriber.poll(handler, 64))
+ *     {
+ *         Thread.yield();
+ *     }
+ * }
+ * }</pre>
+ * A placed thread may share its core with the broker, so it must yield instead of spinning. It needs Linux and the
+ * program {@code taskset}. When the last placed thread has ended or was closed, all threads get their cores back.
+ */
+public final class HotThread implements AutoCloseable
+{
+    /** Null if the choice is off. */
+    private final ThreadPlacement placement;
+
+    private HotThread(final ThreadPlacement placement)
+    {
+        this.placement = placement;
+    }
+
+    /**
+     * Place the calling thread to suit a broker with {@code --cores auto}. Takes some ten milliseconds.
+     *
+     * @return the placement, which need not be closed.
+     * @throws PerigeeException with the reason and the fix, if threads cannot be placed here.
+     */
+    public static HotThread place()
+    {
+        return place(CoreLayout.AUTO);
+    }
+
+    /**
+     * Place the calling thread. Takes some ten milliseconds.
+     *
+     * @param cores {@code auto}; a list of hot cores such as {@code 2-3}, whose highest is left to the broker unless it
+     *              is the only one; or {@code off}, which changes nothing.
+     * @return the placement, which need not be closed.
+     * @throws PerigeeException with the reason and the fix, if threads cannot be placed in this way.
+     */
+    public static HotThread place(final String cores)
+    {
+        if (CoreLayout.isOff(cores))
+        {
+            return new HotThread(null);
+        }
+
+        try
+        {
+            final CoreLayout layout = ThreadPlacement.layout(cores);
+            return new HotThread(ThreadPlacement.place(layout, layout.clientCores()));
+        }
+        catch (final TransportException ex)
+        {
+            throw new PerigeeException(ex.code(), ex.getMessage(), ex);
+        }
+    }
+
+    /**
+     * The cores of the thread.
+     *
+     * @return a list such as {@code 4-6}; empty if the choice is off.
+     */
+    public String cores()
+    {
+        return null == placement ? "" : placement.cores().toString();
+    }
+
+    /** Make the thread one of the others again. Idempotent; any thread may call it. */
+    @Override
+    public void close()
+    {
+        if (null != placement)
+        {
+            placement.close();
+        }
+    }
+}

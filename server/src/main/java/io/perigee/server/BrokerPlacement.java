@@ -1,0 +1,107 @@
+package io.perigee.server;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.pipeline.DutyAgent;
+import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.pipeline.ThreadingMode;
+import io.perigee.transport.TransportException;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.Cores;
+import io.perigee.transport.thread.ThreadPlacement;
+import org.agrona.concurrent.AgentRunner;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+
+import static io.perigee.server.PerigeeServerContext.CORES;
+
+/**
+ * Makes the threads of a broker, and places the hot ones as {@link PerigeeServerContext#CORES} says. Each does that as
+ * it starts, so the recovery of the log still has all cores.
+ */
+public final class BrokerPlacement implements ThreadFactory, AutoCloseable
+{
+    private static final int DEDICATED_HOT_THREADS = 5;
+    /** The media driver spins, too, and must leave a core to the compilers and the disk. */
+    private static final int MIN_OTHER_CORES_TO_SPIN = 2;
+
+    private final List<ThreadPlacement> placements = new CopyOnWriteArrayList<>();
+    private final CoreLayout layout;
+    private final ThreadFactory factory;
+    private final Consumer<String> warnings;
+    private int hotCount;
+
+    /** @throws TransportException if threads cannot be placed as the setting says. */
+    BrokerPlacement(final PerigeeServerContext context, final Consumer<String> warnings)
+    {
+        this.layout = ThreadPlacement.layout(context.get(CORES));
+        this.factory = context.get(BrokerContext.THREAD_FACTORY);
+        this.warnings = warnings;
+        if (mustYield(context, layout))
+        {
+            warnings.accept(yieldText(layout));
+            context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
+        }
+    }
+
+    /** Whether threads are set to spin, but would share a core. With auto, the clients' threads count, too. */
+    public static boolean mustYield(final PerigeeServerContext context, final CoreLayout layout)
+    {
+        final int hotThreads = (ThreadingMode.DEDICATED == context.get(BrokerContext.THREADING) ?
+            DEDICATED_HOT_THREADS : 1) + (CoreLayout.isAuto(context.get(CORES)) ? 1 : 0);
+        return IdleStrategyKind.SPIN == context.get(BrokerContext.IDLE_STRATEGY) &&
+            (layout.hot().count() < hotThreads || layout.others().count() < MIN_OTHER_CORES_TO_SPIN);
+    }
+
+    public static String text(final CoreLayout layout)
+    {
+        return "hot threads on " + layout.hot().text() + ", all others on " + layout.others().text();
+    }
+
+    public static String yieldText(final CoreLayout layout)
+    {
+        return "threads yield instead of spinning, because they share cores: " + text(layout);
+    }
+
+    CoreLayout layout()
+    {
+        return layout;
+    }
+
+    @Override
+    public Thread newThread(final Runnable task)
+    {
+        if (task instanceof AgentRunner runner && runner.agent() instanceof DutyAgent agent && agent.isHot())
+        {
+            final Cores cores = layout.brokerCores(hotCount++);
+            return factory.newThread(() ->
+            {
+                place(cores);
+                task.run();
+            });
+        }
+
+        return factory.newThread(task);
+    }
+
+    @Override
+    public void close()
+    {
+        placements.forEach(ThreadPlacement::close);
+    }
+
+    /** The layout was checked, so a failure is rare, and costs only latency. */
+    private void place(final Cores cores)
+    {
+        try
+        {
+            placements.add(ThreadPlacement.place(layout, cores));
+        }
+        catch (final TransportException ex)
+        {
+            warnings.accept(ex.getMessage());
+        }
+    }
+}

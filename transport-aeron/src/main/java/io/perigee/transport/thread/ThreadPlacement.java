@@ -1,0 +1,243 @@
+package io.perigee.transport.thread;
+
+import io.perigee.transport.TransportException;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Keeps one hot thread on its cores, and all other threads of the process off the hot cores. A new thread inherits the
+ * cores of its creator, so a watcher moves those that hot threads have started. When the last placement ends, with
+ * {@link #close()} or with its thread, all threads get the cores back that the process had before.
+ * <p>
+ * Thread-safe. The state belongs to the process, as its cores do, and is guarded by the class.
+ */
+public final class ThreadPlacement implements AutoCloseable
+{
+    private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final List<ThreadPlacement> PLACED = new ArrayList<>();
+    /** Ids of the threads that follow the placed threads of clients. Its own lock, as the class's is held for long. */
+    private static final Map<Thread, String> FOLLOWERS = new HashMap<>();
+    /** Cores of the threads that are where they belong, by id. */
+    private static final Map<String, Cores> SETTLED = new HashMap<>();
+    /** Cores of the process before the first placement; null without one. */
+    private static Cores allowed;
+    private static volatile Thread watcher;
+
+    private final Thread thread = Thread.currentThread();
+    private final String threadId = Affinity.currentThreadId();
+    private final CoreLayout layout;
+    private final Cores cores;
+
+    private ThreadPlacement(final CoreLayout layout, final Cores cores)
+    {
+        this.layout = layout;
+        this.cores = cores;
+    }
+
+    /**
+     * The layout of a choice for this process, checked against the machine.
+     *
+     * @param choice {@code auto} or a list of cores.
+     * @throws TransportException with the reason and the fix, if threads cannot be placed in this way.
+     */
+    public static synchronized CoreLayout layout(final String choice)
+    {
+        final Cores cores = allowedCores();
+        final CoreLayout layout = CoreLayout.of(choice, cores);
+        layout.hot().stream().filter((core) -> !Affinity.isUsable(core)).findFirst().ifPresent((core) ->
+        {
+            throw CoreLayout.refusal("core " + core + " is not available to this process, which has " + cores.text() +
+                "; name one of those, or add it to the container (--cpuset-cpus)");
+        });
+
+        return layout;
+    }
+
+    /**
+     * Place the calling thread, instead of any earlier placement of it. Takes some ten milliseconds.
+     *
+     * @param layout from {@link #layout(String)}.
+     * @param cores  of the layout, for this thread.
+     * @throws TransportException if that fails.
+     */
+    public static synchronized ThreadPlacement place(final CoreLayout layout, final Cores cores)
+    {
+        final ThreadPlacement placement = new ThreadPlacement(layout, cores);
+        PLACED.removeIf((other) -> other.thread == placement.thread);
+        allowed = allowedCores();
+        try
+        {
+            PLACED.add(placement);
+            final Cores others = otherCores();
+            if (null == watcher)
+            {
+                Affinity.moveAll(others);
+                startWatcher();
+            }
+            if (!Affinity.tryMove(placement.threadId, cores))
+            {
+                throw CoreLayout.refusal("Linux does not let this thread use " + cores.text() + "; name other cores");
+            }
+            sweep();
+            return placement;
+        }
+        catch (final TransportException ex)
+        {
+            placement.close();
+            throw ex;
+        }
+    }
+
+    /** From now on the calling thread runs on the clients' cores whenever a thread is placed there. Does not wait. */
+    public static void follow()
+    {
+        final String id = Affinity.currentThreadId();
+        synchronized (FOLLOWERS)
+        {
+            FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
+            FOLLOWERS.put(Thread.currentThread(), id);
+        }
+        LockSupport.unpark(watcher);
+    }
+
+    public Cores cores()
+    {
+        return cores;
+    }
+
+    /** The thread becomes one of the others. Idempotent; any thread. */
+    @Override
+    public void close()
+    {
+        synchronized (ThreadPlacement.class)
+        {
+            if (PLACED.remove(this))
+            {
+                trySweep();
+            }
+        }
+    }
+
+    private static Cores allowedCores()
+    {
+        final Cores cores = null == allowed ? Affinity.coresOf(Affinity.processId()) : allowed;
+        if (null == cores)
+        {
+            throw CoreLayout.refusal("that needs Linux with /proc; do not place threads on this system");
+        }
+
+        return cores;
+    }
+
+    private static Cores otherCores()
+    {
+        Cores others = allowed;
+        for (final ThreadPlacement placement : PLACED)
+        {
+            others = CoreLayout.remainder(others, placement.layout.hot());
+        }
+
+        return others;
+    }
+
+    private static void startWatcher()
+    {
+        final Thread thread = new Thread(null, ThreadPlacement::watch, "perigee-cores", 0, false);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(null);
+        watcher = thread;
+        thread.start();
+    }
+
+    private static void watch()
+    {
+        while (Thread.currentThread() == watcher)
+        {
+            trySweep();
+            LockSupport.parkNanos(WATCH_INTERVAL_NS);
+            Thread.interrupted();
+        }
+    }
+
+    private static synchronized void trySweep()
+    {
+        try
+        {
+            PLACED.removeIf((placement) -> !placement.thread.isAlive());
+            if (!PLACED.isEmpty())
+            {
+                sweep();
+            }
+            else if (null != allowed)
+            {
+                restore();
+            }
+        }
+        catch (final TransportException | OutOfMemoryError ignore)
+        {
+            // No process can be started now. The watcher tries again.
+        }
+    }
+
+    private static void restore()
+    {
+        final Cores cores = allowed;
+        final Thread thread = watcher;
+        allowed = null;
+        watcher = null;
+        SETTLED.clear();
+        LockSupport.unpark(thread);
+        Affinity.moveAll(cores);
+        Affinity.threadIds().stream()
+            .filter((id) -> !cores.equals(Affinity.coresOf(id)))
+            .forEach((id) -> Affinity.tryMove(id, cores));
+    }
+
+    /** Moves each thread once, so an application may then give one of its threads other cores. */
+    private static void sweep()
+    {
+        final Cores others = otherCores();
+        final Map<String, Cores> hot = hotThreads();
+        final Set<String> ids = new HashSet<>(Affinity.threadIds());
+        SETTLED.keySet().retainAll(ids);
+        for (final String id : ids)
+        {
+            final Cores wanted = hot.getOrDefault(id, others);
+            if (!wanted.equals(SETTLED.get(id)))
+            {
+                final Cores actual = Affinity.coresOf(id);
+                if (null != actual && !wanted.equals(actual))
+                {
+                    Affinity.tryMove(id, wanted);
+                }
+                SETTLED.put(id, wanted);
+            }
+        }
+    }
+
+    private static Map<String, Cores> hotThreads()
+    {
+        final Map<String, Cores> hot = new HashMap<>();
+        for (final ThreadPlacement placement : PLACED)
+        {
+            if (placement.cores.equals(placement.layout.clientCores()))
+            {
+                synchronized (FOLLOWERS)
+                {
+                    FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
+                    FOLLOWERS.values().forEach((id) -> hot.putIfAbsent(id, placement.cores));
+                }
+            }
+            hot.put(placement.threadId, placement.cores);
+        }
+
+        return hot;
+    }
+}

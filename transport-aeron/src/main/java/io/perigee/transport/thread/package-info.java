@@ -1,0 +1,4 @@
+/**
+ * Places the threads of a broker or client process on cores. Linux only.
+ */
+package io.perigee.transport.thread;

@@ -1,0 +1,121 @@
+package io.perigee.transport.thread;
+
+import io.perigee.transport.TransportException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+@Tag("system")
+@Timeout(30)
+class ThreadPlacementSystemTest
+{
+    private final Cores allowed = Affinity.coresOf(Affinity.processId());
+    private final ExecutorService other = Executors.newSingleThreadExecutor();
+
+    @BeforeEach
+    void requireTwoCores()
+    {
+        assumeTrue(null != allowed && allowed.count() > 1);
+    }
+
+    @AfterEach
+    void endThread()
+    {
+        other.shutdown();
+    }
+
+    @Test
+    void shouldKeepAllOtherThreadsAwayUntilClosed() throws Exception
+    {
+        final CoreLayout layout = ThreadPlacement.layout("auto");
+        final List<String> self = List.of(Affinity.currentThreadId());
+        try (ThreadPlacement placement = ThreadPlacement.place(layout, layout.brokerCores(0)))
+        {
+            assertEquals(placement.cores(), Affinity.coresOf(self.get(0)));
+            assertEquals(layout, ThreadPlacement.layout("auto"));
+
+            final String later = call(Affinity::currentThreadId);
+            await(() -> self.equals(threadsOff(layout.others())));
+            assertEquals(layout.others(), Affinity.coresOf(later));
+        }
+
+        assertEquals(List.of(), threadsOff(allowed));
+    }
+
+    @Test
+    void shouldPutFollowersOnTheCoresOfClients() throws Exception
+    {
+        final String follower = call(() ->
+        {
+            ThreadPlacement.follow();
+            return Affinity.currentThreadId();
+        });
+        assertEquals(allowed, Affinity.coresOf(follower));
+
+        final CoreLayout layout = ThreadPlacement.layout("auto");
+        try (ThreadPlacement placement = ThreadPlacement.place(layout, layout.clientCores()))
+        {
+            assertEquals(placement.cores(), Affinity.coresOf(follower));
+        }
+    }
+
+    @Test
+    void shouldReturnTheCoresWhenThePlacedThreadEnds() throws Exception
+    {
+        final CoreLayout layout = ThreadPlacement.layout("auto");
+        call(() -> ThreadPlacement.place(layout, layout.clientCores()));
+        assertEquals(layout.others(), Affinity.coresOf(Affinity.currentThreadId()));
+
+        other.shutdown();
+
+        await(() -> threadsOff(allowed).isEmpty());
+    }
+
+    @Test
+    void shouldNameACoreThatTheProcessCannotUse()
+    {
+        final String text = assertThrows(TransportException.class, () -> ThreadPlacement.layout("9999")).getMessage();
+
+        assertTrue(text.contains("core 9999 is not available to this process, which has " + allowed.text()), text);
+        assertEquals(List.of(), threadsOff(allowed));
+    }
+
+    private <T> T call(final Callable<T> task) throws Exception
+    {
+        return other.submit(task).get();
+    }
+
+    private static List<String> threadsOff(final Cores cores)
+    {
+        return Affinity.threadIds().stream()
+            .filter((id) -> !cores.equals(Objects.requireNonNullElse(Affinity.coresOf(id), cores)))
+            .toList();
+    }
+
+    private static void await(final BooleanSupplier condition) throws InterruptedException
+    {
+        while (!condition.getAsBoolean())
+        {
+            LockSupport.parkNanos(5_000_000);
+            if (Thread.interrupted())
+            {
+                throw new InterruptedException();
+            }
+        }
+    }
+}
