@@ -28,6 +28,7 @@ public final class SharedAgent implements Agent
     private static final long LOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReentrantLock cycle = new ReentrantLock();
+    private final PollingTurn pollingTurn = new PollingTurn(this);
     private final Agent agent;
     private final BooleanSupplier isExpecting;
     private final SharedTransport.Lease transport;
@@ -80,10 +81,16 @@ public final class SharedAgent implements Agent
             isWoken = true;
         }
         final PacedIdleStrategy current = idleStrategy;
-        if (null != current)
+        if (null != current && !pollingTurn.isTaken())
         {
             current.wake();
         }
+    }
+
+    /** Lets a thread of callbacks or listeners run the cycles. */
+    public PollingTurn pollingTurn()
+    {
+        return pollingTurn;
     }
 
     /** Whether the caller is in a cycle of the agent, or closes it, so that it must not wait for the agent. */
@@ -154,7 +161,7 @@ public final class SharedAgent implements Agent
             {
                 isWoken = false;
             }
-            final int workCount = isClosing ? 0 : agent.doWork();
+            final int workCount = isClosing || pollingTurn.isServed(nowNs) ? 0 : agent.doWork();
             onCycle(workCount, nowNs);
             return workCount;
         }
@@ -171,6 +178,28 @@ public final class SharedAgent implements Agent
         }
     }
 
+    /** One cycle in the thread that has the {@link PollingTurn}; it is no load of the I/O threads. */
+    int doWorkInTurn()
+    {
+        if (!cycle.tryLock())
+        {
+            return 0;
+        }
+        try
+        {
+            return isClosing ? 0 : agent.doWork();
+        }
+        catch (final Throwable failure)
+        {
+            onFailure(failure);
+            return 0;
+        }
+        finally
+        {
+            cycle.unlock();
+        }
+    }
+
     /** Cycles with work in the current or the last second, whichever had more. */
     int load()
     {
@@ -179,7 +208,7 @@ public final class SharedAgent implements Agent
 
     boolean isExpecting()
     {
-        return isExpecting.getAsBoolean();
+        return !pollingTurn.isTaken() && isExpecting.getAsBoolean();
     }
 
     boolean isClosing()
