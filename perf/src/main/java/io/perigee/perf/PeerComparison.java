@@ -81,7 +81,7 @@ final class PeerComparison
             final List<String> percentiles = first.json().has("latencyUs") ? LatencySummary.NAMES : List.of();
             percentiles.forEach((name) ->
                 ratios.put(name, ratio((result) -> result.json().path("latencyUs").path(name).asDouble())));
-            for (final String name : List.of("throughput", "serverCpuUs"))
+            for (final String name : List.of("throughput", "serverCpuUs", "loadCpuUs"))
             {
                 if (first.json().has(name))
                 {

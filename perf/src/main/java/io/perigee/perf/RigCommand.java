@@ -88,9 +88,10 @@ abstract class RigCommand implements Callable<Integer>
     /** Title of a table. */
     static String title(final LoadSettings settings)
     {
-        final String load = settings.isOpenLoop() ?
-            String.format(Locale.ROOT, "%,d/s x %d B", settings.rate(), settings.sizeBytes()) :
-            String.format(Locale.ROOT, "%d B, as fast as the window allows", settings.sizeBytes());
+        final String size = settings.isMixed() ? "mixed" : settings.sizeBytes() + " B";
+        final String load = (settings.isOpenLoop() ?
+            String.format(Locale.ROOT, "%,d/s x %s", settings.rate(), size) : size + ", as fast as the window allows") +
+            (settings.subscribers() > 1 ? "  " + settings.subscribers() + " subscribers" : "");
         final boolean isEcho = Workload.ECHO == settings.workload() || Workload.ECHO_THROUGHPUT == settings.workload();
         return (null == settings.peer() ? "" : settings.peer().title() + " ") +
             settings.workload().label() + "  " + load +

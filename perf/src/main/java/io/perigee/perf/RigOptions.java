@@ -27,6 +27,7 @@ final class RigOptions
     private static final long MAX_SIZE_BYTES = 4L << 20;
     private static final long DEFAULT_RATE = 50_000;
     private static final long MAX_WINDOW = 1L << 16;
+    private static final long MAX_SUBSCRIBERS = 64;
     private static final long QUICK_DURATION_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long QUICK_WARMUP_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -40,6 +41,15 @@ final class RigOptions
     @Option(names = "--size", paramLabel = "BYTES", defaultValue = "100", converter = Converters.Bytes.class,
         description = "length of a message's body (default: ${DEFAULT-VALUE})")
     private long sizeBytes;
+
+    @Option(names = "--load", paramLabel = "uniform|mixed", defaultValue = "uniform",
+        description = "uniform: one queue, bodies of --size; mixed: 16 queues, 40 to 400 bytes, keys and tags, " +
+        "idempotent (default: ${DEFAULT-VALUE})")
+    private String load;
+
+    @Option(names = "--subscribers", paramLabel = "N", defaultValue = "1",
+        description = "subscribers that each receive every message (default: ${DEFAULT-VALUE})")
+    private int subscribers;
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "20s", converter = Converters.Duration.class,
         description = "length of the measurement (default: ${DEFAULT-VALUE})")
@@ -66,8 +76,8 @@ final class RigOptions
     private String threading;
 
     @Option(names = "--idle", paramLabel = "spin|yield|backoff",
-        description = "idle strategy of all threads, in all processes (default: yield)")
-    private String idle = BrokerContext.IDLE_STRATEGY.defaultText();
+        description = "idle strategy of all threads, in all processes (default: Perigee's own; the load yields)")
+    private String idle;
 
     @Option(names = "--runs", paramLabel = "N",
         description = "number of runs, each in new JVMs (default: 5; limits: 1)")
@@ -139,6 +149,7 @@ final class RigOptions
     {
         check();
         checkSlaves(workload);
+        checkLoad(workload);
         if (Workload.SOAK == workload && null != peer)
         {
             throw invalid("--peer is an option of run, throughput and limits");
@@ -152,6 +163,8 @@ final class RigOptions
             .carrier(carrierOr(Carrier.IPC))
             .rate(rate())
             .sizeBytes((int)sizeBytes)
+            .isMixed(isMixed())
+            .subscribers(subscribers)
             .durationNs(isQuick ? QUICK_DURATION_NS : durationNs)
             .warmupNs(isQuick ? QUICK_WARMUP_NS : warmupNs)
             .window((int)window)
@@ -237,7 +250,7 @@ final class RigOptions
         checkName("--transport", hasTransport() ? transport : "ipc", List.of("ipc", "udp"));
         checkName("--flush", flush, List.of("async", "sync"));
         checkName("--threading", threading, List.of("shared", "dedicated"));
-        checkName("--idle", idle, IdleStrategies.NAMES);
+        checkName("--idle", null == idle ? "yield" : idle, IdleStrategies.NAMES);
         checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer, List.of(Peer.ARCHIVE.label()));
         checkName("--api", null == api ? "classic" : api, List.of("classic"));
         checkName("-o", output, List.of("table", "json"));
@@ -256,6 +269,29 @@ final class RigOptions
         if (null != peer && !nameserver.isEmpty())
         {
             throw invalid("--peer and --nameserver exclude each other");
+        }
+    }
+
+    private boolean isMixed()
+    {
+        return "mixed".equalsIgnoreCase(load);
+    }
+
+    private void checkLoad(final Workload workload)
+    {
+        checkName("--load", load, List.of("uniform", "mixed"));
+        checkRange("--subscribers", subscribers, 1, MAX_SUBSCRIBERS);
+        if (isMixed() && spec.commandLine().getParseResult().hasMatchedOption("--size"))
+        {
+            throw invalid("--load mixed and --size exclude each other: the mixed load has 40 to 400 bytes");
+        }
+        if (null != api && (isMixed() || subscribers > 1))
+        {
+            throw invalid("--api cannot be combined with --load mixed or --subscribers");
+        }
+        if (subscribers > 1 && !workload.isReceiving())
+        {
+            throw invalid("--subscribers needs a measurement that receives, such as 'run e2e' or 'throughput'");
         }
     }
 

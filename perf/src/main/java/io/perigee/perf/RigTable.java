@@ -45,6 +45,12 @@ final class RigTable
         {
             line.append("lost ").append(json.path("lost").asLong()).append("  ");
         }
+        if (json.has("loadCpuUs"))
+        {
+            line.append(String.format(Locale.ROOT, "cpu/msg %sload %.3fus  ", !json.has("serverCpuUs") ? "" :
+                String.format(Locale.ROOT, "server %.3fus ", json.path("serverCpuUs").asDouble()),
+                json.path("loadCpuUs").asDouble()));
+        }
         if (json.has("hostPauseUs"))
         {
             line.append("host p99.9 ").append(micros(json.path("hostPauseUs").path("p999").asDouble())).append("  ");

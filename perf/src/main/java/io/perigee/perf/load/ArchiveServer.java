@@ -3,47 +3,54 @@ package io.perigee.perf.load;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.transport.aeron.driver.DriverThreading;
-import io.perigee.transport.aeron.driver.EmbeddedDriver;
-import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentRunner;
 
 /**
- * Aeron Archive in place of the broker, with the media driver of a Perigee server.
+ * Aeron Archive in place of the broker, with Aeron's own media driver. Unless threads are dedicated, one thread runs
+ * driver, recorder and replayer, which is fastest on two cores.
  */
 final class ArchiveServer implements AutoCloseable
 {
     /** The Archive and its clients share a media driver for requests, whatever carries the messages. */
     static final String CONTROL_CHANNEL = "aeron:ipc?term-length=64k";
 
-    private final EmbeddedDriver driver;
+    private final MediaDriver driver;
     private final Archive archive;
+    private final AgentRunner runner;
 
     ArchiveServer(final LoadSettings settings)
     {
         final boolean isDedicated = "dedicated".equals(settings.threading());
         // From level 1 on, the Archive forces each block before it publishes the recorded position.
         final int syncLevel = "sync".equals(settings.flush()) ? 1 : 0;
-        driver = launchDriver(
-            settings.aeronDirectory(), settings, isDedicated ? DriverThreading.DEDICATED : DriverThreading.SHARED);
+        driver = MediaDriver.launch(RawAeron.driverContext(settings.aeronDirectory(), settings.idle())
+            .threadingMode(isDedicated ? ThreadingMode.DEDICATED : ThreadingMode.INVOKER)
+            .senderIdleStrategy(IdleStrategies.byName(settings.idle()))
+            .receiverIdleStrategy(IdleStrategies.byName(settings.idle())));
         try
         {
             archive = Archive.launch(new Archive.Context()
-                .aeronDirectoryName(driver.directory())
+                .aeronDirectoryName(driver.aeronDirectoryName())
+                .mediaDriverAgentInvoker(isDedicated ? null : driver.sharedAgentInvoker())
+                .maxConcurrentReplays(settings.subscribers())
                 .archiveDir(settings.dataDirectory().toFile())
                 .segmentFileLength(new JournalContext().get(JournalContext.SEGMENT_LENGTH))
                 .fileSyncLevel(syncLevel)
                 .catalogFileSyncLevel(syncLevel)
-                .threadingMode(isDedicated ? ArchiveThreadingMode.DEDICATED : ArchiveThreadingMode.SHARED)
+                .threadingMode(isDedicated ? ArchiveThreadingMode.DEDICATED : ArchiveThreadingMode.INVOKER)
                 .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
                 .controlChannelEnabled(false)
                 .localControlChannel(CONTROL_CHANNEL)
                 .archiveClientContext(new AeronArchive.Context().controlResponseChannel(CONTROL_CHANNEL))
                 .replicationChannel(CONTROL_CHANNEL)
-                .errorHandler((throwable) -> System.err.println("archive: " + throwable)));
+                .errorHandler(ArchiveServer::onError));
         }
         catch (final RuntimeException exception)
         {
@@ -51,31 +58,44 @@ final class ArchiveServer implements AutoCloseable
             CloseHelper.quietClose(driver);
             throw exception;
         }
-    }
-
-    /**
-     * Launch the media driver that Perigee's servers and clients use.
-     *
-     * @param directory of it.
-     * @param settings  with the idle strategy.
-     * @param threading of it.
-     * @return the driver.
-     */
-    static EmbeddedDriver launchDriver(
-        final String directory, final LoadSettings settings, final DriverThreading threading)
-    {
-        return EmbeddedDriver.launch(
-            new MediaDriverContext()
-                .set(MediaDriverContext.DIRECTORY, directory)
-                .set(MediaDriverContext.THREADING, threading)
-                .set(MediaDriverContext.IDLE_STRATEGY, settings.idle()),
-            Integer.MAX_VALUE,
-            (throwable) -> System.err.println("driver: " + throwable));
+        runner = isDedicated ? null : new AgentRunner(
+            IdleStrategies.byName(settings.idle()), ArchiveServer::onError, null, new ArchiveAgent(archive, driver));
+        if (null != runner)
+        {
+            AgentRunner.startOnThread(runner);
+        }
     }
 
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(archive, driver);
+        CloseHelper.quietCloseAll(runner, archive, driver);
+    }
+
+    private static void onError(final Throwable throwable)
+    {
+        System.err.println("archive: " + throwable);
+    }
+
+    // The conductor of the Archive invokes the driver. Both must be closed by the thread that runs them.
+    private record ArchiveAgent(Archive archive, MediaDriver driver) implements Agent
+    {
+        @Override
+        public int doWork()
+        {
+            return archive.invoker().invoke();
+        }
+
+        @Override
+        public void onClose()
+        {
+            CloseHelper.quietCloseAll(archive, driver);
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "archive";
+        }
     }
 }

@@ -7,14 +7,13 @@ import io.aeron.Subscription;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.archive.codecs.SourceLocation;
 import io.aeron.archive.status.RecordingPos;
+import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.transport.aeron.driver.DriverThreading;
-import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -24,7 +23,7 @@ import java.util.List;
 
 /**
  * Aeron Archive through a recorded publication. A message is acknowledged when the recorded position has passed it, and
- * the subscriber follows a replay: like Perigee, it gets only what is in the log.
+ * each subscriber follows a replay: as with Perigee, it gets only what is in the log, at its own pace.
  */
 final class ArchiveTarget implements LoadTarget
 {
@@ -34,12 +33,13 @@ final class ArchiveTarget implements LoadTarget
 
     private final LoadSettings settings;
     private final ArchiveServer server;
-    private final EmbeddedDriver driver;
+    private final MediaDriver driver;
     private final Aeron controlAeron;
     private final Aeron aeron;
     private final AeronArchive archive;
     private final ExclusivePublication publication;
     private final int positionId;
+    private int replayStreamId = RawAeron.PONG_STREAM_ID;
 
     ArchiveTarget(final LoadSettings settings)
     {
@@ -47,9 +47,9 @@ final class ArchiveTarget implements LoadTarget
         server = settings.isSingleJvm() ? new ArchiveServer(settings) : null;
         controlAeron = RawAeron.connect(settings.aeronDirectory());
         // A client of Perigee over UDP has a driver of its own, too.
-        driver = Carrier.UDP == settings.carrier() ? ArchiveServer.launchDriver(
-            settings.aeronDirectory() + "-client", settings, DriverThreading.SHARED) : null;
-        aeron = null == driver ? controlAeron : RawAeron.connect(driver.directory());
+        driver = Carrier.UDP == settings.carrier() ?
+            RawAeron.launchDriver(settings.aeronDirectory() + "-client", settings.idle()) : null;
+        aeron = null == driver ? controlAeron : RawAeron.connect(driver.aeronDirectoryName());
         archive = AeronArchive.connect(new AeronArchive.Context()
             .aeron(controlAeron)
             .controlRequestChannel(ArchiveServer.CONTROL_CHANNEL)
@@ -57,9 +57,10 @@ final class ArchiveTarget implements LoadTarget
 
         archive.startRecording(RawAeron.receivingChannel(settings.carrier(), settings.pingPort()),
             RawAeron.PING_STREAM_ID, SourceLocation.REMOTE);
+        final int sizeBytes = settings.isMixed() ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
         publication = aeron.addExclusivePublication(
             new ChannelUriStringBuilder(RawAeron.channel(settings.carrier(), settings.pingPort()))
-                .termLength(termLength(settings.sizeBytes(), settings.window())).build(),
+                .termLength(termLength(sizeBytes, settings.window())).build(),
             RawAeron.PING_STREAM_ID);
         RawAeron.await(
             () -> publication.isConnected() && CountersReader.NULL_COUNTER_ID != findPosition(),
@@ -93,10 +94,11 @@ final class ArchiveTarget implements LoadTarget
     public LoadSubscriber newSubscriber()
     {
         final String channel = RawAeron.receivingChannel(settings.carrier(), settings.pongPort());
-        final Subscription subscription = aeron.addSubscription(channel, RawAeron.PONG_STREAM_ID);
+        final int streamId = replayStreamId++;
+        final Subscription subscription = aeron.addSubscription(channel, streamId);
         archive.startReplay(
             RecordingPos.getRecordingId(controlAeron.countersReader(), positionId), 0,
-            AeronArchive.REPLAY_ALL_AND_FOLLOW, channel, RawAeron.PONG_STREAM_ID);
+            AeronArchive.REPLAY_ALL_AND_FOLLOW, channel, streamId);
         RawAeron.await(subscription::isConnected, "the replay did not start");
         return new AeronSubscriber(subscription);
     }
@@ -171,6 +173,10 @@ final class ArchiveTarget implements LoadTarget
         {
             final long recorded = counters.getCounterValue(positionId);
             final long before = settled;
+            if (settled < sent && ends[(int)(sent - 1) & mask] <= recorded)
+            {
+                settled = sent;
+            }
             while (settled < sent && ends[(int)settled & mask] <= recorded)
             {
                 settled++;

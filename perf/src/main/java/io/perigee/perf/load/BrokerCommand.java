@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
@@ -38,33 +39,30 @@ public final class BrokerCommand
 
     public static List<String> arguments(final LoadSettings settings, final int port)
     {
-        return List.of(
+        return withThreads(settings, List.of(
             "dev",
             "--data", settings.dataDirectory().toString(),
             "--port", Integer.toString(port),
             "--flush", settings.flush(),
-            "--threading", settings.threading(),
-            "--idle", settings.idle(),
-            "--aeron-dir", settings.aeronDirectory());
+            "--aeron-dir", settings.aeronDirectory()));
     }
 
     /** The command of a slave of that broker. */
     public static List<String> slaveArguments(final LoadSettings settings, final Path data, final Path driver)
     {
-        return List.of(
+        return withIdle(settings, List.of(
             "broker",
             "--of", BrokerContext.NAME.defaultText(),
             "--nameserver", settings.nameserver(),
             "--data", data.toString(),
-            "--idle", settings.idle(),
-            "--aeron-dir", driver.toString());
+            "--aeron-dir", driver.toString()));
     }
 
     /** The arguments of a member of a Raft group, whose ports follow that of the NameServer. */
     public static List<String> memberArguments(
         final LoadSettings settings, final int port, final int id, final Path driver)
     {
-        return List.of(
+        return withThreads(settings, List.of(
             "broker", "--id", Integer.toString(id),
             "--members", IntStream.rangeClosed(1, settings.replicas())
                 .mapToObj((member) -> member + "=" + HOST + ":" + (port + 2 * member - 1))
@@ -72,9 +70,7 @@ public final class BrokerCommand
             "--level", BrokerContext.LEVEL.format(settings.level()),
             "--nameserver", settings.nameserver(),
             "--data", settings.dataDirectory().resolve("member-" + id).toString(),
-            "--threading", settings.threading(),
-            "--idle", settings.idle(),
-            "--aeron-dir", driver.toString());
+            "--aeron-dir", driver.toString()));
     }
 
     /**
@@ -85,18 +81,38 @@ public final class BrokerCommand
     static PerigeeServer launch(final LoadSettings settings)
     {
         final int port = Integer.parseInt(settings.nameserver().substring(settings.nameserver().indexOf(':') + 1));
-        final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+        final PerigeeServerContext context = new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, settings.dataDirectory())
             .set(PORT, port)
             .set(FLUSH_MODE, FLUSH_MODE.parse(settings.flush()))
             .set(THREADING, THREADING.parse(settings.threading()))
-            .set(IDLE_STRATEGY, IDLE_STRATEGY.parse(settings.idle()))
-            .set(MediaDriverContext.DIRECTORY, settings.aeronDirectory()));
+            .set(MediaDriverContext.DIRECTORY, settings.aeronDirectory());
+        if (settings.isIdleChosen())
+        {
+            context.set(IDLE_STRATEGY, IDLE_STRATEGY.parse(settings.idle()));
+        }
+        final PerigeeServer server = PerigeeServer.launch(context);
         if (!server.awaitReady(READY_TIMEOUT))
         {
             server.close();
             throw new RunException("the server was not ready after " + READY_TIMEOUT.toSeconds() + " s");
         }
         return server;
+    }
+
+    private static List<String> withThreads(final LoadSettings settings, final List<String> arguments)
+    {
+        return withIdle(settings, THREADING.defaultText().equals(settings.threading()) ?
+            arguments : with(arguments, "--threading", settings.threading()));
+    }
+
+    private static List<String> withIdle(final LoadSettings settings, final List<String> arguments)
+    {
+        return settings.isIdleChosen() ? with(arguments, "--idle", settings.idle()) : arguments;
+    }
+
+    private static List<String> with(final List<String> arguments, final String... more)
+    {
+        return Stream.concat(arguments.stream(), Stream.of(more)).toList();
     }
 }

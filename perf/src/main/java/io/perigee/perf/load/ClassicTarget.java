@@ -44,7 +44,8 @@ final class ClassicTarget implements LoadTarget
     {
         final DefaultMQProducer producer = new DefaultMQProducer(GROUP);
         producer.setNamesrvAddr(settings.nameserver());
-        producer.setBackPressureForAsyncSendNum(Math.max(settings.window(), PublisherLoop.QUICK_WINDOW));
+        producer.setBackPressureForAsyncSendNum(
+            Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
         try
         {
             producer.start();

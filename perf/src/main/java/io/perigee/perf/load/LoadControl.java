@@ -73,7 +73,7 @@ final class LoadControl
         isSubscriberConnected = true;
     }
 
-    /** Messages that the transport has taken; written by the publisher. */
+    /** Messages that the transport has taken; written by the publisher at the end of a phase. */
     SharedPosition sent()
     {
         return sent;

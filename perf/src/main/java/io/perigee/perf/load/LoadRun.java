@@ -122,7 +122,8 @@ final class LoadRun
         recorder.restart();
         hostPause.restart();
         slaveLags.reset();
-        final long cpuBeforeNs = serverCpuNs();
+        final long cpuBeforeNs = cpuNs(settings.serverPid());
+        final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
 
         final long beginNs = System.nanoTime();
         control.phase(Phase.MEASURE);
@@ -135,7 +136,8 @@ final class LoadRun
             takeInterval(intervalLog);
         }
         final long elapsedNs = System.nanoTime() - beginNs;
-        final long cpuNs = serverCpuNs() - cpuBeforeNs;
+        final long cpuNs = cpuNs(settings.serverPid()) - cpuBeforeNs;
+        final long loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
 
         final AllocationSnapshot others =
             ThreadAllocation.ofThreads(target.dataPathThreads()).since(othersBefore);
@@ -154,16 +156,20 @@ final class LoadRun
         {
             result.serverCpuUs(cpuNs / NANOS_PER_MICRO / sent);
         }
+        if (loadCpuNs > 0 && sent > 0)
+        {
+            result.loadCpuUs(loadCpuNs / NANOS_PER_MICRO / sent);
+        }
         if (slaveLags.getTotalCount() > 0)
         {
             result.slaveLag(LatencySummary.of(slaveLags));
         }
     }
 
-    /** Of all threads of the broker or peer, also while they spin or yield; 0 if its process is not known. */
-    private long serverCpuNs()
+    /** Of all threads of a process, also while they spin or yield; 0 if it is not known. */
+    private static long cpuNs(final long pid)
     {
-        return ProcessHandle.of(settings.serverPid()).flatMap((server) -> server.info().totalCpuDuration())
+        return ProcessHandle.of(pid).flatMap((process) -> process.info().totalCpuDuration())
             .map(Duration::toNanos).orElse(0L);
     }
 

@@ -19,8 +19,8 @@ interface LoadTarget extends AutoCloseable
     LoadPublisher newPublisher(AckListener ackListener);
 
     /**
-     * Connect the receiving side, which gets everything that is published from now on. Called once, by the thread of
-     * the subscriber.
+     * Connect a subscriber, which gets everything that is published from now on. Called by the thread of the
+     * subscribers.
      */
     LoadSubscriber newSubscriber();
 

@@ -9,6 +9,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordView;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
@@ -32,7 +33,8 @@ import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.IDLE_STRATEGY;
 
 /**
- * Perigee through its low-latency client, with one new topic of one queue.
+ * Perigee through its low-latency client, with one new topic. The client has its default settings, unless the run
+ * names an idle strategy or needs a wider window.
  */
 final class PerigeeTarget implements LoadTarget
 {
@@ -54,15 +56,19 @@ final class PerigeeTarget implements LoadTarget
         topic = "perf-" + ProcessHandle.current().pid() + "-" + Long.toString(System.currentTimeMillis(), 36);
         final AeronClientContext aeronContext = new AeronClientContext()
             .set(CHANNEL, Carrier.UDP == settings.carrier() ? ChannelPreference.UDP : ChannelPreference.IPC);
-        aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
-        client = PerigeeClient.connect(new ClientContext()
+        if (settings.isIdleChosen())
+        {
+            aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
+        }
+        final ClientContext context = new ClientContext();
+        client = PerigeeClient.connect(context
             .nameServers(settings.nameserver())
             .clientId("perf-" + ProcessHandle.current().pid())
-            .maxInFlight(Math.max(settings.window(), PublisherLoop.QUICK_WINDOW))
+            .maxInFlight(Math.max(settings.window(), context.maxInFlight()))
             .aeronContext(aeronContext));
         try (Admin admin = client.admin())
         {
-            admin.timeout(CONNECT_TIMEOUT).createTopic(topic, 1);
+            admin.timeout(CONNECT_TIMEOUT).createTopic(topic, settings.isMixed() ? MixedLoad.QUEUES : 1);
             for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
             {
                 admin.createTopic("perf-more-" + i, 1);
@@ -76,23 +82,26 @@ final class PerigeeTarget implements LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final Publisher publisher = client.addPublisher(topic, QUEUE_ID);
+        final Publisher publisher = settings.isMixed() ?
+            client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
         publisher.awaitConnected(CONNECT_TIMEOUT);
-        if (publisher.maxInFlight() < settings.window())
+        // An idempotent publisher has a smaller window of its own.
+        if (!settings.isMixed() && publisher.maxInFlight() < settings.window())
         {
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +
                 settings.window());
         }
-        return new PerigeePublisher(publisher, ackListener);
+        return new PerigeePublisher(publisher, newAttributes(), ackListener);
     }
 
     @Override
     public LoadSubscriber newSubscriber()
     {
-        final Subscriber subscriber =
-            client.addSubscriber(new Subscription().topic(topic).queue(QUEUE_ID).fromEarliest());
+        final Subscription subscription = new Subscription().topic(topic);
+        final Subscriber subscriber = client.addSubscriber(
+            (settings.isMixed() ? subscription.allQueues() : subscription.queue(QUEUE_ID)).fromEarliest());
         subscriber.awaitConnected(CONNECT_TIMEOUT);
-        return new PerigeeSubscriber(subscriber);
+        return new PerigeeSubscriber(subscriber, newAttributes());
     }
 
     String topic()
@@ -132,6 +141,12 @@ final class PerigeeTarget implements LoadTarget
         return AeronCounters.watch(brokerDriverDirectory, BrokerCounters.TYPE_SLAVE_LAG_TIME);
     }
 
+    /** Null for a load without keys and tags. */
+    private MixedAttributes newAttributes()
+    {
+        return settings.isMixed() ? new MixedAttributes() : null;
+    }
+
     private static AllocationSnapshot allocation(final String driverDirectory)
     {
         final Map<String, Long> bytes = new LinkedHashMap<>();
@@ -162,10 +177,12 @@ final class PerigeeTarget implements LoadTarget
     private static final class PerigeePublisher implements LoadPublisher
     {
         private final Publisher publisher;
+        private final MixedAttributes attributes;
         private final MessageClaim claim = new MessageClaim();
 
-        PerigeePublisher(final Publisher publisher, final AckListener ackListener)
+        PerigeePublisher(final Publisher publisher, final MixedAttributes attributes, final AckListener ackListener)
         {
+            this.attributes = attributes;
             this.publisher = publisher;
             publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, recordLength) ->
                 ackListener.onSettled(count, 0 == status));
@@ -175,7 +192,11 @@ final class PerigeeTarget implements LoadTarget
         public boolean offer(final DirectBuffer buffer, final int offset, final int length)
         {
             final long result;
-            if (length <= publisher.maxClaimLengthBytes())
+            if (null != attributes)
+            {
+                result = publisher.offer(attributes.toMessage(buffer, offset, length));
+            }
+            else if (length <= publisher.maxClaimLengthBytes())
             {
                 result = publisher.tryClaim(length, claim);
                 if (result > 0)
@@ -209,23 +230,31 @@ final class PerigeeTarget implements LoadTarget
         }
     }
 
-    private static final class PerigeeSubscriber implements LoadSubscriber
+    private static final class PerigeeSubscriber implements LoadSubscriber, MessageHandler
     {
         private final Subscriber subscriber;
+        private final MixedAttributes attributes;
         private LoadHandler handler;
-        private final MessageHandler messageHandler =
-            (message) -> handler.onMessage(message.buffer(), message.bodyOffset(), message.bodyLength());
 
-        PerigeeSubscriber(final Subscriber subscriber)
+        PerigeeSubscriber(final Subscriber subscriber, final MixedAttributes attributes)
         {
             this.subscriber = subscriber;
+            this.attributes = attributes;
+        }
+
+        @Override
+        public void onMessage(final RecordView message)
+        {
+            // The handler counts an empty body as changed.
+            final boolean isIntact = null == attributes || attributes.matchBody(message);
+            handler.onMessage(message.buffer(), message.bodyOffset(), isIntact ? message.bodyLength() : 0);
         }
 
         @Override
         public int poll(final LoadHandler loadHandler, final int limit)
         {
             handler = loadHandler;
-            return subscriber.poll(messageHandler, limit);
+            return subscriber.poll(this, limit);
         }
 
         @Override

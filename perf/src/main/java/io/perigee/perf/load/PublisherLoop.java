@@ -34,6 +34,8 @@ final class PublisherLoop implements Runnable, AckListener
     private final UnsafeBuffer message;
     private final int sizeBytes;
     private final long delayNs;
+    private final boolean isMixed;
+    private final Sampling sampling;
     private final boolean isTimed;
     private final boolean isTimedByAcks;
     private final long[] intendedNs;
@@ -61,7 +63,9 @@ final class PublisherLoop implements Runnable, AckListener
         this.control = control;
         this.ackRecorder = recorder;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
-        this.sizeBytes = settings.sizeBytes();
+        this.isMixed = settings.isMixed();
+        this.sampling = new Sampling(settings);
+        this.sizeBytes = isMixed ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
         this.delayNs = settings.delayNs();
         this.isTimed = settings.workload().isTimed();
         this.isTimedByAcks = settings.workload().isTimedByAcks();
@@ -107,11 +111,7 @@ final class PublisherLoop implements Runnable, AckListener
         }
         else if (isTimedByAcks)
         {
-            final long nowNs = System.nanoTime();
-            for (long index = settled; index < settled + count; index++)
-            {
-                ackRecorder.record(nowNs - intendedNs[(int)index & intendedMask]);
-            }
+            recordAcks(count);
         }
         settled += count;
         control.settled().setRelease(settled);
@@ -145,6 +145,19 @@ final class PublisherLoop implements Runnable, AckListener
     long allocatedBytes()
     {
         return allocatedBytes;
+    }
+
+    private void recordAcks(final int count)
+    {
+        long nowNs = 0;
+        for (long index = settled; index < settled + count; index++)
+        {
+            if (sampling.isTimed(index))
+            {
+                nowNs = 0 == nowNs ? System.nanoTime() : nowNs;
+                ackRecorder.record(nowNs - intendedNs[(int)index & intendedMask]);
+            }
+        }
     }
 
     /**
@@ -188,11 +201,11 @@ final class PublisherLoop implements Runnable, AckListener
         final long end = begin + schedule.count(durationNs);
         while (sent < end && isRunning())
         {
+            final long nowNs = System.nanoTime();
             int workCount = 0;
             while (sent < end && workCount < BURST && sent - settled < window)
             {
                 final long dueNs = schedule.intendedNs(sent - begin);
-                final long nowNs = System.nanoTime();
                 if (nowNs - dueNs < 0 || !offer(dueNs))
                 {
                     break;
@@ -232,7 +245,7 @@ final class PublisherLoop implements Runnable, AckListener
     /** Without a schedule a message is meant to be sent when there is room for it. */
     private long timeToSendNs()
     {
-        return isTimed ? System.nanoTime() : 0;
+        return sampling.isTimed(sent) ? System.nanoTime() : 0;
     }
 
     private boolean offer(final long dueNs)
@@ -242,15 +255,23 @@ final class PublisherLoop implements Runnable, AckListener
             spin((long)(delayNs / ackRecorder.coreSpeed()));
         }
         message.putLong(0, dueNs);
-        message.putLong(Long.BYTES, sent);
-        if (!publisher.offer(message, 0, sizeBytes))
+        message.putLong(MessageCheck.SEQUENCE_OFFSET, sent);
+        int length = sizeBytes;
+        if (isMixed)
+        {
+            length = MixedLoad.length(sent);
+            message.putLong(length - Long.BYTES, sent);
+        }
+        if (!publisher.offer(message, 0, length))
         {
             return false;
         }
 
-        intendedNs[(int)sent & intendedMask] = dueNs;
+        if (isTimedByAcks)
+        {
+            intendedNs[(int)sent & intendedMask] = dueNs;
+        }
         sent++;
-        control.sent().setRelease(sent);
         return true;
     }
 
@@ -268,6 +289,7 @@ final class PublisherLoop implements Runnable, AckListener
 
     private void awaitSettled()
     {
+        control.sent().setRelease(sent);
         long lastSettled = settled;
         long deadlineNs = System.nanoTime() + DRAIN_TIMEOUT_NS;
         while (settled < sent && isRunning())

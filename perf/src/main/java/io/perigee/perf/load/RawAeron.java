@@ -52,10 +52,16 @@ final class RawAeron
 
     static MediaDriver launchDriver(final String directory, final String idle)
     {
+        return MediaDriver.launch(driverContext(directory, idle));
+    }
+
+    /** Aeron's own driver on one thread, with the socket buffers and timeouts of Perigee's. */
+    static MediaDriver.Context driverContext(final String directory, final String idle)
+    {
         final MediaDriverContext product = new MediaDriverContext();
         final int receiveBufferLength = EmbeddedDriver.grantedBufferLength(product.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = EmbeddedDriver.grantedBufferLength(product.get(SOCKET_BUFFER_LENGTH), false);
-        return MediaDriver.launch(new MediaDriver.Context()
+        return new MediaDriver.Context()
             .aeronDirectoryName(directory)
             .dirDeleteOnStart(true)
             .dirDeleteOnShutdown(true)
@@ -73,7 +79,7 @@ final class RawAeron
             .initialWindowLength(
                 Math.max(MIN_WINDOW_LENGTH, Math.min(receiveBufferLength / 2, MAX_WINDOW_LENGTH)))
             .useConcurrentCountersManager(true)
-            .errorHandler((throwable) -> System.err.println("driver: " + throwable)));
+            .errorHandler((throwable) -> System.err.println("driver: " + throwable));
     }
 
     static Aeron connect(final String directory)

@@ -4,13 +4,15 @@ import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LoadSettings;
-import org.agrona.DirectBuffer;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
 
+import java.util.Arrays;
+
 /**
- * The thread of the subscriber: checks that messages are complete and in order, and records their latencies.
+ * The thread that polls the subscribers in turn. A message counts as received when all of them have it.
  */
-final class SubscriberLoop implements Runnable, LoadHandler
+final class SubscriberLoop implements Runnable
 {
     static final String THREAD_NAME = "perf-subscriber";
 
@@ -18,14 +20,9 @@ final class SubscriberLoop implements Runnable, LoadHandler
 
     private final LoadTarget target;
     private final LoadControl control;
-    private final LatencyRecorder recorder;
     private final IdleStrategy idleStrategy;
-    private final int sizeBytes;
-    private final boolean isTimed;
-    private long expected;
-    private long received;
-    private long duplicates;
-    private long malformed;
+    private final LoadSubscriber[] subscribers;
+    private final MessageCheck[] checks;
     private volatile long allocatedBytes;
 
     SubscriberLoop(
@@ -36,62 +33,48 @@ final class SubscriberLoop implements Runnable, LoadHandler
     {
         this.target = target;
         this.control = control;
-        this.recorder = recorder;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
-        this.sizeBytes = settings.sizeBytes();
-        this.isTimed = settings.workload().isTimed();
+        this.subscribers = new LoadSubscriber[settings.subscribers()];
+        this.checks = new MessageCheck[subscribers.length];
+        Arrays.setAll(checks, (i) -> new MessageCheck(settings, recorder));
     }
 
     @Override
     public void run()
     {
-        try (LoadSubscriber subscriber = target.newSubscriber())
+        try
         {
+            for (int i = 0; i < subscribers.length; i++)
+            {
+                subscribers[i] = target.newSubscriber();
+                pollFirst(i + 1);
+            }
             control.subscriberConnected();
-            pollUntil(subscriber, Phase.MEASURE);
+            pollUntil(Phase.MEASURE);
             final long allocatedAtBegin = ThreadAllocation.ofThisThread();
-            pollUntil(subscriber, Phase.END);
+            pollUntil(Phase.END);
             allocatedBytes = ThreadAllocation.ofThisThread() - allocatedAtBegin;
         }
         catch (final Throwable throwable)
         {
             control.failed(throwable);
         }
-    }
-
-    @Override
-    public void onMessage(final DirectBuffer buffer, final int offset, final int length)
-    {
-        if (length != sizeBytes)
+        finally
         {
-            malformed++;
-            return;
-        }
-
-        final long sequence = buffer.getLong(offset + Long.BYTES);
-        if (sequence != expected && !isAccepted(sequence))
-        {
-            return;
-        }
-
-        expected = sequence + 1;
-        received++;
-        if (isTimed)
-        {
-            recorder.record(System.nanoTime() - buffer.getLong(offset));
+            CloseHelper.closeAll(control::failed, subscribers);
         }
     }
 
     /** Messages that arrived twice or after a later one. */
     long duplicates()
     {
-        return duplicates;
+        return Arrays.stream(checks).mapToLong(MessageCheck::duplicates).sum();
     }
 
-    /** Messages with a wrong length. */
+    /** Messages that were changed. */
     long malformed()
     {
-        return malformed;
+        return Arrays.stream(checks).mapToLong(MessageCheck::malformed).sum();
     }
 
     /** Bytes that this thread has allocated during the measurement. */
@@ -100,27 +83,27 @@ final class SubscriberLoop implements Runnable, LoadHandler
         return allocatedBytes;
     }
 
-    private boolean isAccepted(final long sequence)
-    {
-        // Missing messages are counted as lost.
-        if (sequence > expected)
-        {
-            return true;
-        }
-        duplicates++;
-        return false;
-    }
-
-    private void pollUntil(final LoadSubscriber subscriber, final Phase phase)
+    private void pollUntil(final Phase phase)
     {
         while (control.phase().compareTo(phase) < 0)
         {
-            final int workCount = subscriber.poll(this, POLL_LIMIT);
-            if (0 < workCount)
-            {
-                control.received().setRelease(received);
-            }
-            idleStrategy.idle(workCount);
+            idleStrategy.idle(pollFirst(subscribers.length));
         }
+    }
+
+    private int pollFirst(final int count)
+    {
+        int workCount = 0;
+        long received = Long.MAX_VALUE;
+        for (int i = 0; i < count; i++)
+        {
+            workCount += subscribers[i].poll(checks[i], POLL_LIMIT);
+            received = Math.min(received, checks[i].received());
+        }
+        if (0 < workCount)
+        {
+            control.received().setRelease(received);
+        }
+        return workCount;
     }
 }

@@ -29,8 +29,8 @@ public final class IdleStrategies
         return switch (BrokerContext.IDLE_STRATEGY.parse(name))
         {
             case SPIN -> BusySpinIdleStrategy.INSTANCE;
-            case YIELD -> YieldingIdleStrategy.INSTANCE;
             case BACKOFF -> new RestingIdleStrategy();
+            default -> YieldingIdleStrategy.INSTANCE;
         };
     }
 }

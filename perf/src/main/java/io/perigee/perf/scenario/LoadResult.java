@@ -92,6 +92,13 @@ public final class LoadResult
         return this;
     }
 
+    /** Set the processor time of the process of publisher and subscribers for each message. */
+    public LoadResult loadCpuUs(final double perMessage)
+    {
+        json.put("loadCpuUs", round(perMessage, 1000.0));
+        return this;
+    }
+
     public LoadResult slaveLag(final LatencySummary lag)
     {
         json.set("slaveLagUs", lag.toJson());

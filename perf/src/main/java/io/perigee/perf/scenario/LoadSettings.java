@@ -1,8 +1,6 @@
 package io.perigee.perf.scenario;
 
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.protocol.AckLevel;
-import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.io.IOException;
@@ -24,8 +22,6 @@ public final class LoadSettings
 
     /** As fast as the window allows. */
     public static final long MAX_RATE = 0;
-
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Properties properties = new Properties();
 
@@ -108,6 +104,28 @@ public final class LoadSettings
         return set("size", sizeBytes);
     }
 
+    /** Whether messages differ in queue, length, key and tag, and are sent by an idempotent publisher. */
+    public boolean isMixed()
+    {
+        return Boolean.parseBoolean(text("mixed"));
+    }
+
+    public LoadSettings isMixed(final boolean isMixed)
+    {
+        return set("mixed", isMixed);
+    }
+
+    /** Each of them receives every message. */
+    public int subscribers()
+    {
+        return (int)Math.max(1, number("subscribers"));
+    }
+
+    public LoadSettings subscribers(final int count)
+    {
+        return set("subscribers", count);
+    }
+
     public int window()
     {
         return (int)number("window");
@@ -160,14 +178,22 @@ public final class LoadSettings
         return set("delay", delayNs);
     }
 
+    /** Idle strategy of the threads of the load. */
     public String idle()
     {
         return text("idle");
     }
 
+    /** Whether broker and client take that strategy too, instead of their defaults. */
+    public boolean isIdleChosen()
+    {
+        return Boolean.parseBoolean(text("idle-chosen"));
+    }
+
+    /** Choose the strategy of all threads; null for the defaults. */
     public LoadSettings idle(final String name)
     {
-        return set("idle", name.toLowerCase(Locale.ROOT));
+        return set("idle", null == name ? "yield" : name.toLowerCase(Locale.ROOT)).set("idle-chosen", null != name);
     }
 
     public int forceBytes()
@@ -403,52 +429,6 @@ public final class LoadSettings
     /** The settings in a report. */
     public ObjectNode toJson()
     {
-        final ObjectNode node = JsonNodeFactory.instance.objectNode();
-        if (null != peer())
-        {
-            node.put("peer", peer().label());
-        }
-        if (replicas() > 0)
-        {
-            node.put("replicas", replicas()).put("level", BrokerContext.LEVEL.format(level()));
-        }
-        if (slaves() > 0)
-        {
-            node.put("slaves", slaves()).put("requiredSlaves", requiredSlaves());
-        }
-        if (isClassic())
-        {
-            node.put("api", "classic");
-        }
-        node.put("transport", text("carrier").toLowerCase(Locale.ROOT));
-        node.put("size", sizeBytes());
-        node.put("window", window());
-        if (0 < messages())
-        {
-            node.put("messages", messages());
-        }
-        else
-        {
-            node.put("durationSeconds", durationNs() / NANOS_PER_SECOND);
-        }
-        node.put("warmupSeconds", warmupNs() / NANOS_PER_SECOND);
-        node.put("idle", idle());
-        node.put("singleJvm", isSingleJvm());
-        node.put("scaled", isScaled());
-        if (!nameserver().isEmpty())
-        {
-            node.put("nameserver", nameserver());
-        }
-        else if (Workload.ECHO != workload() && Workload.ECHO_THROUGHPUT != workload())
-        {
-            node.put("flush", flush());
-            if (null != during())
-            {
-                node.put("during", during().label());
-            }
-            node.put("threading", threading());
-            node.put("brokerGc", isEpsilon() ? "epsilon" : "serial");
-        }
-        return node;
+        return LoadDescription.toJson(this);
     }
 }

@@ -23,7 +23,7 @@ class LoadLoopTest
     private final LatencyRecorder recorder = new LatencyRecorder();
     private final LoadSettings settings = new LoadSettings()
         .workload(Workload.E2E).sizeBytes(SIZE).window(4).idle("yield");
-    private final SubscriberLoop subscriber = new SubscriberLoop(settings, new NoTarget(), control, recorder);
+    private final MessageCheck subscriber = new MessageCheck(settings, recorder);
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[SIZE + 8]);
 
     @Test
@@ -83,7 +83,7 @@ class LoadLoopTest
     }
 
     @Test
-    void shouldRecordEachMessageOfAWideWindow()
+    void shouldRecordOneMessageIn64OfAWideWindow()
     {
         final WaitingTarget target = new WaitingTarget();
         new PublisherLoop(
@@ -92,6 +92,7 @@ class LoadLoopTest
 
         recorder.takeInterval();
         assertNull(control.failure());
+        assertEquals(control.sent().get() / 64.0, recorder.total().getTotalCount(), 1);
         assertTrue(recorder.total().getMaxValue() >= target.longestNs,
             recorder.total().getMaxValue() + " < " + target.longestNs);
     }
@@ -160,14 +161,14 @@ class LoadLoopTest
         @Override
         void onOffer(final long sentNs)
         {
-            oldestNs = 0 == offered ? sentNs : oldestNs;
+            oldestNs = 0 == offered || 0 == oldestNs ? sentNs : oldestNs;
         }
 
         @Override
         boolean isAcknowledging()
         {
             final boolean isWaiting = offered == lastOffered;
-            if (isWaiting && offered > 0)
+            if (isWaiting && offered > 0 && 0 != oldestNs)
             {
                 longestNs = Math.max(longestNs, System.nanoTime() - oldestNs);
             }

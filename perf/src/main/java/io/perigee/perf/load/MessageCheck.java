@@ -1,0 +1,85 @@
+package io.perigee.perf.load;
+
+import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadSettings;
+import org.agrona.DirectBuffer;
+
+/**
+ * Checks that the messages of one subscriber are complete and in the order of their queue, and records latencies.
+ */
+final class MessageCheck implements LoadHandler
+{
+    /** A body starts with the intended send time, which the number of the message follows. */
+    static final int SEQUENCE_OFFSET = Long.BYTES;
+
+    private final LatencyRecorder recorder;
+    private final Sampling sampling;
+    private final int sizeBytes;
+    private final boolean isMixed;
+    private final long[] minSequenceByQueue = new long[MixedLoad.QUEUES];
+    private long received;
+    private long duplicates;
+    private long malformed;
+
+    MessageCheck(final LoadSettings settings, final LatencyRecorder recorder)
+    {
+        this.recorder = recorder;
+        this.sampling = new Sampling(settings);
+        this.sizeBytes = settings.sizeBytes();
+        this.isMixed = settings.isMixed();
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (isMixed ? !isMixedBody(buffer, offset, length) : length != sizeBytes)
+        {
+            malformed++;
+            return;
+        }
+
+        final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
+        final int queueId = isMixed ? MixedLoad.queueId(sequence) : 0;
+        if (sequence < minSequenceByQueue[queueId])
+        {
+            duplicates++;
+            return;
+        }
+
+        // Missing messages are counted as lost.
+        minSequenceByQueue[queueId] = sequence + 1;
+        received++;
+        if (sampling.isTimed(sequence))
+        {
+            recorder.record(System.nanoTime() - buffer.getLong(offset));
+        }
+    }
+
+    long received()
+    {
+        return received;
+    }
+
+    /** Messages that arrived twice or after a later one. */
+    long duplicates()
+    {
+        return duplicates;
+    }
+
+    /** Messages that were changed. */
+    long malformed()
+    {
+        return malformed;
+    }
+
+    private static boolean isMixedBody(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length < MixedLoad.MIN_LENGTH)
+        {
+            return false;
+        }
+
+        final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
+        return MixedLoad.length(sequence) == length && sequence == buffer.getLong(offset + length - Long.BYTES);
+    }
+}

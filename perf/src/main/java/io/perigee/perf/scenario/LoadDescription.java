@@ -1,0 +1,72 @@
+package io.perigee.perf.scenario;
+
+import io.perigee.broker.config.BrokerContext;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.util.Locale;
+
+/**
+ * The settings of a run as a report shows them.
+ */
+final class LoadDescription
+{
+    private static final double NANOS_PER_SECOND = 1e9;
+
+    private LoadDescription()
+    {
+    }
+
+    static ObjectNode toJson(final LoadSettings settings)
+    {
+        final ObjectNode node = JsonNodeFactory.instance.objectNode();
+        if (null != settings.peer())
+        {
+            node.put("peer", settings.peer().label());
+        }
+        if (settings.replicas() > 0)
+        {
+            node.put("replicas", settings.replicas()).put("level", BrokerContext.LEVEL.format(settings.level()));
+        }
+        if (settings.slaves() > 0)
+        {
+            node.put("slaves", settings.slaves()).put("requiredSlaves", settings.requiredSlaves());
+        }
+        if (settings.isClassic())
+        {
+            node.put("api", "classic");
+        }
+        node.put("transport", settings.carrier().name().toLowerCase(Locale.ROOT));
+        node.put("size", settings.sizeBytes());
+        node.put("load", settings.isMixed() ? "mixed" : "uniform");
+        node.put("subscribers", settings.subscribers());
+        node.put("window", settings.window());
+        if (0 < settings.messages())
+        {
+            node.put("messages", settings.messages());
+        }
+        else
+        {
+            node.put("durationSeconds", settings.durationNs() / NANOS_PER_SECOND);
+        }
+        node.put("warmupSeconds", settings.warmupNs() / NANOS_PER_SECOND);
+        node.put("idle", settings.idle());
+        node.put("singleJvm", settings.isSingleJvm());
+        node.put("scaled", settings.isScaled());
+        if (!settings.nameserver().isEmpty())
+        {
+            node.put("nameserver", settings.nameserver());
+        }
+        else if (Workload.ECHO != settings.workload() && Workload.ECHO_THROUGHPUT != settings.workload())
+        {
+            node.put("flush", settings.flush());
+            if (null != settings.during())
+            {
+                node.put("during", settings.during().label());
+            }
+            node.put("threading", settings.threading());
+            node.put("brokerGc", settings.isEpsilon() ? "epsilon" : "serial");
+        }
+        return node;
+    }
+}
