@@ -55,9 +55,12 @@ class RaftVersionGateTest extends RaftFixture
     }
 
     @Test
-    void shouldLeaveALogForTheFirstVersionUntilANewTypeIsUsed()
+    void shouldLeaveALogForTheFirstVersionWhileTheSettingHoldsIt()
     {
-        startGroup(true);
+        create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, RecordFormat.FIRST_VERSION);
+        settle();
+        send(100);
         set.pass(2 * SECOND_NS);
 
         rollBack();

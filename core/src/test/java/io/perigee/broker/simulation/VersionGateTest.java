@@ -36,8 +36,9 @@ class VersionGateTest extends ReplicationFixture
     }
 
     @Test
-    void shouldLeaveALogForTheFirstVersionUntilANewTypeIsUsed()
+    void shouldLeaveALogForTheFirstVersionWhileTheSettingHoldsIt()
     {
+        set.settings = versions.andThen((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, RecordFormat.FIRST_VERSION));
         upgrade(master);
         send(100);
         set.settings = (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST);
