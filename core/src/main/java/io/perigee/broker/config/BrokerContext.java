@@ -107,7 +107,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");
     public static final Setting<Integer> TRACE_INTERVAL = count(
-        "perigee.broker.trace.interval", 127, 0, 1_000_000,
+        "perigee.broker.trace.interval", 1023, 0, 1_000_000,
         "The latency of one in this many messages is measured at each stage; 0 measures none.");
     public static final Setting<String> ADMIN_TOKEN = secret(
         "perigee.broker.admin.token",
