@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.session.BrokerSession;
+import io.perigee.journal.record.Words;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendBatchEncoder;
@@ -33,11 +34,13 @@ final class SendProxy
         MessageHeaderEncoder.ENCODED_LENGTH + SendBatchEncoder.BLOCK_LENGTH + SendBatchEncoder.payloadHeaderLength();
     private static final int PART_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + SendPartEncoder.BLOCK_LENGTH + SendPartEncoder.payloadHeaderLength();
+    private static final long SEND_HEADER = Words.pair(
+        SendEncoder.BLOCK_LENGTH | SendEncoder.TEMPLATE_ID << Short.SIZE,
+        SendEncoder.SCHEMA_ID | SendEncoder.SCHEMA_VERSION << Short.SIZE);
     private static final int PARTS_PER_CALL = 64;
     private static final int SENDS_PER_CLOCK_READING = 16;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final SendEncoder sendEncoder = new SendEncoder();
     private final SendBatchEncoder batchEncoder = new SendBatchEncoder();
     private final SendPartEncoder partEncoder = new SendPartEncoder();
     private final ClientContext context;
@@ -132,7 +135,14 @@ final class SendProxy
     /** Send a message that lies in one frame, with the open claim. */
     void commit(final int length)
     {
-        commit(SEND_OVERHEAD, session.buffer(), session.offset() + SEND_OVERHEAD, length, 1);
+        if (null == copies)
+        {
+            session.commit();
+        }
+        else
+        {
+            commit(SEND_OVERHEAD, session.buffer(), session.offset() + SEND_OVERHEAD, length, 1);
+        }
     }
 
     /**
@@ -270,22 +280,25 @@ final class SendProxy
     private void putHeader(
         final long sequence, final int topicId, final OutgoingMessage message, final int length, final int sliceLength)
     {
-        sendEncoder
-            .wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
-            .sessionId(session.sessionId())
-            .sequence(sequence)
-            .tagHash(message.tagHash())
-            .bornTimestampMs(bornTimestampMs())
-            .producerId(producerId)
-            .producerSequence(producerSequence)
-            .producerEpoch(0)
-            .topicId(topicId)
-            .queueId(message.queueId())
-            .userFlag(message.userFlag())
-            .payloadLengthBytes(length)
-            .keysLengthBytes(message.keysLength())
-            .propertiesLengthBytes(message.propertiesLength());
-        session.buffer().putInt(sendEncoder.limit(), sliceLength, SendEncoder.BYTE_ORDER);
+        // Fields of four bytes are written in pairs, in the order of the schema.
+        final MutableDirectBuffer buffer = session.buffer();
+        final byte[] base = buffer.byteArray();
+        final long frame = Words.address(buffer, session.offset(), SEND_OVERHEAD);
+        final long block = frame + MessageHeaderEncoder.ENCODED_LENGTH;
+        Words.putLong(base, frame, SEND_HEADER);
+        Words.putLong(base, block + SendEncoder.sessionIdEncodingOffset(), session.sessionId());
+        Words.putLong(base, block + SendEncoder.sequenceEncodingOffset(), sequence);
+        Words.putLong(base, block + SendEncoder.tagHashEncodingOffset(), message.tagHash());
+        Words.putLong(base, block + SendEncoder.bornTimestampMsEncodingOffset(), bornTimestampMs());
+        Words.putLong(base, block + SendEncoder.producerIdEncodingOffset(), producerId);
+        Words.putLong(base, block + SendEncoder.producerSequenceEncodingOffset(), producerSequence);
+        Words.putLong(base, block + SendEncoder.producerEpochEncodingOffset(), Words.pair(0, topicId));
+        Words.putLong(
+            base, block + SendEncoder.queueIdEncodingOffset(), Words.pair(message.queueId(), message.userFlag()));
+        Words.putLong(
+            base, block + SendEncoder.payloadLengthBytesEncodingOffset(), Words.pair(length, message.keysLength()));
+        Words.putLong(base, block + SendEncoder.propertiesLengthBytesEncodingOffset(),
+            Words.pair(message.propertiesLength(), sliceLength));
     }
 
     private void putPayload(final OutgoingMessage message, final int length, final int sliceLength)

@@ -131,7 +131,8 @@ public final class Dispatcher implements Duty
         final long position = reader.position();
         boolean isPlain = 0 == buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
         int count = 0;
-        for (int distance = BatchLayout.FIRST_ENTRY_OFFSET; distance < reader.length(); count++)
+        int distance = BatchLayout.FIRST_ENTRY_OFFSET;
+        while (distance < reader.length())
         {
             final int entry = record + distance;
             ConsumeQueue queue = first;
@@ -140,8 +141,12 @@ public final class Dispatcher implements Duty
                 queue = pass(BatchLayout.topicId(buffer, record, entry), BatchLayout.queueId(buffer, record, entry));
                 isPlain &= 0 == BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry);
             }
+            final int alike = BatchLayout.countAlike(buffer, entry, record + reader.length());
+            final int stride = BatchLayout.entryLength(buffer, entry);
             if (null != queue && !queue.append(
                 BatchLayout.queueOffset(buffer, record, entry),
+                alike,
+                stride,
                 position + distance,
                 BatchLayout.expandedLength(buffer, record, entry),
                 BatchLayout.tagHash(buffer, record, entry),
@@ -149,7 +154,8 @@ public final class Dispatcher implements Duty
             {
                 return 0;
             }
-            distance += BatchLayout.entryLength(buffer, entry);
+            distance += alike * stride;
+            count += alike;
         }
         plainPosition = isPlain ? plainPosition : reader.cursor();
 

@@ -3,6 +3,7 @@ package io.perigee.broker.request;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.Words;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.SendDecoder;
@@ -11,6 +12,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
 import static io.perigee.broker.config.BrokerContext.MAX_MESSAGE_LENGTH;
+import static io.perigee.journal.record.Words.getInt;
+import static io.perigee.journal.record.Words.getLong;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
@@ -21,8 +24,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 final class RunAdapter
 {
     private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
-    private static final int SLICE_LENGTH_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH;
-    private static final int PAYLOAD_OFFSET = SLICE_LENGTH_OFFSET + Integer.BYTES;
+    private static final int PAYLOAD_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH + Integer.BYTES;
 
     private final PayloadSlab slab;
     private final UnsafeBuffer entries;
@@ -109,28 +111,29 @@ final class RunAdapter
      */
     boolean join(final DirectBuffer buffer, final int offset, final int frameLength)
     {
-        if (frameLength < PAYLOAD_OFFSET || !isNextSend(buffer, offset))
+        if (frameLength < PAYLOAD_OFFSET)
         {
             return false;
         }
 
-        final int block = offset + BLOCK;
-        final int payloadLength = getInt(buffer, block + SendDecoder.payloadLengthBytesEncodingOffset());
-        final int keysLength = getInt(buffer, block + SendDecoder.keysLengthBytesEncodingOffset());
-        final int propertiesLength = getInt(buffer, block + SendDecoder.propertiesLengthBytesEncodingOffset());
-        final int queueId = getInt(buffer, block + SendDecoder.queueIdEncodingOffset());
+        final byte[] base = buffer.byteArray();
+        final long block = Words.address(buffer, offset, PAYLOAD_OFFSET) + BLOCK;
+        final int payloadLength = getInt(base, block + SendDecoder.payloadLengthBytesEncodingOffset());
+        final int keysLength = getInt(base, block + SendDecoder.keysLengthBytesEncodingOffset());
+        final int propertiesLength = getInt(base, block + SendDecoder.propertiesLengthBytesEncodingOffset());
+        final int queueId = getInt(base, block + SendDecoder.queueIdEncodingOffset());
         final long bornOffsetMs =
-            getLong(buffer, block + SendDecoder.bornTimestampMsEncodingOffset()) - event.bornTimestampMs;
-        if (payloadLength != getInt(buffer, offset + SLICE_LENGTH_OFFSET) ||
+            getLong(base, block + SendDecoder.bornTimestampMsEncodingOffset()) - event.bornTimestampMs;
+        if (!isNextSend(base, block) || payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
             payloadLength > frameLength - PAYLOAD_OFFSET || bornOffsetMs != (short)bornOffsetMs ||
             !areValid(queueId, payloadLength, keysLength, propertiesLength))
         {
             return false;
         }
 
-        final int topicId = getInt(buffer, block + SendDecoder.topicIdEncodingOffset());
-        final int tagHash = (int)getLong(buffer, block + SendDecoder.tagHashEncodingOffset());
-        final int userFlag = getInt(buffer, block + SendDecoder.userFlagEncodingOffset());
+        final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
+        final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
+        final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
         final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
         final boolean isFull = !isSameQueue ||
             0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
@@ -174,20 +177,19 @@ final class RunAdapter
         event = null;
     }
 
-    private boolean isNextSend(final DirectBuffer buffer, final int offset)
+    private boolean isNextSend(final byte[] base, final long block)
     {
-        final int block = offset + BLOCK;
         final long producerId = event.producerId;
 
         // A first frame with a longer block, of a newer client, has its payload elsewhere.
-        return frameHeader == getLong(buffer, offset) && SendDecoder.BLOCK_LENGTH == (char)frameHeader &&
-            event.session.id == getLong(buffer, block + SendDecoder.sessionIdEncodingOffset()) &&
-            event.requestSequence + count == getLong(buffer, block + SendDecoder.sequenceEncodingOffset()) &&
-            producerId == getLong(buffer, block + SendDecoder.producerIdEncodingOffset()) &&
-            event.producerEpoch == getInt(buffer, block + SendDecoder.producerEpochEncodingOffset()) &&
+        return frameHeader == getLong(base, block - BLOCK) && SendDecoder.BLOCK_LENGTH == (char)frameHeader &&
+            event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
+            event.requestSequence + count == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
+            producerId == getLong(base, block + SendDecoder.producerIdEncodingOffset()) &&
+            event.producerEpoch == getInt(base, block + SendDecoder.producerEpochEncodingOffset()) &&
             event.producerSequence < Long.MAX_VALUE - count &&
             event.producerSequence + (0 == producerId ? 0 : count) ==
-            getLong(buffer, block + SendDecoder.producerSequenceEncodingOffset());
+            getLong(base, block + SendDecoder.producerSequenceEncodingOffset());
     }
 
     private boolean areValid(
@@ -198,15 +200,5 @@ final class RunAdapter
         return 0 == ((queueId | payloadLength | keysLength | propertiesLength) & ~RecordLayout.U16_MAX) &&
             attributesLength <= Math.min(payloadLength, maxAttributesLength) &&
             payloadLength - attributesLength <= maxMessageLength;
-    }
-
-    private static int getInt(final DirectBuffer buffer, final int index)
-    {
-        return buffer.getInt(index, LITTLE_ENDIAN);
-    }
-
-    private static long getLong(final DirectBuffer buffer, final int index)
-    {
-        return buffer.getLong(index, LITTLE_ENDIAN);
     }
 }

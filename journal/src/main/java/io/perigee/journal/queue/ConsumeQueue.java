@@ -115,21 +115,45 @@ public final class ConsumeQueue
     public boolean append(
         final long queueOffset, final long position, final int length, final long tagHash, final int distance)
     {
-        if (queueOffset != nextOffset && isAppended(queueOffset))
-        {
-            return true;
-        }
-        if (null == page && !openPage(queueOffset))
-        {
-            return false;
-        }
+        return append(queueOffset, 1, 0, position, length, tagHash, distance);
+    }
 
-        final boolean isFull = page.add(position, length, tagHash, distance);
-        nextOffset = queueOffset + 1;
-        MAX_OFFSET.setRelease(this, queueOffset + 1);
-        if (isFull)
+    /**
+     * The same for consecutive messages that differ only in their place in a batch record.
+     *
+     * @param stride from the position of one to that of the next.
+     * @return false if housekeeping is late; the first entries may be there then.
+     */
+    public boolean append(
+        final long queueOffset,
+        final int count,
+        final int stride,
+        final long position,
+        final int length,
+        final long tagHash,
+        final int distance)
+    {
+        int done = 0;
+        while (done < count)
         {
-            closePage();
+            final long offset = queueOffset + done;
+            if (offset != nextOffset && isAppended(offset))
+            {
+                done++;
+                continue;
+            }
+            if (null == page && !openPage(offset))
+            {
+                return false;
+            }
+
+            done += page.add(count - done, stride, position + done * stride, length, tagHash, distance + done * stride);
+            nextOffset = queueOffset + done;
+            MAX_OFFSET.setRelease(this, nextOffset);
+            if (page.isFull())
+            {
+                closePage();
+            }
         }
         return true;
     }
@@ -143,6 +167,10 @@ public final class ConsumeQueue
      */
     public int read(final long queueOffset, final ConsumeQueueEntry entry)
     {
+        if (queueOffset >= minOffset && entry.readKept(this, queueOffset))
+        {
+            return FOUND;
+        }
         if (queueOffset >= maxOffset() || queueOffset < minOffset)
         {
             return ABSENT;
@@ -311,12 +339,16 @@ public final class ConsumeQueue
 
     private boolean readPage(final long queueOffset, final ConsumeQueueEntry entry)
     {
-        final ConsumeQueuePage slotPage = pageOf(queueOffset);
-        slotPage.read(queueOffset, entry);
+        final long limitOffset = maxOffset();
+        pageOf(queueOffset).read(this, queueOffset, limitOffset, entry);
         // The page may have been written, taken back and used again meanwhile. If its entry counts as not written even
         // now, after it was read, then it was not.
         VarHandle.acquireFence();
-        return queueOffset >= writtenOffset();
+        if (queueOffset < writtenOffset())
+        {
+            entry.forget();
+        }
+        return entry.readKept(this, queueOffset);
     }
 
     /** Is an entry that is not the next one already there? If the queue is empty, make it the next one. */

@@ -1,16 +1,15 @@
 package io.perigee.journal.queue;
 
+import io.perigee.journal.record.Words;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 /**
  * Where a message of a queue lies in the log. An owner reads one entry after the other into the same instance, which
- * keeps a copy of the block that it has read last from a file.
+ * keeps a copy of the block that it has read last from a file, or of the following entries of a page.
  * <pre>
  *   0               8        12         16         20
  *  +---------------+--------+----------+----------+
@@ -35,6 +34,10 @@ public final class ConsumeQueueEntry
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
     private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
+    /** Of the entries that were copied from a page; null if there are none. */
+    private ConsumeQueue keptQueue;
+    private long keptOffset;
+    private int keptCount;
     private ConsumeQueueFile file;
     private long block;
     private int blockEntries;
@@ -86,6 +89,7 @@ public final class ConsumeQueueEntry
         final int index = (int)(queueOffset % ConsumeQueuePage.ENTRIES);
         if (newFile != file || newBlock != block || index >= blockEntries)
         {
+            forget();
             blockEntries = newFile.read(newBlock, bytes, checksum);
             file = newFile;
             block = newBlock;
@@ -98,11 +102,40 @@ public final class ConsumeQueueEntry
         return isFound;
     }
 
+    /** Copy entries of a queue, the first of which has this queue offset. */
+    void keep(
+        final ConsumeQueue queue, final long queueOffset, final DirectBuffer page, final int offset, final int count)
+    {
+        buffer.putBytes(0, page, offset, count * LENGTH);
+        file = null;
+        keptQueue = queue;
+        keptOffset = queueOffset;
+        keptCount = count;
+    }
+
+    /** Read one of the copied entries; false if it is not among them. */
+    boolean readKept(final ConsumeQueue queue, final long queueOffset)
+    {
+        final boolean isKept = queue == keptQueue && queueOffset >= keptOffset && queueOffset < keptOffset + keptCount;
+        if (isKept)
+        {
+            read(buffer, (int)(queueOffset - keptOffset) * LENGTH);
+        }
+        return isKept;
+    }
+
+    void forget()
+    {
+        keptQueue = null;
+    }
+
     void read(final DirectBuffer source, final int offset)
     {
-        position = source.getLong(offset + POSITION_OFFSET, LITTLE_ENDIAN);
-        length = source.getInt(offset + LENGTH_OFFSET, LITTLE_ENDIAN);
-        final long tagAndDistance = source.getLong(offset + TAG_HASH_OFFSET, LITTLE_ENDIAN);
+        final byte[] base = source.byteArray();
+        final long address = Words.address(source, offset, LENGTH);
+        position = Words.getLong(base, address + POSITION_OFFSET);
+        length = Words.getInt(base, address + LENGTH_OFFSET);
+        final long tagAndDistance = Words.getLong(base, address + TAG_HASH_OFFSET);
         tagHash = (int)tagAndDistance;
         distance = Math.max(0, (int)(tagAndDistance >> Integer.SIZE));
     }
@@ -121,9 +154,11 @@ public final class ConsumeQueueEntry
         final long tagHash,
         final int distance)
     {
-        buffer.putLong(offset + POSITION_OFFSET, position, LITTLE_ENDIAN);
-        buffer.putInt(offset + LENGTH_OFFSET, length, LITTLE_ENDIAN);
-        buffer.putLong(offset + TAG_HASH_OFFSET,
-            0 == distance ? (int)tagHash : tagHash & 0xFFFF_FFFFL | (long)distance << Integer.SIZE, LITTLE_ENDIAN);
+        final byte[] base = buffer.byteArray();
+        final long address = Words.address(buffer, offset, LENGTH);
+        Words.putLong(base, address + POSITION_OFFSET, position);
+        Words.putLong(base, address + LENGTH_OFFSET, Words.pair(length, (int)tagHash));
+        Words.putLong(
+            base, address + TAG_HASH_OFFSET, 0 == distance ? (int)tagHash : Words.pair((int)tagHash, distance));
     }
 }

@@ -48,19 +48,38 @@ final class ConsumeQueuePage
         }
     }
 
-    /** Dispatcher: add an entry; true if the page is full then. */
-    boolean add(final long position, final int length, final long tagHash, final int distance)
+    /** Dispatcher: add entries of messages that lie one stride apart. Returns how many of them fit. */
+    int add(
+        final int count,
+        final int stride,
+        final long position,
+        final int length,
+        final long tagHash,
+        final int distance)
     {
         final int index = (int)(endOffset - baseOffset);
-        ConsumeQueueEntry.write(buffer, index * ConsumeQueueEntry.LENGTH, position, length, tagHash, distance);
-        endOffset++;
-        return ENTRIES - 1 == index;
+        final int added = Math.min(count, ENTRIES - index);
+        for (int i = 0; i < added; i++)
+        {
+            ConsumeQueueEntry.write(buffer, (index + i) * ConsumeQueueEntry.LENGTH,
+                position + (long)i * stride, length, tagHash, distance + i * stride);
+        }
+        endOffset += added;
+        return added;
     }
 
-    /** Any agent: read an entry. */
-    void read(final long queueOffset, final ConsumeQueueEntry entry)
+    /** Dispatcher. */
+    boolean isFull()
     {
-        entry.read(buffer, offsetOf(queueOffset));
+        return endOffset - baseOffset == ENTRIES;
+    }
+
+    /** Any agent: copy the entries from an offset on, up to a limit or the end of the block. */
+    void read(final ConsumeQueue owner, final long queueOffset, final long limitOffset, final ConsumeQueueEntry entry)
+    {
+        final int offset = offsetOf(queueOffset);
+        entry.keep(owner, queueOffset, buffer, offset,
+            (int)Math.min(limitOffset - queueOffset, (LENGTH - offset) / ConsumeQueueEntry.LENGTH));
     }
 
     /** Housekeeping: the bytes of some entries, by their index in the block. */

@@ -4,6 +4,7 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
+import static io.perigee.journal.record.Words.pair;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
@@ -81,8 +82,11 @@ public final class BatchLayout
         final int payloadLength,
         final int bornOffsetMs)
     {
-        buffer.putLong(entry + entryLength(isFull, payloadLength) - Long.BYTES, 0L);
-        putLong(buffer, entry, distance | ENTRY_FLAG | (isFull ? FULL_FLAG : 0) | (long)index << INDEX_SHIFT |
+        final byte[] base = buffer.byteArray();
+        final int length = entryLength(isFull, payloadLength);
+        final long address = Words.address(buffer, entry, length);
+        Words.putLong(base, address + length - Long.BYTES, 0L);
+        Words.putLong(base, address, distance | ENTRY_FLAG | (isFull ? FULL_FLAG : 0) | (long)index << INDEX_SHIFT |
             (long)payloadLength << LENGTH_SHIFT | (long)bornOffsetMs << HIGH_SHIFT);
 
         return entry + (isFull ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH);
@@ -199,8 +203,11 @@ public final class BatchLayout
     public static int expandedLength(final DirectBuffer buffer, final int record, final int entry)
     {
         final long head = getLong(buffer, entry);
+        final long bornMs = getLong(buffer, record + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
 
-        return RecordLayout.recordLength(extensionLength(buffer, record, head) + payloadLength(head));
+        return RecordLayout.recordLength(payloadLength(head) + extensionLength(
+            getLong(buffer, record + RecordLayout.PRODUCER_ID_OFFSET),
+            RecordLayout.storeTimestampMs(buffer, record) - bornMs));
     }
 
     /**
@@ -222,26 +229,43 @@ public final class BatchLayout
         final int offset,
         final int length)
     {
-        final long head = getLong(source, entry);
+        final byte[] from = source.byteArray();
+        final long header = Words.address(source, record, entry - record + SHORT_HEADER_LENGTH);
+        final long head = Words.getLong(from, header + entry - record);
         final boolean isFull = 0 != (head & FULL_FLAG);
         final int payloadLength = payloadLength(head);
-        final int extensionLength = extensionLength(source, record, head);
-        if (length != RecordLayout.recordLength(extensionLength + payloadLength) ||
-            entryLength(isFull, payloadLength) > source.capacity() - entry)
+        if (entry - record < FIRST_ENTRY_OFFSET || entryLength(isFull, payloadLength) > source.capacity() - entry)
+        {
+            return false;
+        }
+        final long producerId = Words.getLong(from, header + RecordLayout.PRODUCER_ID_OFFSET);
+        final long bornMs = Words.getLong(from, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
+        final long bornDelayMs =
+            (Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs;
+        final int extensionLength = extensionLength(producerId, bornDelayMs);
+        if (length != RecordLayout.recordLength(extensionLength + payloadLength))
         {
             return false;
         }
 
+        final byte[] to = target.byteArray();
+        final long copy = Words.address(target, offset, length);
         final long flags = -payloadLength & RecordLayout.UNUSED_LENGTH_MASK |
             (extensionLength > 0 ? RecordLayout.EXTENSION_FLAG : 0);
-        putLong(target, offset, length | getLong(source, record) & HIGH_HALF);
-        putLong(target, offset + RecordLayout.DELIVERED_POSITION_OFFSET, position);
-        putLong(target, offset + RecordLayout.MAGIC_OFFSET, RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT |
-            flags << FLAGS_SHIFT | getLong(source, record + RecordLayout.MAGIC_OFFSET) & HIGH_HALF);
-        expandFields(source, record, entry, head, target, offset);
+        Words.putLong(to, copy, length | Words.getLong(from, header) & HIGH_HALF);
+        Words.putLong(to, copy + RecordLayout.DELIVERED_POSITION_OFFSET, position);
+        Words.putLong(to, copy + RecordLayout.MAGIC_OFFSET, RecordLayout.MAGIC | RecordType.MESSAGE << TYPE_SHIFT |
+            flags << FLAGS_SHIFT | Words.getLong(from, header + RecordLayout.MAGIC_OFFSET) & HIGH_HALF);
+        expandFields(from, header, header + entry - record, head, (int)bornDelayMs, to, copy);
         if (extensionLength > 0)
         {
-            expandExtension(source, record, head, target, offset);
+            Words.putLong(to, copy + RecordLayout.PRODUCER_ID_OFFSET, producerId);
+            Words.putLong(to, copy + RecordLayout.PRODUCER_SEQUENCE_OFFSET,
+                Words.getLong(from, header + RecordLayout.PRODUCER_SEQUENCE_OFFSET) +
+                (0 == producerId ? 0 : index(head)));
+            Words.putLong(to, copy + RecordLayout.PRODUCER_EPOCH_OFFSET,
+                Words.getLong(from, header + RecordLayout.PRODUCER_EPOCH_OFFSET));
+            Words.putLong(to, copy + RecordLayout.BORN_TIMESTAMP_OFFSET, bornMs);
         }
 
         // With the zeros after the payload.
@@ -250,6 +274,26 @@ public final class BatchLayout
             source, entry + (isFull ? FULL_HEADER_LENGTH : SHORT_HEADER_LENGTH), length - headerLength);
 
         return true;
+    }
+
+    /**
+     * How many entries from this one on differ in nothing but their place and payload: 1 for a full entry.
+     *
+     * @param end of the record.
+     */
+    public static int countAlike(final DirectBuffer buffer, final int entry, final int end)
+    {
+        final byte[] base = buffer.byteArray();
+        final long address = Words.address(buffer, entry, Math.max(end - entry, SHORT_HEADER_LENGTH));
+        final long head = Words.getLong(base, address);
+        final int stride = entryLength(false, payloadLength(head));
+        int count = 1;
+        while (0 == (head & FULL_FLAG) && (count + 1) * stride <= end - entry &&
+            0 == ((head ^ Words.getLong(base, address + (long)count * stride)) & (HIGH_HALF | FULL_FLAG)))
+        {
+            count++;
+        }
+        return count;
     }
 
     /** Whether the length, flags and lengths of attributes in a header are those of a batch record. */
@@ -293,71 +337,45 @@ public final class BatchLayout
     }
 
     private static void expandFields(
-        final DirectBuffer source,
-        final int record,
-        final int entry,
+        final byte[] from,
+        final long header,
+        final long entry,
         final long head,
-        final MutableDirectBuffer target,
-        final int offset)
+        final int bornDelayMs,
+        final byte[] to,
+        final long copy)
     {
-        final boolean isFull = 0 != (head & FULL_FLAG);
-        long termAndTopic = getLong(source, record + RecordLayout.TERM_OFFSET);
-        long timeAndQueue = getLong(source, record + RecordLayout.STORE_TIMESTAMP_OFFSET);
-        long bornAndLengths = bornDelayMs(source, record, head) & RecordLayout.U32_MASK;
+        long termAndTopic = Words.getLong(from, header + RecordLayout.TERM_OFFSET);
+        long timeAndQueue = Words.getLong(from, header + RecordLayout.STORE_TIMESTAMP_OFFSET);
+        long bornAndLengths = bornDelayMs & RecordLayout.U32_MASK;
         final long queueOffset;
-        if (isFull)
+        final long tagAndFlag;
+        if (0 != (head & FULL_FLAG))
         {
-            final long queue = getLong(source, entry + QUEUE_OFFSET);
-            final long topicAndLengths = getLong(source, entry + TOPIC_OFFSET);
+            final long queue = Words.getLong(from, entry + QUEUE_OFFSET);
+            final long topicAndLengths = Words.getLong(from, entry + TOPIC_OFFSET);
             termAndTopic = pair((int)termAndTopic, (int)topicAndLengths);
             timeAndQueue = timeAndQueue & U48_MASK | queue & ~U48_MASK;
             bornAndLengths |= topicAndLengths & HIGH_HALF;
             queueOffset = queue & U48_MASK;
+            tagAndFlag = Words.getLong(from, entry + TAG_OFFSET);
         }
         else
         {
-            queueOffset = RecordLayout.queueOffset(source, record) + index(head);
+            queueOffset = Words.getLong(from, header + RecordLayout.QUEUE_OFFSET_OFFSET) + index(head);
+            tagAndFlag = Words.getLong(from, header + RecordLayout.TAG_HASH_OFFSET);
         }
-        putLong(target, offset + RecordLayout.TERM_OFFSET, termAndTopic);
-        putLong(target, offset + RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset);
-        putLong(target, offset + RecordLayout.STORE_TIMESTAMP_OFFSET, timeAndQueue);
-        putLong(target, offset + RecordLayout.TAG_HASH_OFFSET, tagAndFlag(source, record, entry, isFull));
-        putLong(target, offset + RecordLayout.BORN_DELAY_OFFSET, bornAndLengths);
-    }
-
-    private static void expandExtension(
-        final DirectBuffer source,
-        final int record,
-        final long head,
-        final MutableDirectBuffer target,
-        final int offset)
-    {
-        final long producerId = getLong(source, record + RecordLayout.PRODUCER_ID_OFFSET);
-        final long sequence = getLong(source, record + RecordLayout.PRODUCER_SEQUENCE_OFFSET);
-        putLong(target, offset + RecordLayout.PRODUCER_ID_OFFSET, producerId);
-        putLong(target, offset + RecordLayout.PRODUCER_SEQUENCE_OFFSET, sequence + (0 == producerId ? 0 : index(head)));
-        putLong(target, offset + RecordLayout.PRODUCER_EPOCH_OFFSET,
-            getLong(source, record + RecordLayout.PRODUCER_EPOCH_OFFSET));
-        putLong(target, offset + RecordLayout.BORN_TIMESTAMP_OFFSET, bornTimestampMs(source, record, head));
+        Words.putLong(to, copy + RecordLayout.TERM_OFFSET, termAndTopic);
+        Words.putLong(to, copy + RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset);
+        Words.putLong(to, copy + RecordLayout.STORE_TIMESTAMP_OFFSET, timeAndQueue);
+        Words.putLong(to, copy + RecordLayout.TAG_HASH_OFFSET, tagAndFlag);
+        Words.putLong(to, copy + RecordLayout.BORN_DELAY_OFFSET, bornAndLengths);
     }
 
     /** A batch record without a producer id has no sequence or epoch either. */
-    private static int extensionLength(final DirectBuffer buffer, final int record, final long head)
+    private static int extensionLength(final long producerId, final long bornDelayMs)
     {
-        final long bornDelayMs = bornDelayMs(buffer, record, head);
-
-        return 0 != getLong(buffer, record + RecordLayout.PRODUCER_ID_OFFSET) || (int)bornDelayMs != bornDelayMs ?
-            RecordLayout.EXTENSION_LENGTH : 0;
-    }
-
-    private static long bornDelayMs(final DirectBuffer buffer, final int record, final long head)
-    {
-        return RecordLayout.storeTimestampMs(buffer, record) - bornTimestampMs(buffer, record, head);
-    }
-
-    private static long bornTimestampMs(final DirectBuffer buffer, final int record, final long head)
-    {
-        return getLong(buffer, record + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
+        return 0 != producerId || (int)bornDelayMs != bornDelayMs ? RecordLayout.EXTENSION_LENGTH : 0;
     }
 
     private static long tagAndFlag(final DirectBuffer buffer, final int record, final int entry, final boolean isFull)
@@ -378,11 +396,6 @@ public final class BatchLayout
     private static int attributesLength(final long topicAndLengths)
     {
         return (char)(topicAndLengths >>> LENGTH_SHIFT) + (int)(topicAndLengths >>> HIGH_SHIFT);
-    }
-
-    private static long pair(final int first, final int second)
-    {
-        return first & RecordLayout.U32_MASK | (long)second << Integer.SIZE;
     }
 
     private static long getLong(final DirectBuffer buffer, final int index)

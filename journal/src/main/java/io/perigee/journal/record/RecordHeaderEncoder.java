@@ -205,8 +205,7 @@ public final class RecordHeaderEncoder
 
     private long getLong(final int fieldOffset)
     {
-        return null == base ?
-            UnsafeApi.getLong(address + fieldOffset) : UnsafeApi.getLong(base, address + fieldOffset);
+        return Words.getLong(base, address + fieldOffset);
     }
 
     private void putFlag(final int flag)
@@ -216,20 +215,12 @@ public final class RecordHeaderEncoder
 
     private RecordHeaderEncoder putPair(final int fieldOffset, final int first, final int second)
     {
-        return putLong(fieldOffset, first & 0xFFFF_FFFFL | (long)second << Integer.SIZE);
+        return putLong(fieldOffset, Words.pair(first, second));
     }
 
     private RecordHeaderEncoder putLong(final int fieldOffset, final long value)
     {
-        if (null == base)
-        {
-            // Off the heap, as the log is: a plain store, which the compiler need not keep apart from objects.
-            UnsafeApi.putLong(address + fieldOffset, value);
-        }
-        else
-        {
-            UnsafeApi.putLong(base, address + fieldOffset, value);
-        }
+        Words.putLong(base, address + fieldOffset, value);
         return this;
     }
 }
