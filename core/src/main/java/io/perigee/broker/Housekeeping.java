@@ -129,7 +129,7 @@ public final class Housekeeping implements Duty
     {
         try
         {
-            final int workCount = consumeQueues.doWork();
+            final int workCount = consumeQueues.doWork(nowNs);
             isFull = false;
             return workCount;
         }

@@ -31,9 +31,11 @@ public final class ConsumeQueue
     public static final int NOT_READY = -1;
 
     /** Pages of one queue that may wait to be written; a power of two. */
-    static final int PAGE_SLOTS = 4096;
+    static final int PAGE_SLOTS = 16 * 1024;
     /** Slots of a queue that was never short of them. */
     private static final int FIRST_SLOTS = 16;
+    /** Factor by which they grow, so that they reach {@link #PAGE_SLOTS} in two steps. */
+    private static final int SLOT_GROWTH = 32;
 
     private static final long NONE = -1;
     private static final VarHandle MAX_OFFSET;
@@ -369,6 +371,10 @@ public final class ConsumeQueue
 
     private void appendToFiles(final ConsumeQueuePage newPage, final long toOffset)
     {
+        if (files.endOffset() == newPage.baseOffset())
+        {
+            files.appendBlocks(this);
+        }
         if (!files.append(newPage, toOffset, minOffset))
         {
             // A later start must not find it like this, even if no reader needs it.
@@ -431,15 +437,16 @@ public final class ConsumeQueue
 
     private void addSlots()
     {
-        final AtomicReferenceArray<ConsumeQueuePage> all = new AtomicReferenceArray<>(PAGE_SLOTS);
-        for (int i = 0; i < PAGE_SLOTS; i++)
+        final AtomicReferenceArray<ConsumeQueuePage> all = new AtomicReferenceArray<>(slots.length() * SLOT_GROWTH);
+        for (int i = 0; i < all.length(); i++)
         {
-            all.setPlain(i, slots.getPlain(i % FIRST_SLOTS));
+            all.setPlain(i, slots.getPlain(i % slots.length()));
         }
         slots = all;
     }
 
-    private ConsumeQueuePage pageOf(final long queueOffset)
+    /** Any agent: the page of an entry that is not written yet. */
+    ConsumeQueuePage pageOf(final long queueOffset)
     {
         final AtomicReferenceArray<ConsumeQueuePage> current = slots;
         return current.getAcquire(slot(queueOffset, current.length()));

@@ -142,6 +142,22 @@ public final class ConsumeQueueFile
         return page.isWhole();
     }
 
+    /** Write full blocks from the pages of a queue, with one system call. */
+    void appendBlocks(final ConsumeQueue queue, final long fromBlock, final int count)
+    {
+        final ByteBuffer run = storage.run();
+        for (int i = 0; i < count; i++)
+        {
+            run.put(queue.pageOf((fromBlock + i) * ConsumeQueuePage.ENTRIES).content(0, ConsumeQueuePage.ENTRIES));
+        }
+        file.write(position(fromBlock), run.flip());
+        for (int i = 0; i < count; i++)
+        {
+            run.limit((i + 1) * ConsumeQueuePage.LENGTH).position(i * ConsumeQueuePage.LENGTH);
+            check(fromBlock + i, check(fromBlock + i, run));
+        }
+    }
+
     /** Write a block that was rebuilt. */
     void rewrite(final long block, final ByteBuffer content)
     {

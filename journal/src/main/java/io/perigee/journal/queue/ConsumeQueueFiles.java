@@ -91,13 +91,28 @@ final class ConsumeQueueFiles
         boolean isGood = true;
         if (endOffset < toOffset)
         {
-            if (!isDeleted && (endOffset / fileEntries + 1) * fileEntries > minOffset)
+            if (isWritable(minOffset))
             {
                 isGood = openOrCreate(endOffset).append(page, endOffset, toOffset);
             }
             endOffset = toOffset;
         }
         return isGood;
+    }
+
+    /**
+     * Write the next full blocks of a queue at once, up to the end of their file. The files must end with a full
+     * block. Then each later one is whole in its page, as a page continues a block only after it was written.
+     */
+    void appendBlocks(final ConsumeQueue queue)
+    {
+        final long entries = Math.min(queue.maxOffset(), endOfLastFile()) - endOffset;
+        final int count = (int)Math.min(ConsumeQueueStorage.RUN_BLOCKS, entries / ConsumeQueuePage.ENTRIES);
+        if (count > 1 && isWritable(queue.minOffset()))
+        {
+            openOrCreate(endOffset).appendBlocks(queue, endOffset / ConsumeQueuePage.ENTRIES, count);
+            endOffset += (long)count * ConsumeQueuePage.ENTRIES;
+        }
     }
 
     /** Write the block of an offset that was rebuilt. */
@@ -130,6 +145,17 @@ final class ConsumeQueueFiles
         files = new ConsumeQueueFile[0];
         Arrays.stream(all).forEach(ConsumeQueueFile::delete);
         storage.deleteDirectory(directory);
+    }
+
+    /** Whether the next entry has a file, or gets one. */
+    private boolean isWritable(final long minOffset)
+    {
+        return !isDeleted && endOfLastFile() > minOffset;
+    }
+
+    private long endOfLastFile()
+    {
+        return (endOffset / fileEntries + 1) * fileEntries;
     }
 
     private ConsumeQueueFile openOrCreate(final long queueOffset)

@@ -15,7 +15,7 @@ final class ConsumeQueuePagePool
     /** Pages that are allocated together. */
     static final int CHUNK_PAGES = 64;
 
-    /** Pages that are kept free: housekeeping may wait for the disk until the dispatcher has filled them. */
+    /** Fewest pages that are kept free: housekeeping may wait for the disk until the dispatcher has filled them. */
     private static final int FREE_PAGES = 2048;
     /** Pages that one eviction checks. */
     private static final int EVICTION_BATCH = 64;
@@ -25,6 +25,7 @@ final class ConsumeQueuePagePool
     private final OneToOneConcurrentArrayQueue<ConsumeQueuePage> closedPages;
     private volatile int count;
     private int nextToEvict;
+    private int freeTarget = FREE_PAGES;
 
     ConsumeQueuePagePool(final long lengthBytes)
     {
@@ -74,10 +75,28 @@ final class ConsumeQueuePagePool
         freePages.offer(page);
     }
 
+    /** Housekeeping: pages that wait to be written. */
+    int closedCount()
+    {
+        return closedPages.size();
+    }
+
+    /** Housekeeping: whether so few pages are free that closed ones must not wait. */
+    boolean isShort()
+    {
+        return freePages.size() < FREE_PAGES / 2;
+    }
+
+    /** Housekeeping: keep this many pages free, within the bound of the pool. */
+    void keepFree(final int pageCount)
+    {
+        freeTarget = Math.max(FREE_PAGES, pageCount);
+    }
+
     /** Housekeeping: allocate pages if few are free; the number of new ones. */
     int replenish()
     {
-        final int newPages = freePages.size() < FREE_PAGES ? Math.min(CHUNK_PAGES, pages.length - count) : 0;
+        final int newPages = freePages.size() < freeTarget ? Math.min(CHUNK_PAGES, pages.length - count) : 0;
         if (newPages > 0)
         {
             final ByteBuffer chunk = ByteBuffer.allocateDirect(newPages * StoragePages.PAGE_LENGTH);

@@ -23,7 +23,9 @@ final class ConsumeQueueStorage
 {
     /** Files that are open at once, however many queues there are. */
     static final int MAX_OPEN_FILES = 512;
-    /** They take at most this part of the files that the process may open. */
+    /** Most blocks of one write. */
+    static final int RUN_BLOCKS = 64;
+    /** Open files take at most this part of the files that the process may open. */
     private static final int LIMIT_DIVISOR = 4;
 
     private final StorageIo storageIo;
@@ -37,6 +39,7 @@ final class ConsumeQueueStorage
     private final Set<Path> knownDirectories = new HashSet<>();
     private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
+    private ByteBuffer run;
     private int filesToForce = -1;
 
     ConsumeQueueStorage(final StorageIo storageIo, final Path root, final int fileEntries)
@@ -71,6 +74,13 @@ final class ConsumeQueueStorage
     ByteBuffer block()
     {
         return block.clear();
+    }
+
+    /** Scratch memory for {@link #RUN_BLOCKS}. */
+    ByteBuffer run()
+    {
+        run = null == run ? ByteBuffer.allocateDirect(RUN_BLOCKS * ConsumeQueuePage.LENGTH) : run;
+        return run.clear();
     }
 
     /** Open a file, which may close the one that was not used for the longest time. */

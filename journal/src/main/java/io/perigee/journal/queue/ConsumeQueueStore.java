@@ -31,8 +31,8 @@ public final class ConsumeQueueStore implements AutoCloseable
     public static final long NOT_READY = -1;
     /** Stands before the id in the name of a directory. No topic name has it. */
     private static final char LATER = '.';
-    /** Pages that one duty cycle of housekeeping writes: all that a queue has filled during the last force. */
-    static final int PAGES_PER_CYCLE = ConsumeQueue.PAGE_SLOTS;
+    /** Pages that one duty cycle of housekeeping writes. */
+    private static final int PAGES_PER_CYCLE = 4096;
     /** Requests of readers that can wait. Others are repeated. */
     private static final int REQUESTS = 1024;
     /** Requests that one duty cycle of housekeeping serves. */
@@ -42,6 +42,7 @@ public final class ConsumeQueueStore implements AutoCloseable
 
     private final Path directory;
     private final ConsumeQueuePagePool pool;
+    private final ConsumeQueuePageWriter pageWriter;
     private final ConsumeQueueStorage storage;
     private final ConsumeQueueRebuild rebuild = new ConsumeQueueRebuild();
     private final ConcurrentHashMap<String, ConsumeQueue> queues = new ConcurrentHashMap<>();
@@ -50,8 +51,6 @@ public final class ConsumeQueueStore implements AutoCloseable
     private final AtomicReference<ConsumeQueue[]> list = new AtomicReference<>(new ConsumeQueue[0]);
     private volatile long readiness;
     private volatile long rebuiltBlocks;
-    /** The next page to write. */
-    private ConsumeQueuePage closedPage;
     private int nextToWrite;
     private int nextToTrim;
     private long trimPosition;
@@ -63,6 +62,7 @@ public final class ConsumeQueueStore implements AutoCloseable
     {
         directory = context.get(DIRECTORY).resolve(DirectoryLayout.CONSUME_QUEUES);
         pool = new ConsumeQueuePagePool(context.get(QUEUE_PAGE_POOL));
+        pageWriter = new ConsumeQueuePageWriter(pool);
         storage = new ConsumeQueueStorage(
             context.storageIo(), context.get(DIRECTORY), context.get(QUEUE_FILE_ENTRIES));
     }
@@ -202,6 +202,17 @@ public final class ConsumeQueueStore implements AutoCloseable
      */
     public int doWork()
     {
+        return doWork(true);
+    }
+
+    /** Like {@link #doWork()}, but full pages collect for some milliseconds, so that fewer writes take them. */
+    public int doWork(final long nowNs)
+    {
+        return doWork(pageWriter.isDue(nowNs));
+    }
+
+    private int doWork(final boolean isWriteDue)
+    {
         JournalException noRoom = null;
         int workCount = serveRequests() + trimSome() + pool.replenish();
         try
@@ -217,7 +228,7 @@ public final class ConsumeQueueStore implements AutoCloseable
         try
         {
             // Only a backlog counts: otherwise the thread would wake for each page, and take a core from messages.
-            workCount += writePages(PAGES_PER_CYCLE) / PAGES_PER_CYCLE;
+            workCount += isWriteDue ? pageWriter.write(PAGES_PER_CYCLE) / PAGES_PER_CYCLE : 0;
         }
         catch (final JournalException ex)
         {
@@ -365,7 +376,7 @@ public final class ConsumeQueueStore implements AutoCloseable
             try
             {
                 queues.values().forEach(ConsumeQueue::closePage);
-                writePages(Integer.MAX_VALUE);
+                pageWriter.write(Integer.MAX_VALUE);
             }
             finally
             {
@@ -468,21 +479,6 @@ public final class ConsumeQueueStore implements AutoCloseable
         {
             queue.trim(offset, foundPosition);
         }
-    }
-
-    /** Write closed pages. One that finds no room waits, and so do those after it. */
-    private int writePages(final int limit)
-    {
-        int count = 0;
-        closedPage = null == closedPage ? pool.pollClosed() : closedPage;
-        while (null != closedPage && count < limit)
-        {
-            closedPage.queue().write(closedPage);
-            pool.release(closedPage);
-            closedPage = pool.pollClosed();
-            count++;
-        }
-        return count;
     }
 
     private static JournalException full(final JournalException ex)

@@ -154,12 +154,14 @@ class ConsumeQueueTest
         try (ConsumeQueueStore store = open(2 * ConsumeQueue.PAGE_SLOTS))
         {
             final int entries = ConsumeQueuePage.ENTRIES;
-            final int pages = ConsumeQueue.PAGE_SLOTS;
-            for (int i = 0; i < pages * entries; i++)
+            // A high rate in another queue lets the pool grow to its bound.
+            store.doWork(0);
+            final ConsumeQueue other = store.queue("T", 1, 1);
+            while (append(other, (int)other.maxOffset()))
             {
-                // All pages are open before the first is full, and free afterwards.
-                store.replay(store.queue("T", 1, 1 + i % pages), i / pages, position(i), 1, 1);
+                assertTrue(other.maxOffset() > 0);
             }
+            store.doWork(ConsumeQueuePageWriter.INTERVAL_NS);
             while (store.doWork() > 0)
             {
                 assertTrue(storageIo.writeCount() > 0);
