@@ -5,6 +5,7 @@ import io.perigee.journal.log.LogPreparer;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +24,7 @@ public final class Preparer implements Duty
     private final BooleanSupplier isRefusing;
     private final BooleanSupplier isFullForQueues;
     private final ErrorHandler errorHandler;
+    private final AtomicCounter forces;
     private final long metadataReserve;
     private long fullUntilNs;
     private boolean isFull;
@@ -48,6 +50,7 @@ public final class Preparer implements Duty
         this.isRefusing = isRefusing;
         this.isFullForQueues = isFullForQueues;
         this.errorHandler = ctx.errorHandler();
+        this.forces = ctx.counters().forces();
         this.metadataReserve = Math.min(ctx.journal().get(METADATA_RESERVE), ctx.journal().get(SEGMENT_LENGTH));
         space.preparedPosition(log.preparedPosition());
     }
@@ -76,7 +79,7 @@ public final class Preparer implements Duty
     {
         try
         {
-            final int workCount = log.doWork(nowNs);
+            final int workCount = log.doWork(nowNs, forces.get());
             isFull = false;
             return workCount;
         }

@@ -61,6 +61,7 @@ public final class LogPreparer
     private final int sliceLength;
     private final long urgentLength;
     private final boolean isForced;
+    private final FillPolicy fillPolicy;
     private final ByteBuffer zeros;
     private final Deque<LogSegment> unmapped = new ArrayDeque<>();
 
@@ -70,9 +71,6 @@ public final class LogPreparer
     private long preparedPosition;
     private long forcedPosition;
     private long lastPacedNs;
-    private long lastRateNs;
-    private long lastRatePosition = Long.MAX_VALUE;
-    private boolean isFasterThanPace;
     private boolean isPaced;
     private boolean isNameOwed;
 
@@ -103,6 +101,7 @@ public final class LogPreparer
         sliceLength = Math.min(SLICE_LENGTH, segmentLength);
         urgentLength = Math.max(URGENT_LENGTH, context.get(METADATA_RESERVE));
         isForced = context.get(IS_SYNC);
+        fillPolicy = new FillPolicy(sliceLength);
         zeros = StoragePages.allocate(sliceLength);
         this.context = context;
         this.files = files;
@@ -116,20 +115,27 @@ public final class LogPreparer
         forcedPosition = preparedPosition;
     }
 
+    /** Like {@link #doWork(long, long)}, for a log whose forces are rare. */
+    public int doWork(final long nowNs)
+    {
+        return doWork(nowNs, 0);
+    }
+
     /**
      * Do a bounded part of the work.
      *
-     * @param nowNs time of the cycle.
+     * @param nowNs      time of the cycle.
+     * @param forceCount of the flusher so far.
      * @return 0 if there is nothing to do.
      * @throws JournalException of kind FULL if the file system is full; the next call tries again.
      */
-    public int doWork(final long nowNs)
+    public int doWork(final long nowNs, final long forceCount)
     {
         // The target moves on with the appends, in slices, so that the work is spread as evenly as they are.
         final long next = (appendPosition.getAcquire() & -sliceLength) + sliceLength;
         final long target = next + (long)SEGMENTS_AHEAD * segmentLength;
         final long urgentTarget = Math.min(target, next + urgentLength);
-        measureRate(next, nowNs);
+        fillPolicy.update(next, forceCount, nowNs);
         final int workCount = handOut();
         return workCount + (preparedPosition < urgentTarget ? prepareNext() : preparePaced(target, nowNs));
     }
@@ -218,17 +224,6 @@ public final class LogPreparer
         closeFillFile();
     }
 
-    private void measureRate(final long position, final long nowNs)
-    {
-        if (position < lastRatePosition || nowNs - lastRateNs >= RATE_INTERVAL_NS)
-        {
-            isFasterThanPace = position > lastRatePosition &&
-                (position - lastRatePosition) / sliceLength > (nowNs - lastRateNs) / PACE_NS;
-            lastRatePosition = position;
-            lastRateNs = nowNs;
-        }
-    }
-
     private int preparePaced(final long target, final long nowNs)
     {
         if (preparedPosition >= target || isPaced && nowNs - lastPacedNs < PACE_NS)
@@ -269,14 +264,13 @@ public final class LogPreparer
     }
 
     /**
-     * Reserve the space of a new segment, unless acknowledgements would wait for metadata that its writes change.
-     * If the log grows fast, they would wait longer for the zeros, which take half of the disk.
+     * Reserve the space of a new segment, unless acknowledgements would wait longer than with zeros.
      *
      * @return false if it must be filled.
      */
     private boolean reserve()
     {
-        return (!isForced || isFasterThanPace) && preparedPosition == fillSegment.startPosition() &&
+        return (!isForced || fillPolicy.isReserving()) && preparedPosition == fillSegment.startPosition() &&
             0 == fillFile.lengthBytes() && storageIo.reserve(fillSegment.path(), segmentLength);
     }
 

@@ -1,0 +1,44 @@
+package io.perigee.journal.log;
+
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class FillPolicyTest
+{
+    private static final int KIB = 1024;
+
+    private final FillPolicy policy = new FillPolicy(LogPreparer.SLICE_LENGTH);
+    private long position;
+    private long forceCount;
+    private long nowNs = -LogPreparer.RATE_INTERVAL_NS;
+
+    @Test
+    void shouldReserveOnlyWhileTheLogGrowsFastAndInLongForces()
+    {
+        assertFalse(isReservingAfterASecond(0, 0));
+        assertTrue(isReservingAfterASecond(1000, 256 * KIB));
+        assertFalse(isReservingAfterASecond(5000, 32 * KIB));
+        assertTrue(isReservingAfterASecond(1000, FillPolicy.LONG_FORCE_LENGTH));
+        assertFalse(isReservingAfterASecond(100, 256 * KIB));
+    }
+
+    @Test
+    void shouldFillAfterACut()
+    {
+        isReservingAfterASecond(0, 0);
+        assertTrue(isReservingAfterASecond(1000, 256 * KIB));
+        policy.update(position - KIB, forceCount, nowNs + 1);
+        assertFalse(policy.isReserving());
+    }
+
+    private boolean isReservingAfterASecond(final int forces, final int forceLength)
+    {
+        position += (long)forces * forceLength;
+        forceCount += forces;
+        nowNs += LogPreparer.RATE_INTERVAL_NS;
+        policy.update(position, forceCount, nowNs);
+        return policy.isReserving();
+    }
+}
