@@ -12,8 +12,6 @@ import io.perigee.journal.record.RecordView;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
@@ -27,6 +25,7 @@ public final class MessageReader
     private static final int ADDRESS_DIGITS = 8;
 
     private final CRC32 crc = new CRC32();
+    private final PropertyReader properties = new PropertyReader();
     private BrokerInfo lastBroker;
     private InetSocketAddress lastBrokerAddress;
     private String lastUniqId = "";
@@ -46,7 +45,7 @@ public final class MessageReader
             lastBrokerAddress = address(broker);
         }
         final MessageClientExt message = new MessageClientExt();
-        MessageAccessor.setProperties(message, properties(view));
+        properties.read(view, MessageAccessor.properties(message));
         message.setTopic(topic);
         message.setFlag(view.userFlag());
         message.setBrokerName(broker.name());
@@ -104,18 +103,6 @@ public final class MessageReader
                 BodyCompression.explainFailure(mark));
         }
         return storedBody;
-    }
-
-    private static Map<String, String> properties(final RecordView view)
-    {
-        final Map<String, String> properties = new HashMap<>();
-        view.properties(properties);
-        if (view.keysLength() > 0)
-        {
-            properties.put(MessageConst.PROPERTY_KEYS,
-                view.buffer().getStringWithoutLengthUtf8(view.keysOffset(), view.keysLength()));
-        }
-        return properties;
     }
 
     private InetSocketAddress bornHost(final MessageClientExt message)

@@ -3,7 +3,6 @@ package io.perigee.common.message;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -18,7 +17,7 @@ public class Message implements Serializable
 
     private String topic;
     private int flag;
-    private Map<String, String> properties = new HashMap<>();
+    private Map<String, String> properties = new CompactProperties();
     private byte[] body;
 
     /**
@@ -150,7 +149,7 @@ public class Message implements Serializable
      */
     public Map<String, String> getProperties()
     {
-        return properties;
+        return properties instanceof final CompactProperties compact ? compact.expand() : properties;
     }
 
     /**
@@ -257,6 +256,11 @@ public class Message implements Serializable
     {
         return "Message{topic='" + topic + "', flag=" + flag + ", properties=" + properties +
             ", body=" + Arrays.toString(body) + "}";
+    }
+
+    Map<String, String> properties()
+    {
+        return properties;
     }
 
     void putProperty(final String name, final String value)

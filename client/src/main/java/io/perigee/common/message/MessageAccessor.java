@@ -1,5 +1,7 @@
 package io.perigee.common.message;
 
+import io.perigee.client.annotation.Internal;
+
 import java.util.Map;
 
 /**
@@ -32,6 +34,19 @@ public final class MessageAccessor
     public static void clearProperty(final Message msg, final String name)
     {
         msg.clearProperty(name);
+    }
+
+    /**
+     * The properties, in a form that is cheaper than {@link Message#getProperties()} for a few look-ups, puts and
+     * {@code forEach}. A subclass of the application may have overridden that method.
+     *
+     * @return the live map.
+     */
+    @Internal
+    public static Map<String, String> properties(final Message msg)
+    {
+        return Message.class == msg.getClass() || MessageClientExt.class == msg.getClass() ?
+            msg.properties() : msg.getProperties();
     }
 
     /**
