@@ -40,6 +40,16 @@ public final class PollingTurn
         }
     }
 
+    /** End the turn, whichever thread has it. */
+    void end()
+    {
+        final Holder current = holder.get();
+        if (null != current)
+        {
+            end(current);
+        }
+    }
+
     /**
      * Take the turn for the calling thread, unless another one has it.
      *

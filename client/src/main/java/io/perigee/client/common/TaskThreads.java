@@ -1,6 +1,7 @@
 package io.perigee.client.common;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -17,11 +18,18 @@ import java.util.concurrent.locks.LockSupport;
  * waking a thread takes longer than a message through the broker. Other idle threads sleep, and the last one that went
  * to sleep wakes first. Threads start on demand and end after a minute without tasks; after a second if many
  * threads of the process sleep.
+ * <p>
+ * One thread at a time searches for a task: the one that polls, or one that was woken and has not run yet. It wakes the
+ * next one if it leaves tasks, so a burst of short tasks wakes few threads.
  */
 @Internal
 public final class TaskThreads implements Executor
 {
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
+    /** Silence after which a thread gives its {@link PollingTurn} back. */
+    private static final long TURN_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Time for the tasks of one cycle after which the other threads help. */
+    private static final long TURN_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_KEPT_THREADS = 32;
@@ -30,12 +38,14 @@ public final class TaskThreads implements Executor
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
-    private final AtomicBoolean isPolled = new AtomicBoolean();
+    private final AtomicBoolean isSearched = new AtomicBoolean();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ThreadFactory factory;
     private final NanoClock clock;
     /** That of the application: the I/O threads that start these threads serve other applications, too. */
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+    private volatile PollingTurn turn;
+    private volatile Thread lastPoller;
     private volatile int maxThreads;
     private volatile boolean isClosed;
 
@@ -56,6 +66,18 @@ public final class TaskThreads implements Executor
         wakeOne();
     }
 
+    /** An idle thread polls the agent that brings the tasks from now on, and runs them without a hand-over. */
+    public void pollWith(final PollingTurn pollingTurn)
+    {
+        turn = pollingTurn;
+    }
+
+    /** Whether tasks wait for a thread. */
+    public boolean hasTasks()
+    {
+        return !tasks.isEmpty();
+    }
+
     /** Run a task in the thread of the caller, as a simulation without threads does; returns false if there is none. */
     public boolean runNext()
     {
@@ -71,6 +93,11 @@ public final class TaskThreads implements Executor
     public void close()
     {
         isClosed = true;
+        final PollingTurn current = turn;
+        if (null != current)
+        {
+            current.end();
+        }
         sleeping.forEach(LockSupport::unpark);
     }
 
@@ -92,19 +119,22 @@ public final class TaskThreads implements Executor
     /** Called after a task was added, and by a thread that takes one and leaves others. */
     private void wakeOne()
     {
-        if (isPolled.get())
+        while (!isSearched.get() && (!sleeping.isEmpty() || threadCount.get() < maxThreads) && !tasks.isEmpty() &&
+            isSearched.compareAndSet(false, true))
         {
-            return;
-        }
-        final Thread thread = sleeping.pollLast();
-        final int count = threadCount.get();
-        if (null != thread)
-        {
-            LockSupport.unpark(thread);
-        }
-        else if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
-        {
-            startThread();
+            final Thread thread = sleeping.pollLast();
+            if (null != thread)
+            {
+                LockSupport.unpark(thread);
+                return;
+            }
+            final int count = threadCount.get();
+            if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
+            {
+                startThread();
+                return;
+            }
+            isSearched.set(false);
         }
     }
 
@@ -120,7 +150,9 @@ public final class TaskThreads implements Executor
         }
         catch (final OutOfMemoryError ex)
         {
-            if (0 == threadCount.decrementAndGet())
+            final int count = threadCount.decrementAndGet();
+            isSearched.set(false);
+            if (0 == count)
             {
                 throw ex;
             }
@@ -131,77 +163,171 @@ public final class TaskThreads implements Executor
     {
         try
         {
-            Runnable task;
-            while (null != (task = next()))
+            Runnable task = search();
+            while (null != task || null != (task = next()))
             {
-                task.run();
-                Thread.interrupted(); // an interrupt of the task must not keep the thread awake
+                run(task);
+                task = null;
             }
         }
         finally
         {
             threadCount.decrementAndGet();
-            if (!tasks.isEmpty())
-            {
-                wakeOne();
-            }
+            wakeOne();
         }
+    }
+
+    private static void run(final Runnable task)
+    {
+        task.run();
+        Thread.interrupted(); // an interrupt of the task must not keep the thread awake
     }
 
     /** The next task; null if the thread must end. */
     private Runnable next()
     {
+        boolean hasSearched = false;
         while (threadCount.get() <= maxThreads)
         {
-            final Runnable task = poll();
+            Runnable task = take();
+            if (null == task && !hasSearched && isSearched.compareAndSet(false, true))
+            {
+                hasSearched = true;
+                task = search();
+            }
+            else if (null == task)
+            {
+                final Waking waking = sleep();
+                if (Waking.TO_END == waking)
+                {
+                    return null;
+                }
+                task = Waking.TO_SEARCH == waking ? search() : null;
+            }
             if (null != task)
             {
-                if (!tasks.isEmpty())
-                {
-                    wakeOne();
-                }
                 return task;
-            }
-            if (!sleep())
-            {
-                return null;
             }
         }
         return null;
     }
 
-    private Runnable poll()
+    private Runnable take()
     {
-        Runnable task = tasks.poll();
-        if (null == task && isPolled.compareAndSet(false, true))
+        final Runnable task = tasks.poll();
+        if (null != task)
         {
-            final long startNs = clock.nanoTime();
-            while (null == task && clock.nanoTime() - startNs < POLL_NS)
-            {
-                Thread.yield();
-                task = tasks.poll();
-            }
-            isPolled.set(false);
-            // Whoever has added a task before that has not woken a thread.
-            task = null == task ? tasks.poll() : task;
+            wakeOne();
         }
         return task;
     }
 
-    /** Returns false if the thread must end. */
-    private boolean sleep()
+    /** Called by the thread that may search; it may not afterwards. Returns null if no task has come. */
+    private Runnable search()
+    {
+        if (threadCount.get() > maxThreads)
+        {
+            endSearch();
+            return null;
+        }
+        if (tasks.isEmpty() && !isClosed)
+        {
+            final long startNs = clock.nanoTime();
+            final PollingTurn current = turn;
+            if (null != current && current.tryTake(startNs, this::endSearch))
+            {
+                serve(current);
+                return take();
+            }
+            while (tasks.isEmpty() && clock.nanoTime() - startNs < POLL_NS)
+            {
+                Thread.yield();
+            }
+        }
+        isSearched.set(false);
+        return take();
+    }
+
+    private void endSearch()
+    {
+        isSearched.set(false);
+        wakeOne();
+    }
+
+    /** Poll the agent and run its tasks, until there is a silence or the tasks are slow. */
+    private void serve(final PollingTurn current)
+    {
+        try
+        {
+            if (Thread.currentThread() != lastPoller)
+            {
+                lastPoller = Thread.currentThread();
+                ThreadPlacement.follow();
+            }
+            long nowNs = clock.nanoTime();
+            long lastWorkNs = nowNs;
+            while (!isClosed && nowNs - lastWorkNs < TURN_SILENCE_NS && current.isHeldByCaller())
+            {
+                final int workCount = current.poll(nowNs);
+                final boolean hasTasks = !tasks.isEmpty();
+                if (hasTasks && !runBriefly())
+                {
+                    return;
+                }
+                if (0 == workCount)
+                {
+                    Thread.yield();
+                }
+                nowNs = clock.nanoTime();
+                lastWorkNs = hasTasks || workCount > 0 ? nowNs : lastWorkNs;
+            }
+        }
+        finally
+        {
+            current.leave();
+        }
+    }
+
+    /** Returns false if the tasks take too long for one thread. */
+    private boolean runBriefly()
+    {
+        final long startNs = clock.nanoTime();
+        Runnable task;
+        while (null != (task = tasks.poll()))
+        {
+            run(task);
+            if (!tasks.isEmpty() && clock.nanoTime() - startNs >= TURN_TASKS_NS)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Waking sleep()
     {
         final Thread thread = Thread.currentThread();
         final long startNs = clock.nanoTime();
         final boolean isKept = KEPT_COUNT.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
         final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
         sleeping.addLast(thread);
-        if (!isClosed && tasks.isEmpty())
+        // A thread that searches takes the tasks, and wakes this one if it leaves some.
+        if (!isClosed && (tasks.isEmpty() || isSearched.get()))
         {
             LockSupport.parkNanos(keepAliveNs);
+            Thread.interrupted();
         }
         KEPT_COUNT.addAndGet(isKept ? -1 : 0);
-        final boolean isWoken = !sleeping.remove(thread);
-        return isWoken || !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < keepAliveNs;
+        if (!sleeping.remove(thread))
+        {
+            return Waking.TO_SEARCH;
+        }
+        return !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < keepAliveNs ?
+            Waking.BY_ITSELF : Waking.TO_END;
+    }
+
+    private enum Waking
+    {
+        TO_SEARCH, BY_ITSELF, TO_END
     }
 }
