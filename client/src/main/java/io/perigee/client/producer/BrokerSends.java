@@ -1,11 +1,13 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.AckHandler;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,7 +27,10 @@ final class BrokerSends implements AckHandler
     private final ProducerAgent agent;
     /** The lists with sends, the one whose turn is next first. */
     private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
-    private final Long2ObjectHashMap<SendOperation> inFlight = new Long2ObjectHashMap<>();
+    /** In the order of their sequences, which is almost always that of the answers. */
+    private final ArrayDeque<SendOperation> inFlight = new ArrayDeque<>();
+    private final OutgoingMessage outgoing = new OutgoingMessage();
+    private final UnsafeBuffer body = new UnsafeBuffer();
     private final long openedNs;
     private long avoidedUntilNs;
     private boolean isAnswerDue;
@@ -54,7 +59,7 @@ final class BrokerSends implements AckHandler
         lastAnswerNs = agent.nowNs();
         for (int i = 0; i < count; i++)
         {
-            final SendOperation send = inFlight.remove(sequence + i);
+            final SendOperation send = answered(sequence + i);
             if (null == send)
             {
                 continue; // it has expired
@@ -76,6 +81,26 @@ final class BrokerSends implements AckHandler
             }
         }
         isAnswerDue = !inFlight.isEmpty();
+    }
+
+    /** Remove a send from those in flight; null if it is not among them. */
+    private SendOperation answered(final long sequence)
+    {
+        final SendOperation oldest = inFlight.peek();
+        if (null == oldest || oldest.sequence() >= sequence)
+        {
+            return null != oldest && oldest.sequence() == sequence ? inFlight.remove() : null;
+        }
+        for (final Iterator<SendOperation> sends = inFlight.iterator(); sends.hasNext();)
+        {
+            final SendOperation send = sends.next();
+            if (send.sequence() == sequence)
+            {
+                sends.remove();
+                return send;
+            }
+        }
+        return null;
     }
 
     /** Whether the broker was slow not long ago, or is silent, so that others are better. */
@@ -147,7 +172,7 @@ final class BrokerSends implements AckHandler
         return publisher.poll() + offerWaiting();
     }
 
-    private int offerWaiting()
+    int offerWaiting()
     {
         int count = 0;
         int notReady = 0;
@@ -155,7 +180,8 @@ final class BrokerSends implements AckHandler
         {
             final WaitingSends sends = waiting.peek();
             final SendOperation send = sends.first();
-            final long result = send.message().offerTo(publisher, send.target().topic(), send.queueId());
+            final long result =
+                send.message().offerTo(publisher, outgoing.topic(send.target().topic()).queueId(send.queueId()), body);
             if (Publisher.BACK_PRESSURED == result)
             {
                 break; // it is still the turn of this list
@@ -195,8 +221,8 @@ final class BrokerSends implements AckHandler
         {
             lastAnswerNs = isAnswerDue ? lastAnswerNs : agent.nowNs();
             isAnswerDue = true;
-            inFlight.put(result, send);
-            send.onOffered(agent.nowNs(), publisher.lastBornTimestampMs());
+            inFlight.add(send);
+            send.onOffered(result, agent.nowNs(), publisher.lastBornTimestampMs());
         }
         else if (Publisher.MESSAGE_TOO_LARGE == result)
         {
@@ -221,14 +247,13 @@ final class BrokerSends implements AckHandler
             }
             endTurn(sends);
         }
-        final Long2ObjectHashMap<SendOperation>.EntryIterator unanswered = inFlight.entrySet().iterator();
-        while (unanswered.hasNext())
+        body.wrap(0, 0); // the last message must not stay in the heap
+        for (final Iterator<SendOperation> unanswered = inFlight.iterator(); unanswered.hasNext();)
         {
-            unanswered.next();
-            final SendOperation send = unanswered.getValue();
+            final SendOperation send = unanswered.next();
             if (send.isExpired(nowNs))
             {
-                publisher.giveUp(unanswered.getLongKey());
+                publisher.giveUp(send.sequence());
                 unanswered.remove();
                 avoid(agent.faults().afterUnknownNs());
                 send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs));
@@ -266,7 +291,7 @@ final class BrokerSends implements AckHandler
             }
         }
         waiting.clear();
-        for (final SendOperation send : inFlight.values())
+        for (final SendOperation send : inFlight)
         {
             send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs));
         }

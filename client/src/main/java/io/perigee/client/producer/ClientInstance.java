@@ -1,6 +1,7 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.common.PollingTurn;
 import io.perigee.client.common.SharedAgent;
 import io.perigee.client.exception.MQClientException;
 
@@ -90,18 +91,56 @@ final class ClientInstance
         client.close();
     }
 
-    /** Wait briefly for the answer to a send, in this thread: to be woken would take longer. */
-    void awaitSoon(final SendOperation send)
+    /**
+     * Start a send, and wait briefly for its answer in this thread: to be woken would take longer, and so would waking
+     * the I/O thread, which is needed only if the answer is late.
+     */
+    void sendAndPoll(final SendOperation send)
     {
-        if (isPolled.compareAndSet(false, true))
+        offer(send);
+        if (!send.isDone() && isPolled.compareAndSet(false, true))
         {
             final long startNs = System.nanoTime();
-            while (!send.isDone() && System.nanoTime() - startNs < POLL_NS)
+            do
             {
-                exchange();
                 Thread.yield();
+                exchange();
             }
+            while (!send.isDone() && System.nanoTime() - startNs < POLL_NS);
             isPolled.set(false);
+        }
+        if (!send.isDone())
+        {
+            runner.pollingTurn().leave();
+            runner.wake();
+        }
+    }
+
+    /** Start a send whose answer the I/O thread reads. */
+    void send(final SendOperation send)
+    {
+        offer(send);
+        runner.wake();
+    }
+
+    PollingTurn pollingTurn()
+    {
+        return runner.pollingTurn();
+    }
+
+    private void offer(final SendOperation send)
+    {
+        try
+        {
+            agent.offer(send);
+        }
+        catch (final RuntimeException ex)
+        {
+            onFailure(ex);
+        }
+        if (isClosed)
+        {
+            agent.abandonCommands();
         }
     }
 
@@ -148,7 +187,6 @@ final class ClientInstance
     void submit(final ProducerCommand command)
     {
         agent.submit(command);
-        exchange();
         runner.wake();
         if (isClosed)
         {

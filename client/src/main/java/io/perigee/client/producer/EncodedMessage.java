@@ -2,7 +2,6 @@ package io.perigee.client.producer;
 
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
-import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQClientException;
@@ -10,17 +9,13 @@ import io.perigee.common.compression.BodyCompression;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
-import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A message, or a batch of messages, as bytes. The sending thread encodes them, so that the I/O thread only copies. A
@@ -30,15 +25,25 @@ final class EncodedMessage
 {
     private final String msgId;
     private final int lengthBytes;
-    private final OutgoingMessage message;
+    private final MessageAttributes attributes;
+    private final byte[] body;
     private final MessageBatch batch;
 
-    private EncodedMessage(
-        final String msgId, final int lengthBytes, final OutgoingMessage message, final MessageBatch batch)
+    private EncodedMessage(final String msgId, final MessageAttributes attributes, final byte[] body)
+    {
+        this.msgId = msgId;
+        this.lengthBytes = attributes.lengthBytes() + body.length;
+        this.attributes = attributes;
+        this.body = body;
+        this.batch = null;
+    }
+
+    private EncodedMessage(final String msgId, final int lengthBytes, final MessageBatch batch)
     {
         this.msgId = msgId;
         this.lengthBytes = lengthBytes;
-        this.message = message;
+        this.attributes = null;
+        this.body = null;
         this.batch = batch;
     }
 
@@ -57,10 +62,8 @@ final class EncodedMessage
 
         Validators.checkMessage(message, settings.getMaxMessageSize());
         final byte[] compressed = compress(message, settings);
-        final OutgoingMessage encoded = null == compressed ? encode(message, message.getBody(), null) :
+        return null == compressed ? encode(message, message.getBody(), null) :
             encode(message, compressed, BodyCompression.mark(settings.getCompressType(), message.getBody().length));
-        return new EncodedMessage(
-            MessageClientIDSetter.getUniqID(message), (int)encoded.payloadLength(), encoded, null);
     }
 
     /** Ids of the messages, separated by commas. */
@@ -74,11 +77,22 @@ final class EncodedMessage
         return lengthBytes;
     }
 
-    /** Returns the sequence of the send, or a negative result of {@link Publisher}. */
-    long offerTo(final Publisher publisher, final PublishedTopic topic, final int queueId)
+    /**
+     * Returns the sequence of the send, or a negative result of {@link Publisher}.
+     *
+     * @param outgoing   to be overwritten, with its topic and queue.
+     * @param bodyBuffer to be wrapped around the body.
+     */
+    long offerTo(final Publisher publisher, final OutgoingMessage outgoing, final UnsafeBuffer bodyBuffer)
     {
-        return null == batch ?
-            publisher.offer(message.topic(topic).queueId(queueId)) : publisher.offerBatch(topic, queueId, batch);
+        return null == batch ? publisher.offer(applyTo(outgoing, bodyBuffer)) :
+            publisher.offerBatch(outgoing.topic(), outgoing.queueId(), batch);
+    }
+
+    private OutgoingMessage applyTo(final OutgoingMessage outgoing, final UnsafeBuffer bodyBuffer)
+    {
+        bodyBuffer.wrap(body);
+        return attributes.applyTo(outgoing).body(bodyBuffer, 0, body.length);
     }
 
     private static EncodedMessage ofBatch(final List<Message> messages, final int maxLengthBytes)
@@ -91,11 +105,11 @@ final class EncodedMessage
         for (final Message message : messages)
         {
             Validators.checkMessage(message, maxLengthBytes);
-            final OutgoingMessage next = encode(message, message.getBody(), null);
-            encoded.add(next);
-            msgIds.add(MessageClientIDSetter.getUniqID(message));
-            batchLength += BatchEntry.entryLength((int)next.payloadLength());
-            lengthBytes += (int)next.payloadLength();
+            final EncodedMessage next = encode(message, message.getBody(), null);
+            encoded.add(next.applyTo(new OutgoingMessage(), new UnsafeBuffer()));
+            msgIds.add(next.msgId);
+            batchLength += BatchEntry.entryLength(next.lengthBytes);
+            lengthBytes += next.lengthBytes;
         }
         if (batchLength > maxLengthBytes)
         {
@@ -105,7 +119,7 @@ final class EncodedMessage
         final MessageBatch batch = new MessageBatch((int)batchLength);
         encoded.forEach(batch::add);
 
-        return new EncodedMessage(String.join(",", msgIds), lengthBytes, null, batch);
+        return new EncodedMessage(String.join(",", msgIds), lengthBytes, batch);
     }
 
     /** Returns null if the body is sent as it is. A message that was consumed compressed is not compressed again. */
@@ -129,82 +143,11 @@ final class EncodedMessage
     /**
      * @param compression mark of a compressed body; null if it is not compressed.
      */
-    private static OutgoingMessage encode(final Message message, final byte[] body, final String compression)
+    private static EncodedMessage encode(final Message message, final byte[] body, final String compression)
         throws MQClientException
     {
         MessageClientIDSetter.setUniqID(message);
-        final String tag = message.getTags();
-        final String keyText = message.getKeys();
-        final byte[] keys = null == keyText ? new byte[0] : keyText.getBytes(StandardCharsets.UTF_8);
-        final ExpandableArrayBuffer properties = new ExpandableArrayBuffer();
-        final int propertiesLength = encodeProperties(message, compression, properties);
-        if (keys.length + propertiesLength > PropertiesCodec.MAX_LENGTH)
-        {
-            throw tooLong();
-        }
-
-        return new OutgoingMessage()
-            .userFlag(message.getFlag())
-            .tagHash(null == tag || tag.isEmpty() ? 0 : tag.hashCode())
-            .keys(new UnsafeBuffer(keys), 0, keys.length)
-            .properties(properties, 0, propertiesLength)
-            .body(new UnsafeBuffer(body), 0, body.length);
-    }
-
-    /** Returns their length. */
-    private static int encodeProperties(
-        final Message message, final String compression, final ExpandableArrayBuffer buffer) throws MQClientException
-    {
-        int length = 0;
-        try
-        {
-            for (final Map.Entry<String, String> entry : message.getProperties().entrySet())
-            {
-                if (isStored(entry.getKey(), entry.getValue()))
-                {
-                    checkSupported(entry.getKey(), entry.getValue());
-                    length = PropertiesCodec.append(buffer, 0, length, entry.getKey(), entry.getValue());
-                }
-            }
-            if (null != compression)
-            {
-                length = PropertiesCodec.append(buffer, 0, length, MessageConst.PROPERTY_COMPRESSED, compression);
-            }
-        }
-        catch (final IllegalArgumentException ex)
-        {
-            throw tooLong();
-        }
-        return length;
-    }
-
-    /** A RocketMQ broker holds a message with one of these properties back; Perigee would deliver it at once. */
-    private static void checkSupported(final String name, final String value) throws MQClientException
-    {
-        final boolean isHeldBack = switch (name)
-        {
-            case MessageConst.PROPERTY_DELAY_TIME_LEVEL -> !"0".equals(value);
-            case MessageConst.PROPERTY_TRANSACTION_PREPARED -> !"false".equalsIgnoreCase(value);
-            default -> name.startsWith("TIMER_") && MessageConst.STRING_HASH_SET.contains(name);
-        };
-        if (isHeldBack)
-        {
-            throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " + name +
-                ", but delayed, timed and transactional messages are not supported. Remove it, and send the message " +
-                "when it is due. (" + ErrorCode.REQUEST_INVALID.label() + ")");
-        }
-    }
-
-    /** Keys have a region of their own, and a default value is left out. */
-    private static boolean isStored(final String name, final String value)
-    {
-        return null != value && !MessageConst.PROPERTY_KEYS.equals(name) &&
-            !(MessageConst.PROPERTY_WAIT_STORE_MSG_OK.equals(name) && Boolean.parseBoolean(value));
-    }
-
-    private static MQClientException tooLong()
-    {
-        return new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
-            "the keys and properties of the message take more than " + PropertiesCodec.MAX_LENGTH + " bytes");
+        return new EncodedMessage(
+            MessageClientIDSetter.getUniqID(message), MessageAttributes.of(message, compression), body);
     }
 }

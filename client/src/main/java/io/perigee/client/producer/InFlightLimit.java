@@ -1,25 +1,47 @@
 package io.perigee.client.producer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Bounds the sends in flight, by number and by bytes. One send always fits, however long it is.
+ * Bounds the sends in flight, by number and by bytes. One send always fits, however long it is. Only a thread that
+ * has to wait takes the lock.
  */
 final class InFlightLimit
 {
+    /** One send, in a number whose lower bits are the bytes. */
+    private static final long SEND = 1L << 40;
+
+    private final AtomicLong inFlight = new AtomicLong();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition released = lock.newCondition();
     private final int maxSends;
     private final long maxBytes;
-    private int sends;
-    private long bytes;
+    /** Set by a thread before it checks and waits; cleared with the signal. */
+    private volatile boolean isAwaited;
 
     InFlightLimit(final int maxSends, final long maxBytes)
     {
         this.maxSends = maxSends;
         this.maxBytes = maxBytes;
+    }
+
+    /** Take room if there is some. */
+    boolean tryAcquire(final int lengthBytes)
+    {
+        long current;
+        do
+        {
+            current = inFlight.get();
+            if (current / SEND >= maxSends || 0 != current && current % SEND + lengthBytes > maxBytes)
+            {
+                return false;
+            }
+        }
+        while (!inFlight.compareAndSet(current, current + SEND + lengthBytes));
+        return true;
     }
 
     /**
@@ -31,7 +53,7 @@ final class InFlightLimit
         lock.lockInterruptibly();
         try
         {
-            while (!hasRoomFor(lengthBytes))
+            for (isAwaited = true; !tryAcquire(lengthBytes); isAwaited = true)
             {
                 if (remainingNs <= 0)
                 {
@@ -39,8 +61,6 @@ final class InFlightLimit
                 }
                 remainingNs = released.awaitNanos(remainingNs);
             }
-            sends++;
-            bytes += lengthBytes;
             return true;
         }
         finally
@@ -51,11 +71,19 @@ final class InFlightLimit
 
     void release(final int lengthBytes)
     {
+        inFlight.addAndGet(-SEND - lengthBytes);
+        if (isAwaited)
+        {
+            signal();
+        }
+    }
+
+    private void signal()
+    {
         lock.lock();
         try
         {
-            sends--;
-            bytes -= lengthBytes;
+            isAwaited = false;
             released.signalAll();
         }
         finally
@@ -74,7 +102,7 @@ final class InFlightLimit
         lock.lock();
         try
         {
-            while (sends > 0 && deadlineNs - System.nanoTime() > 0)
+            for (isAwaited = true; sends() > 0 && deadlineNs - System.nanoTime() > 0; isAwaited = true)
             {
                 try
                 {
@@ -85,7 +113,7 @@ final class InFlightLimit
                     isInterrupted = true;
                 }
             }
-            return 0 == sends;
+            return 0 == sends();
         }
         finally
         {
@@ -99,19 +127,6 @@ final class InFlightLimit
 
     int sends()
     {
-        lock.lock();
-        try
-        {
-            return sends;
-        }
-        finally
-        {
-            lock.unlock();
-        }
-    }
-
-    private boolean hasRoomFor(final int lengthBytes)
-    {
-        return sends < maxSends && (0 == sends || bytes + lengthBytes <= maxBytes);
+        return (int)(inFlight.get() / SEND);
     }
 }

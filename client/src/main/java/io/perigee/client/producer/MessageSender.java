@@ -64,12 +64,17 @@ final class MessageSender implements AutoCloseable
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
+        if (settings.isCallbackOnPollingThread())
+        {
+            callbackThreads.pollWith(instance.pollingTurn());
+        }
     }
 
     /** Wait for the sends in flight, as long as a send may take, and end. */
     @Override
     public void close()
     {
+        instance.pollingTurn().leave();
         limit.awaitEmpty(settings.getSendMsgTimeout());
         instance.leave();
         // Sends with a longer timeout than that of the producer may still call back.
@@ -124,8 +129,7 @@ final class MessageSender implements AutoCloseable
         final SendOperation send =
             prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
         send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
-        start(send);
-        instance.awaitSoon(send);
+        instance.sendAndPoll(releasing(send));
         try
         {
             return send.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
@@ -144,7 +148,7 @@ final class MessageSender implements AutoCloseable
     void sendOneway(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, InterruptedException
     {
-        start(prepare(msg, destination, timeoutMs, 1, true));
+        instance.send(releasing(prepare(msg, destination, timeoutMs, 1, true)));
     }
 
     void sendAsync(
@@ -154,13 +158,8 @@ final class MessageSender implements AutoCloseable
         {
             final SendOperation send =
                 prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendAsyncFailed(), false);
-            send.whenComplete((result, failure) -> execute(() ->
-            {
-                // Only now, so that callbacks that wait for a thread are bounded too.
-                limit.release(send.message().lengthBytes());
-                callBack(callback, result, failure);
-            }));
-            instance.submit(send);
+            send.whenEnded(new Callback(callback, send.message().lengthBytes()));
+            instance.send(send);
         }
         catch (final MQClientException | RemotingException | InterruptedException ex)
         {
@@ -187,7 +186,11 @@ final class MessageSender implements AutoCloseable
         final KnownQueues known = waitsForRoute ? await(route, destination, deadlineNs - startNs, true) : route.known();
         final boolean isDecided = known.sufficeFor(destination);
         final MessageQueue queue = isDecided ? destination.queue(route.topic(), known.list()) : null;
-        if (!limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime()))
+        if (Thread.interrupted())
+        {
+            throw new InterruptedException();
+        }
+        if (!limit.tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
         {
             throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
                 " ms because too many sends are in flight: " + limit.sends() +
@@ -200,10 +203,17 @@ final class MessageSender implements AutoCloseable
         return isDecided ? send : send.decideLater(destination.snapshot());
     }
 
-    private void start(final SendOperation send)
+    private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
     {
-        send.whenComplete((result, failure) -> limit.release(send.message().lengthBytes()));
-        instance.submit(send);
+        instance.pollingTurn().leave();
+        return limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime());
+    }
+
+    private SendOperation releasing(final SendOperation send)
+    {
+        final int lengthBytes = send.message().lengthBytes();
+        send.whenEnded((result, failure) -> limit.release(lengthBytes));
+        return send;
     }
 
     private static KnownQueues await(
@@ -292,5 +302,44 @@ final class MessageSender implements AutoCloseable
     private static Thread newCallbackThread(final Runnable task)
     {
         return new Thread(task, "PerigeeCallback");
+    }
+
+    /** Takes the outcome of an asynchronous send to a thread for callbacks. */
+    private final class Callback implements SendOperation.Outcome, Runnable
+    {
+        private final SendCallback callback;
+        private final int lengthBytes;
+        private SendResult result;
+        private Throwable failure;
+
+        Callback(final SendCallback callback, final int lengthBytes)
+        {
+            this.callback = callback;
+            this.lengthBytes = lengthBytes;
+        }
+
+        @Override
+        public void onEnded(final SendResult sendResult, final Throwable sendFailure)
+        {
+            result = sendResult;
+            failure = sendFailure;
+            try
+            {
+                execute(this);
+            }
+            catch (final RuntimeException | OutOfMemoryError ex)
+            {
+                // The thread that has ended this send has other sends to end.
+                LOGGER.log(System.Logger.Level.WARNING, "a SendCallback could not be started", ex);
+            }
+        }
+
+        @Override
+        public void run()
+        {
+            // Only now, so that callbacks that wait for a thread are bounded too.
+            limit.release(lengthBytes);
+            callBack(callback, result, failure);
+        }
     }
 }

@@ -28,6 +28,8 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /** Higher than the number of sends offered in a cycle, so that sends wait where producers take turns. */
     private static final int COMMAND_LIMIT = 512;
     private static final long TICK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** A sender polls the brokers if no thread has done so for this long. */
+    private static final long SENDER_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
     /** Times the length of a tick, which is long while many sends time out. */
     private static final int MIN_TICK_PAUSE = 10;
 
@@ -47,6 +49,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     private final Set<String> unanswered = new HashSet<>();
     private long nowNs;
     private long nextTickNs;
+    private long polledNs;
     private volatile boolean isExpecting;
 
     /**
@@ -66,6 +69,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         this.clock = clock;
         this.nowNs = clock.nanoTime();
         this.nextTickNs = nowNs;
+        this.polledNs = nowNs;
     }
 
     @Override
@@ -92,7 +96,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
         finally
         {
-            isRunning.set(false);
+            isRunning.setRelease(false);
         }
     }
 
@@ -111,16 +115,63 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         try
         {
             nowNs = clock.nanoTime();
-            for (int i = 0; i < COMMAND_LIMIT && commands.peek() instanceof SendOperation; i++)
-            {
-                commands.remove().execute(this);
-            }
+            executeSends();
             pollBrokers(true);
             return true;
         }
         finally
         {
-            isRunning.set(false);
+            isRunning.setRelease(false);
+        }
+    }
+
+    /**
+     * Give a new send to the transport in the thread of its sender, or hand it over if another thread has the cycle.
+     * Answers are read only from time to time, so that many come at once.
+     */
+    void offer(final SendOperation send)
+    {
+        if (!isRunning.compareAndSet(false, true))
+        {
+            submit(send);
+            return;
+        }
+        try
+        {
+            nowNs = send.startNs() - nowNs > 0 ? send.startNs() : nowNs;
+            if (commands.isEmpty())
+            {
+                onSend(send);
+            }
+            else
+            {
+                submit(send);
+                executeSends();
+            }
+            if (nowNs - polledNs >= SENDER_POLL_INTERVAL_NS)
+            {
+                pollBrokers(true);
+            }
+            else if (null != send.target())
+            {
+                send.target().broker().offerWaiting();
+                if (!isExpecting)
+                {
+                    isExpecting = true;
+                }
+            }
+        }
+        finally
+        {
+            isRunning.setRelease(false);
+        }
+    }
+
+    private void executeSends()
+    {
+        for (int i = 0; i < COMMAND_LIMIT && commands.peek() instanceof SendOperation; i++)
+        {
+            commands.remove().execute(this);
         }
     }
 
@@ -134,7 +185,11 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             workCount += areConnectedOnly && !broker.isConnected() ? 0 : broker.poll();
             isAnyExpecting |= broker.isExpecting();
         }
-        isExpecting = isAnyExpecting;
+        polledNs = nowNs;
+        if (isExpecting != isAnyExpecting)
+        {
+            isExpecting = isAnyExpecting;
+        }
         return workCount;
     }
 

@@ -18,6 +18,8 @@ final class ProducerSends
     private final long attemptTimeoutNs;
     private final Set<Integer> retryResponseCodes;
     private final Executor selectors;
+    private BrokerTopic lastTarget;
+    private WaitingSends lastWaiting;
 
     /** For a producer without threads. */
     ProducerSends(final long attemptTimeoutNs)
@@ -57,7 +59,12 @@ final class ProducerSends
     /** The producer's sends that wait for the transport. */
     WaitingSends waiting(final BrokerTopic target)
     {
-        return waiting.computeIfAbsent(target, (key) -> new WaitingSends());
+        if (lastTarget != target)
+        {
+            lastWaiting = waiting.computeIfAbsent(target, (key) -> new WaitingSends());
+            lastTarget = target;
+        }
+        return lastWaiting;
     }
 
     /** The producer's sends that wait for a route. */

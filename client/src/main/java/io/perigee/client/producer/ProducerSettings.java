@@ -36,6 +36,7 @@ abstract class ProducerSettings extends MQAdminMethods
     private boolean isEnableBackpressureForAsyncMode;
     private int defaultTopicQueueNums = 4;
     private boolean isAutoBatch;
+    private boolean isCallbackOnPollingThread;
 
     ProducerSettings(final String producerGroup)
     {
@@ -180,6 +181,24 @@ abstract class ProducerSettings extends MQAdminMethods
     public void setBackPressureForAsyncSendSize(final int backPressureForAsyncSendSize)
     {
         this.backPressureForAsyncSendSize = backPressureForAsyncSendSize;
+    }
+
+    public boolean isCallbackOnPollingThread()
+    {
+        return isCallbackOnPollingThread;
+    }
+
+    /**
+     * Let the thread that polls the brokers run the callbacks of asynchronous sends, which saves a hand-over. That
+     * thread takes a core until there was no answer for 20 ms. A callback may block, send or shut down: after 60 ms at
+     * most, other threads poll and run the other callbacks. Has no effect with a callback executor. RocketMQ has no
+     * such setting.
+     *
+     * @param callbackOnPollingThread false by default.
+     */
+    public void setCallbackOnPollingThread(final boolean callbackOnPollingThread)
+    {
+        this.isCallbackOnPollingThread = callbackOnPollingThread;
     }
 
     public int getCompressMsgBodyOverHowmuch()
@@ -348,7 +367,7 @@ abstract class ProducerSettings extends MQAdminMethods
     /** Producers for which these are equal share a {@link ClientInstance}. */
     final List<Object> sharedSettings()
     {
-        return Arrays.asList(getNamesrvAddr(), maxMessageSize, isSendLatencyEnable(),
+        return Arrays.asList(getNamesrvAddr(), maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
             Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval());
     }
 

@@ -14,11 +14,21 @@ import java.util.concurrent.TimeUnit;
  */
 final class SendOperation extends CompletableFuture<SendResult> implements ProducerCommand
 {
+    /** Called once, by the thread that completes a send. */
+    interface Outcome
+    {
+        /**
+         * @param failure null if there is a result.
+         */
+        void onEnded(SendResult result, Throwable failure);
+    }
+
     private final ProducerSends producer;
     private final TopicRoute route;
     private final EncodedMessage message;
     private final long startNs;
     private final long deadlineNs;
+    private Outcome outcome;
     private MessageQueue queue;
     /** Still to be asked for the queue; null if that is done. */
     private Destination undecided;
@@ -34,6 +44,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     private int queueId;
     private long attemptStartNs;
     private long offeredNs;
+    private long sequence;
     private long bornTimestampMs;
 
     /**
@@ -73,11 +84,33 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         completeExceptionally(SendFailure.notSent(this, ErrorCode.OK, nowNs));
     }
 
+    @Override
+    public boolean complete(final SendResult result)
+    {
+        return super.complete(result) && report(result, null);
+    }
+
     /** A message that an earlier attempt has stored is not reported as failed. */
     @Override
     public boolean completeExceptionally(final Throwable failure)
     {
-        return null == storedResult ? super.completeExceptionally(failure) : complete(storedResult);
+        return null == storedResult ?
+            super.completeExceptionally(failure) && report(null, failure) : complete(storedResult);
+    }
+
+    private boolean report(final SendResult result, final Throwable failure)
+    {
+        if (null != outcome)
+        {
+            outcome.onEnded(result, failure);
+        }
+        return true;
+    }
+
+    /** Cheaper than {@link #whenComplete}. Called before the send is submitted. */
+    void whenEnded(final Outcome newOutcome)
+    {
+        outcome = newOutcome;
     }
 
     /** Choose the queue when the route is known. Called before the send is submitted. */
@@ -126,6 +159,11 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     ProducerSends producer()
     {
         return producer;
+    }
+
+    long startNs()
+    {
+        return startNs;
     }
 
     long deadlineNs()
@@ -194,8 +232,15 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return offeredNs;
     }
 
-    void onOffered(final long nowNs, final long bornMs)
+    /** That the publisher gave this attempt. */
+    long sequence()
     {
+        return sequence;
+    }
+
+    void onOffered(final long newSequence, final long nowNs, final long bornMs)
+    {
+        sequence = newSequence;
         bornTimestampMs = bornMs;
         offeredNs = nowNs;
     }
