@@ -15,7 +15,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -39,8 +38,10 @@ final class BrokerQueues implements MessageHandler
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
     /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
     private final ArrayList<QueueIntake> active = new ArrayList<>();
-    private List<CachedMessage> batch = new ArrayList<>();
-    private QueueWindow batchWindow;
+    /** The queue of the last message, until its run is submitted. */
+    private QueueIntake running;
+    private long minOffset;
+    private long maxOffset;
     private long nowNs;
 
     BrokerQueues(
@@ -72,7 +73,7 @@ final class BrokerQueues implements MessageHandler
         }
         finally
         {
-            submitBatch();
+            submitRun();
         }
     }
 
@@ -117,7 +118,14 @@ final class BrokerQueues implements MessageHandler
     @Override
     public void onMessage(final RecordView view)
     {
-        final QueueIntake intake = open(subscriber.topic(view.topicId()), view.topicId(), view.queueId());
+        final boolean isInRun = null != running && running.window().topicId() == view.topicId() &&
+            running.window().queue().getQueueId() == view.queueId();
+        if (!isInRun)
+        {
+            submitRun();
+        }
+        final QueueIntake intake =
+            isInRun ? running : open(subscriber.topic(view.topicId()), view.topicId(), view.queueId());
         if (!intake.isActive())
         {
             intake.isActive(true);
@@ -125,7 +133,7 @@ final class BrokerQueues implements MessageHandler
         }
         if (intake.tryAdmit(view, nowNs))
         {
-            admit(intake.window(), view, subscriber.deferHandled(view.position()));
+            admit(intake, view, subscriber.deferHandled(view.position()));
         }
         else
         {
@@ -169,7 +177,7 @@ final class BrokerQueues implements MessageHandler
     /** Drop the messages of these queues that are not consumed yet. */
     void drop(final Predicate<QueueWindow> isOver)
     {
-        submitBatch();
+        submitRun();
         for (final QueueIntake intake : intakes.values().stream().filter((it) -> isOver.test(it.window())).toList())
         {
             final QueueWindow window = intake.window();
@@ -201,34 +209,38 @@ final class BrokerQueues implements MessageHandler
         while (null != (record = intake.release(nowNs)))
         {
             heldBuffer.wrap(record.bytes());
-            admit(intake.window(), heldView.wrap(heldBuffer, 0), record.whenDone());
+            admit(intake, heldView.wrap(heldBuffer, 0), record.whenDone());
             count++;
         }
-        submitBatch();
+        submitRun();
         return count;
     }
 
-    private void admit(final QueueWindow window, final RecordView view, final Runnable whenDone)
+    private void admit(final QueueIntake intake, final RecordView view, final Runnable whenDone)
     {
-        final MessageClientExt message = read(view, window.queue().getTopic());
-        if (batchWindow != window || batch.size() >= batchMaxSize)
+        if (running != intake)
         {
-            submitBatch();
+            submitRun();
+            minOffset = Math.max(0, subscriber.minOffset(view.topicId(), view.queueId()));
+            maxOffset = subscriber.maxOffset(view.topicId(), view.queueId());
         }
-        final CachedMessage cached = new CachedMessage(message, view.queueOffset(), view.length(), whenDone);
-        window.add(cached);
-        batchWindow = window;
-        batch.add(cached);
+        final MessageClientExt message = read(view, intake.window().queue().getTopic());
+        running = intake;
+        if (intake.add(new CachedMessage(message, view.queueOffset(), view.length(), whenDone)) >=
+            Math.max(batchMaxSize, settings.getPullBatchSize()))
+        {
+            submitRun();
+        }
     }
 
     private MessageClientExt read(final RecordView view, final String topic)
     {
         final MessageClientExt message = reader.read(view, topic, subscriber.broker());
         final long queueOffset = view.queueOffset();
-        final long minOffset = Math.min(Math.max(0, subscriber.minOffset(view.topicId(), view.queueId())), queueOffset);
-        final long maxOffset = Math.max(subscriber.maxOffset(view.topicId(), view.queueId()), queueOffset + 1);
-        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MIN_OFFSET, minOffsetText.of(minOffset));
-        MessageAccessor.putProperty(message, MessageConst.PROPERTY_MAX_OFFSET, maxOffsetText.of(maxOffset));
+        MessageAccessor.putProperty(
+            message, MessageConst.PROPERTY_MIN_OFFSET, minOffsetText.of(Math.min(minOffset, queueOffset)));
+        MessageAccessor.putProperty(
+            message, MessageConst.PROPERTY_MAX_OFFSET, maxOffsetText.of(Math.max(maxOffset, queueOffset + 1)));
         final String originalTopic = message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC);
         if (null != originalTopic && topic.startsWith(Subscription.RETRY_TOPIC_PREFIX))
         {
@@ -237,14 +249,14 @@ final class BrokerQueues implements MessageHandler
         return message;
     }
 
-    private void submitBatch()
+    private void submitRun()
     {
-        if (!batch.isEmpty())
+        final QueueIntake intake = running;
+        if (null != intake)
         {
-            dispatcher.submit(batchWindow, batch);
-            batch = new ArrayList<>();
+            running = null;
+            intake.submitRun(dispatcher, batchMaxSize);
         }
-        batchWindow = null;
     }
 
     private static long key(final int topicId, final int queueId)

@@ -2,11 +2,16 @@ package io.perigee.client.consumer;
 
 import io.perigee.common.message.MessageExt;
 
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+
 /**
  * A message that is not consumed yet. Its window guards the state; any thread may read whether it is done.
  */
 final class CachedMessage
 {
+    private static final AtomicIntegerFieldUpdater<CachedMessage> DONE =
+        AtomicIntegerFieldUpdater.newUpdater(CachedMessage.class, "done");
+
     /** The neighbours among the messages of its window that are not done. */
     CachedMessage previous;
     CachedMessage next;
@@ -19,7 +24,7 @@ final class CachedMessage
     private final int heapBytes;
     private final long position;
     private final Runnable whenDone;
-    private volatile boolean isDone;
+    private volatile int done;
     private boolean isSentBack;
 
     /**
@@ -75,12 +80,12 @@ final class CachedMessage
 
     boolean isDone()
     {
-        return isDone;
+        return 0 != done;
     }
 
     void done()
     {
-        isDone = true;
+        DONE.lazySet(this, 1);
         if (null != whenDone)
         {
             whenDone.run();

@@ -62,14 +62,22 @@ final class ConcurrentDispatcher implements MessageDispatcher
      */
     static List<MessageExt> forListener(final List<CachedMessage> messages, final String startTimestampMs)
     {
+        if (1 == messages.size())
+        {
+            return Collections.unmodifiableList(Collections.singletonList(stamped(messages.get(0), startTimestampMs)));
+        }
         final List<MessageExt> list = new ArrayList<>(messages.size());
         for (final CachedMessage message : messages)
         {
-            MessageAccessor.putProperty(
-                message.message(), MessageConst.PROPERTY_CONSUME_START_TIMESTAMP, startTimestampMs);
-            list.add(message.message());
+            list.add(stamped(message, startTimestampMs));
         }
         return Collections.unmodifiableList(list);
+    }
+
+    private static MessageExt stamped(final CachedMessage message, final String startTimestampMs)
+    {
+        MessageAccessor.putProperty(message.message(), MessageConst.PROPERTY_CONSUME_START_TIMESTAMP, startTimestampMs);
+        return message.message();
     }
 
     static void reconsume(final List<CachedMessage> messages)
@@ -107,6 +115,11 @@ final class ConcurrentDispatcher implements MessageDispatcher
     {
         final ConsumeConcurrentlyContext context = new ConsumeConcurrentlyContext(window.queue());
         final int okCount = consume(messages, context, window);
+        if (okCount == messages.size())
+        {
+            window.done(messages);
+            return;
+        }
         window.done(messages.subList(0, okCount));
         sendBack(window, messages.subList(okCount, messages.size()), context.getDelayLevelWhenNextConsume());
     }

@@ -1,5 +1,6 @@
 package io.perigee.client.consumer;
 
+import io.perigee.client.common.PollingTurn;
 import io.perigee.client.common.TaskThreads;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
@@ -11,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * The threads that run a listener, and its retries, which the I/O thread starts when they are due. Tracks the running
@@ -26,6 +29,9 @@ final class ConsumeThreads implements AutoCloseable
     /** Longer than the rest of an idle agent between two cycles. */
     private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    private static final long CLOCK_STEP_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final Runnable NOTHING = () -> {};
+
     private record Delayed(Runnable task, long dueNs)
     {
     }
@@ -33,7 +39,8 @@ final class ConsumeThreads implements AutoCloseable
     private final Queue<Delayed> added = new ConcurrentLinkedQueue<>();
     /** The I/O thread only. */
     private final Queue<Delayed> delayed = new PriorityQueue<>((a, b) -> Long.signum(a.dueNs - b.dueNs));
-    private final Map<Thread, Call> running = new ConcurrentHashMap<>();
+    /** Of each thread that has run a task, and may be alive. */
+    private final Map<Thread, Calls> calls = new ConcurrentHashMap<>();
     private final String group;
     private final EpochClock epochClock;
     private final DecimalText timeText = new DecimalText();
@@ -45,7 +52,9 @@ final class ConsumeThreads implements AutoCloseable
     private long nextSlowCheckNs;
     private int poolSize;
     private int slowCalls;
-    private volatile Runnable afterCall = () -> {};
+    /** The time of a recent cycle: exact enough for a timeout of minutes, and cheaper than the clock. */
+    private volatile long roughNowNs;
+    private volatile Runnable afterCall = NOTHING;
     private volatile boolean isClosed;
 
     ConsumeThreads(final PushConsumerSettings settings, final EpochClock epochClock, final NanoClock nanoClock)
@@ -70,7 +79,8 @@ final class ConsumeThreads implements AutoCloseable
         group = settings.getConsumerGroup();
         consumeTimeoutNs = TimeUnit.MINUTES.toNanos(settings.getConsumeTimeout());
         awaitTerminationMs = settings.getAwaitTerminationMillisWhenShutdown();
-        nextSlowCheckNs = nanoClock.nanoTime() + SLOW_CHECK_INTERVAL_NS;
+        roughNowNs = nanoClock.nanoTime();
+        nextSlowCheckNs = roughNowNs + SLOW_CHECK_INTERVAL_NS;
     }
 
     private static TaskThreads newThreads(final PushConsumerSettings settings, final NanoClock clock)
@@ -99,7 +109,7 @@ final class ConsumeThreads implements AutoCloseable
      */
     void execute(final Runnable task)
     {
-        execute(task, () -> {});
+        execute(task, NOTHING);
     }
 
     /**
@@ -128,11 +138,15 @@ final class ConsumeThreads implements AutoCloseable
         {
             delayed.add(next);
         }
-        if (isClosed || delayed.isEmpty() && running.isEmpty())
+        if (isClosed)
         {
             return 0;
         }
         final long nowNs = nanoClock.nanoTime();
+        if (nowNs - roughNowNs >= CLOCK_STEP_NS)
+        {
+            roughNowNs = nowNs;
+        }
         if (nowNs - nextSlowCheckNs >= 0)
         {
             nextSlowCheckNs = nowNs + SLOW_CHECK_INTERVAL_NS;
@@ -162,16 +176,27 @@ final class ConsumeThreads implements AutoCloseable
     /** Whether the caller is a listener of this consumer. */
     boolean isListenerThread()
     {
-        return running.containsKey(Thread.currentThread());
+        final Calls own = calls.get(Thread.currentThread());
+        return null != own && own.isRunning();
+    }
+
+    /** Whether tasks wait for a thread. */
+    boolean hasTasks()
+    {
+        return threads.hasTasks();
+    }
+
+    /** An idle thread polls from now on, and calls the listener without a hand-over. */
+    void pollWith(final PollingTurn turn)
+    {
+        threads.pollWith(turn);
     }
 
     /** Called by a task before another call of the listener, which has the whole consume timeout again. */
     void restartTimeout()
     {
-        final Call last = running.get(Thread.currentThread());
-        stopTimeout(last);
+        calls.get(Thread.currentThread()).restart();
         afterCall.run();
-        running.put(last.thread, new Call(last.thread, nanoClock.nanoTime(), last.whenSlow));
     }
 
     boolean isClosed()
@@ -200,21 +225,20 @@ final class ConsumeThreads implements AutoCloseable
         isClosed = true;
         threads.close();
         awaitRunning();
-        running.values().stream().filter((call) -> call.thread != Thread.currentThread())
-            .forEach((call) -> call.thread.interrupt());
+        others().forEach((other) -> other.thread.interrupt());
     }
 
     private void run(final Runnable task, final Runnable whenSlow)
     {
-        if (isClosed)
-        {
-            return;
-        }
-        final Thread thread = Thread.currentThread();
-        running.put(thread, new Call(thread, nanoClock.nanoTime(), whenSlow));
+        final Calls own = ownCalls();
+        own.begin(whenSlow);
         try
         {
-            task.run();
+            // A closing thread sets the flag before it checks the running calls.
+            if (!isClosed)
+            {
+                task.run();
+            }
         }
         catch (final RuntimeException ex)
         {
@@ -222,20 +246,32 @@ final class ConsumeThreads implements AutoCloseable
         }
         finally
         {
-            end(thread);
+            end(own);
         }
     }
 
-    /** A closing thread sets the flag before it checks the running calls, so it needs no signal before. */
-    private void end(final Thread thread)
+    private Calls ownCalls()
     {
-        stopTimeout(running.remove(thread));
+        final Thread thread = Thread.currentThread();
+        Calls own = calls.get(thread);
+        if (null == own)
+        {
+            calls.keySet().removeIf((other) -> !other.isAlive());
+            own = new Calls(thread);
+            calls.put(thread, own);
+        }
+        return own;
+    }
+
+    private void end(final Calls own)
+    {
+        own.end();
         afterCall.run();
         if (isClosed)
         {
-            synchronized (running)
+            synchronized (calls)
             {
-                running.notifyAll();
+                calls.notifyAll();
             }
         }
     }
@@ -248,14 +284,14 @@ final class ConsumeThreads implements AutoCloseable
     {
         final long deadlineNs = nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(awaitTerminationMs);
         boolean isInterrupted = false;
-        synchronized (running)
+        synchronized (calls)
         {
             long leftNs = deadlineNs - nanoClock.nanoTime();
-            while (isOtherRunning() && leftNs > 0)
+            while (others().findAny().isPresent() && leftNs > 0)
             {
                 try
                 {
-                    TimeUnit.NANOSECONDS.timedWait(running, leftNs);
+                    TimeUnit.NANOSECONDS.timedWait(calls, leftNs);
                 }
                 catch (final InterruptedException ex)
                 {
@@ -270,75 +306,100 @@ final class ConsumeThreads implements AutoCloseable
         }
     }
 
-    private boolean isOtherRunning()
+    /** The running calls of other threads. */
+    private Stream<Calls> others()
     {
-        for (final Call call : running.values())
-        {
-            if (call.thread != Thread.currentThread())
-            {
-                return true;
-            }
-        }
-        return false;
+        return calls.values().stream().filter((other) -> other.thread != Thread.currentThread() && other.isRunning());
     }
 
     void reportSlowCalls()
     {
         final long nowNs = nanoClock.nanoTime();
-        for (final Call call : running.values())
+        roughNowNs = nowNs;
+        for (final Calls ofThread : calls.values())
         {
-            if (nowNs - call.startNs > consumeTimeoutNs && tryTimeOut(call))
+            final long durationNs = ofThread.timeOut(nowNs);
+            if (durationNs > 0)
             {
                 LOGGER.log(System.Logger.Level.WARNING, "a listener of group " + group + " runs for " +
-                    TimeUnit.NANOSECONDS.toMinutes(nowNs - call.startNs) + " minutes, in " + call.thread.getName() +
+                    TimeUnit.NANOSECONDS.toMinutes(durationNs) + " minutes, in " + ofThread.thread.getName() +
                     ", and is interrupted");
             }
         }
     }
 
-    /** The lock keeps the interrupt from reaching the next call of the thread. */
-    private boolean tryTimeOut(final Call call)
+    /** The calls of one thread, which takes no lock unless one has timed out. */
+    private final class Calls
     {
-        synchronized (call)
-        {
-            if (call.isEnded || call.isTimedOut)
-            {
-                return false;
-            }
-            call.isTimedOut = true;
-            call.whenSlow.run();
-            call.thread.interrupt();
-            resize(1);
-            return true;
-        }
-    }
+        private static final long IDLE = 0;
+        private static final long TIMED_OUT = -1;
 
-    private void stopTimeout(final Call call)
-    {
-        synchronized (call)
-        {
-            call.isEnded = true;
-            if (call.isTimedOut)
-            {
-                Thread.interrupted();
-                resize(-1);
-            }
-        }
-    }
-
-    private static final class Call
-    {
         private final Thread thread;
-        private final long startNs;
-        private final Runnable whenSlow;
-        private boolean isTimedOut;
-        private boolean isEnded;
+        /** The number of the running call, or one of the constants. */
+        private final AtomicLong state = new AtomicLong(IDLE);
+        private long number;
+        private long startNs;
+        private Runnable whenSlow;
 
-        Call(final Thread thread, final long startNs, final Runnable whenSlow)
+        Calls(final Thread thread)
         {
             this.thread = thread;
-            this.startNs = startNs;
-            this.whenSlow = whenSlow;
+        }
+
+        boolean isRunning()
+        {
+            return IDLE != state.get();
+        }
+
+        void begin(final Runnable action)
+        {
+            whenSlow = action;
+            startNs = roughNowNs;
+            state.set(++number);
+        }
+
+        void restart()
+        {
+            startNs = roughNowNs;
+            leave(number++, number);
+        }
+
+        void end()
+        {
+            leave(number, IDLE);
+            whenSlow = null;
+        }
+
+        private void leave(final long call, final long next)
+        {
+            if (!state.compareAndSet(call, next))
+            {
+                synchronized (this)
+                {
+                    Thread.interrupted();
+                    resize(-1);
+                    state.set(next);
+                }
+            }
+        }
+
+        /**
+         * Interrupt the running call if it is too long. The lock keeps the interrupt from reaching the next call.
+         *
+         * @return how long it has run; 0 if it was not interrupted.
+         */
+        synchronized long timeOut(final long nowNs)
+        {
+            final long call = state.get();
+            final long durationNs = nowNs - startNs;
+            if (call <= IDLE || durationNs <= consumeTimeoutNs || !state.compareAndSet(call, TIMED_OUT))
+            {
+                return 0;
+            }
+            whenSlow.run();
+            thread.interrupt();
+            resize(1);
+            return durationNs;
         }
     }
 }

@@ -92,6 +92,10 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         {
             running = prepare(
                 client, new ConsumeThreads(this, SystemEpochClock.INSTANCE, client.context().nanoClock()));
+            if (isListenerOnPollingThread())
+            {
+                threads.pollWith(running.pollingTurn());
+            }
             running.start();
         }
         catch (final MQClientException | RuntimeException ex)

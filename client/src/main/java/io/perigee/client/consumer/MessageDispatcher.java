@@ -18,6 +18,21 @@ interface MessageDispatcher
     void submit(QueueWindow window, List<CachedMessage> messages);
 
     /**
+     * Consume all messages of a queue that have arrived together.
+     *
+     * @param run          which the caller uses again.
+     * @param batchMaxSize number of messages that the application takes at once.
+     */
+    default void submitRun(final QueueWindow window, final List<CachedMessage> run, final int batchMaxSize)
+    {
+        for (int from = 0; from < run.size(); from += batchMaxSize)
+        {
+            submit(window, 1 == batchMaxSize ?
+                List.of(run.get(from)) : List.copyOf(run.subList(from, Math.min(run.size(), from + batchMaxSize))));
+        }
+    }
+
+    /**
      * The messages of a queue must not be consumed any more: abandon those that no task will meet. Called by the I/O
      * thread, which submits no more messages of the window.
      */

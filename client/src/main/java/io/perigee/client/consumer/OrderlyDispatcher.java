@@ -57,6 +57,12 @@ final class OrderlyDispatcher implements MessageDispatcher
     }
 
     @Override
+    public void submitRun(final QueueWindow window, final List<CachedMessage> run, final int maxSize)
+    {
+        submit(window, run);
+    }
+
+    @Override
     public int doWork()
     {
         return threads.runDue();
@@ -90,45 +96,52 @@ final class OrderlyDispatcher implements MessageDispatcher
     }
 
     /**
-     * Consume for a while, then free the thread for another queue.
+     * Consume for a while, then free the thread if another queue waits for one.
      */
     private void consume(final Line line)
     {
-        for (int i = 0; i < CALLS_IN_A_ROW && !threads.isClosed(); i++)
+        List<CachedMessage> batch = line.take(batchMaxSize);
+        if (batch.isEmpty())
         {
-            final List<CachedMessage> batch = line.take(batchMaxSize);
-            if (batch.isEmpty())
-            {
-                return;
-            }
-            threads.restartTimeout();
-            final long pauseMs = tryConsume(line, batch);
-            if (pauseMs > 0)
-            {
-                threads.executeLater(() -> consume(line), pauseMs);
-            }
-            if (0 != pauseMs)
-            {
-                return;
-            }
+            return;
         }
-        begin(line);
-    }
-
-    private long tryConsume(final Line line, final List<CachedMessage> batch)
-    {
         if (!line.window.tryBeginCall())
         {
             line.putBack(batch);
-            return ConcurrentDispatcher.LEASE_DELAY_MS;
+            threads.executeLater(() -> consume(line), ConcurrentDispatcher.LEASE_DELAY_MS);
+            return;
         }
+        long pauseMs;
         try
         {
-            return consume(line, batch);
+            int count = 0;
+            do
+            {
+                pauseMs = consume(line, batch);
+                threads.restartTimeout();
+                if (0 != pauseMs || threads.isClosed() || ++count >= CALLS_IN_A_ROW && threads.hasTasks())
+                {
+                    break;
+                }
+                batch = line.take(batchMaxSize);
+                if (batch.isEmpty())
+                {
+                    return;
+                }
+            }
+            while (line.mayGoOn(batch));
         }
         finally
         {
             line.window.endCall();
+        }
+        if (pauseMs > 0)
+        {
+            threads.executeLater(() -> consume(line), pauseMs);
+        }
+        else if (0 == pauseMs)
+        {
+            begin(line);
         }
     }
 
@@ -210,11 +223,13 @@ final class OrderlyDispatcher implements MessageDispatcher
     }
 
     /**
-     * The messages of one queue that wait for the listener. While it is active, one task exists for it.
+     * The messages of one queue that wait for the listener. While it is active, one task exists for it, which needs the
+     * lock only for the messages that have arrived.
      */
     private static final class Line
     {
         private final QueueWindow window;
+        private final List<CachedMessage> arrived = new ArrayList<>();
         private final ArrayDeque<CachedMessage> waiting = new ArrayDeque<>();
         private final List<CachedMessage> uncommitted = new ArrayList<>();
         private boolean isActive;
@@ -227,29 +242,55 @@ final class OrderlyDispatcher implements MessageDispatcher
         /** Returns whether a task must be started. */
         synchronized boolean add(final List<CachedMessage> messages)
         {
-            waiting.addAll(messages);
+            arrived.addAll(messages);
             final boolean isNew = !isActive;
             isActive = true;
             return isNew;
         }
 
         /** Returns nothing when the task must end. */
-        synchronized List<CachedMessage> take(final int count)
+        List<CachedMessage> take(final int count)
         {
-            if (window.isDropped())
+            if ((waiting.size() < count || window.isDropped()) && !refill())
             {
-                abandon();
+                return List.of();
+            }
+            if (1 == count)
+            {
+                return List.of(waiting.removeFirst());
             }
             final List<CachedMessage> batch = new ArrayList<>();
             while (batch.size() < count && !waiting.isEmpty())
             {
                 batch.add(waiting.removeFirst());
             }
-            isActive = !batch.isEmpty();
             return batch;
         }
 
-        synchronized void putBack(final List<CachedMessage> messages)
+        /** Puts the batch back if the listener must not get it now. */
+        boolean mayGoOn(final List<CachedMessage> batch)
+        {
+            final boolean mayConsume = window.mayConsume();
+            if (!mayConsume)
+            {
+                putBack(batch);
+            }
+            return mayConsume;
+        }
+
+        private synchronized boolean refill()
+        {
+            if (window.isDropped())
+            {
+                abandon();
+            }
+            waiting.addAll(arrived);
+            arrived.clear();
+            isActive = !waiting.isEmpty();
+            return isActive;
+        }
+
+        void putBack(final List<CachedMessage> messages)
         {
             for (int i = messages.size() - 1; i >= 0; i--)
             {
@@ -257,8 +298,13 @@ final class OrderlyDispatcher implements MessageDispatcher
             }
         }
 
-        synchronized void succeeded(final List<CachedMessage> batch, final boolean isCommitted)
+        void succeeded(final List<CachedMessage> batch, final boolean isCommitted)
         {
+            if (isCommitted && uncommitted.isEmpty())
+            {
+                window.done(batch);
+                return;
+            }
             uncommitted.addAll(batch);
             if (isCommitted)
             {
@@ -267,7 +313,7 @@ final class OrderlyDispatcher implements MessageDispatcher
             }
         }
 
-        synchronized void rolledBack(final List<CachedMessage> batch)
+        void rolledBack(final List<CachedMessage> batch)
         {
             uncommitted.addAll(batch);
             putBack(uncommitted);
@@ -286,6 +332,8 @@ final class OrderlyDispatcher implements MessageDispatcher
         private void abandon()
         {
             uncommitted.addAll(waiting);
+            uncommitted.addAll(arrived);
+            arrived.clear();
             window.abandon(uncommitted);
             uncommitted.clear();
             waiting.clear();

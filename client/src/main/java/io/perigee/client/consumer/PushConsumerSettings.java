@@ -29,6 +29,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
     private long adjustThreadPoolNumsThreshold = 100_000;
     private boolean clientRebalance = true;
     private boolean postSubscriptionWhenPull;
+    private boolean isListenerOnPollingThread;
 
     PushConsumerSettings(final String consumerGroup)
     {
@@ -51,6 +52,23 @@ abstract class PushConsumerSettings extends ConsumerSettings
     public void setMessageListener(final MessageListener messageListener)
     {
         this.messageListener = messageListener;
+    }
+
+    public boolean isListenerOnPollingThread()
+    {
+        return isListenerOnPollingThread;
+    }
+
+    /**
+     * Let the thread that polls the brokers run the listener, which saves a hand-over. That thread takes a core until
+     * there was no message for 20 ms. A listener may block, send or shut down: after 60 ms at most, other threads poll
+     * and run the other calls. It counts when the consumer is started. RocketMQ has no such setting.
+     *
+     * @param listenerOnPollingThread false by default.
+     */
+    public void setListenerOnPollingThread(final boolean listenerOnPollingThread)
+    {
+        this.isListenerOnPollingThread = listenerOnPollingThread;
     }
 
     public int getConsumeThreadMin()

@@ -3,6 +3,8 @@ package io.perigee.client.consumer;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,6 +29,9 @@ final class QueueIntake
     private final ConsumerSettings settings;
     private final CacheLimits.Share share;
     private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
+    /** Messages that have arrived in a row, and are not in the window yet. */
+    private final List<CachedMessage> run = new ArrayList<>();
+    private long runBytes;
     private long heldBytes;
     private long pullStartNs;
     private int pullCount;
@@ -75,6 +80,29 @@ final class QueueIntake
         heldBytes += bytes.length;
     }
 
+    /** Returns the number of messages that wait for {@link #submitRun}. */
+    int add(final CachedMessage message)
+    {
+        run.add(message);
+        runBytes += message.heapBytes();
+        return run.size();
+    }
+
+    /** Put the added messages into the window, and hand them to the dispatcher. */
+    void submitRun(final MessageDispatcher dispatcher, final int batchMaxSize)
+    {
+        try
+        {
+            window.add(run);
+            dispatcher.submitRun(window, run, batchMaxSize);
+        }
+        finally
+        {
+            run.clear();
+            runBytes = 0;
+        }
+    }
+
     /** The first record that waits, if it may become a message now; otherwise null. */
     HeldRecord release(final long nowNs)
     {
@@ -94,13 +122,14 @@ final class QueueIntake
      */
     long position(final long nextOffset)
     {
-        return window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
+        return window.commitOffset(!run.isEmpty() ? run.get(0).queueOffset() :
+            held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
     }
 
     /** Report the cached messages to the limits. */
     void updateShare()
     {
-        share.update(window.cachedCount(), window.cachedBytes() + heldBytes);
+        share.update(window.cachedCount() + run.size(), window.cachedBytes() + runBytes + heldBytes);
     }
 
     /** The queue is not read any more. The credit of the records that wait is due at once. */
@@ -122,7 +151,8 @@ final class QueueIntake
     private boolean tryAdmit(final long queueOffset, final int lengthBytes, final long nowNs)
     {
         updateShare();
-        return share.hasRoom() && !window.exceedsSpan(queueOffset, settings.maxSpan(), settings.getPullBatchSize()) &&
+        return share.hasRoom() &&
+            !window.exceedsSpan(queueOffset, settings.maxSpan(), settings.getPullBatchSize() - run.size()) &&
             tryPull(lengthBytes, nowNs);
     }
 

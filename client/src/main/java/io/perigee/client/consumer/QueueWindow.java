@@ -4,6 +4,9 @@ import io.perigee.common.message.MessageQueue;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -20,13 +23,14 @@ final class QueueWindow
     private final BooleanSupplier hasLease;
     private final Consumer<FailedMessage> failedMessages;
     /** A list without the messages that are done: one slow message must not keep their bodies in the heap. */
-    private volatile CachedMessage first;
+    private final AtomicReference<CachedMessage> first = new AtomicReference<>();
+    // Written with the lock, and read without it.
+    private final AtomicInteger cachedCount = new AtomicInteger();
+    private final AtomicLong cachedBytes = new AtomicLong();
+    private final AtomicInteger doneBytes = new AtomicInteger();
+    private final AtomicInteger callCount = new AtomicInteger();
     private CachedMessage last;
     private long addedCount;
-    private volatile int cachedCount;
-    private volatile long cachedBytes;
-    private volatile int doneBytes;
-    private int callCount;
     private long abandonedOffset = Long.MAX_VALUE;
     private long droppedNs;
     private long committedOffset = BrokerConsumer.UNKNOWN;
@@ -58,24 +62,30 @@ final class QueueWindow
         return topicId;
     }
 
-    void add(final CachedMessage message)
+    void add(final List<CachedMessage> messages)
     {
         lock.lock();
         try
         {
-            message.sequence = addedCount++;
-            message.previous = last;
-            if (null == last)
+            long heapBytes = 0;
+            for (int i = 0; i < messages.size(); i++)
             {
-                first = message;
+                final CachedMessage message = messages.get(i);
+                message.sequence = addedCount++;
+                message.previous = last;
+                if (null == last)
+                {
+                    first.setRelease(message);
+                }
+                else
+                {
+                    last.next = message;
+                }
+                last = message;
+                heapBytes += message.heapBytes();
             }
-            else
-            {
-                last.next = message;
-            }
-            last = message;
-            cachedBytes += message.heapBytes();
-            cachedCount++;
+            cachedBytes.setRelease(cachedBytes.get() + heapBytes);
+            cachedCount.setRelease(cachedCount.get() + messages.size());
         }
         finally
         {
@@ -90,30 +100,29 @@ final class QueueWindow
      */
     boolean tryBeginCall()
     {
-        lock.lock();
-        try
+        if (!mayConsume())
         {
-            final boolean mayConsume = !isDropped && hasLease.getAsBoolean();
-            callCount += mayConsume ? 1 : 0;
-            return mayConsume;
+            return false;
         }
-        finally
+        callCount.incrementAndGet();
+        // A thread that drops the window looks for calls afterwards.
+        if (isDropped)
         {
-            lock.unlock();
+            endCall();
+            return false;
         }
+        return true;
+    }
+
+    /** Whether a further call of the listener may follow without {@link #endCall()}. */
+    boolean mayConsume()
+    {
+        return !isDropped && hasLease.getAsBoolean();
     }
 
     void endCall()
     {
-        lock.lock();
-        try
-        {
-            callCount--;
-        }
-        finally
-        {
-            lock.unlock();
-        }
+        callCount.decrementAndGet();
     }
 
     /**
@@ -130,7 +139,7 @@ final class QueueWindow
                 return;
             }
             failed.message().isSentBack(true);
-            callCount++;
+            callCount.incrementAndGet();
         }
         finally
         {
@@ -154,7 +163,7 @@ final class QueueWindow
         try
         {
             failed.message().isSentBack(false);
-            callCount--;
+            callCount.decrementAndGet();
         }
         finally
         {
@@ -166,15 +175,7 @@ final class QueueWindow
     /** Whether the listener consumes messages of the queue at this moment, or some are on their way back. */
     boolean isConsuming()
     {
-        lock.lock();
-        try
-        {
-            return callCount > 0;
-        }
-        finally
-        {
-            lock.unlock();
-        }
+        return callCount.get() > 0;
     }
 
     /** Messages are not consumed, because the window was dropped: the offset stays before them. */
@@ -193,24 +194,25 @@ final class QueueWindow
         {
             lock.unlock();
         }
-        done(messagesLeft);
+        done(List.copyOf(messagesLeft));
     }
 
-    void done(final Collection<CachedMessage> ended)
+    void done(final List<CachedMessage> ended)
     {
         lock.lock();
         try
         {
-            for (final CachedMessage message : ended)
+            for (int i = 0; i < ended.size(); i++)
             {
+                final CachedMessage message = ended.get(i);
                 if (!message.isDone())
                 {
                     message.done();
                     unlink(message);
-                    doneBytes += message.lengthBytes();
-                    cachedBytes -= message.heapBytes();
+                    doneBytes.setRelease(doneBytes.get() + message.lengthBytes());
+                    cachedBytes.setRelease(cachedBytes.get() - message.heapBytes());
                     // Last: the I/O thread expects no more credit of an empty window.
-                    cachedCount--;
+                    cachedCount.setRelease(cachedCount.get() - 1);
                 }
             }
         }
@@ -228,7 +230,7 @@ final class QueueWindow
         lock.lock();
         try
         {
-            doneBytes += lengthBytes;
+            doneBytes.addAndGet(lengthBytes);
         }
         finally
         {
@@ -246,7 +248,7 @@ final class QueueWindow
         lock.lock();
         try
         {
-            return Math.min(abandonedOffset, null == first ? nextOffset : first.queueOffset());
+            return Math.min(abandonedOffset, null == first.get() ? nextOffset : first.get().queueOffset());
         }
         finally
         {
@@ -261,16 +263,14 @@ final class QueueWindow
      */
     int takeRoom()
     {
-        if (0 == doneBytes)
+        if (0 == doneBytes.get())
         {
             return 0;
         }
         lock.lock();
         try
         {
-            final int room = doneBytes;
-            doneBytes = 0;
-            return room;
+            return doneBytes.getAndSet(0);
         }
         finally
         {
@@ -280,13 +280,13 @@ final class QueueWindow
 
     int cachedCount()
     {
-        return cachedCount;
+        return cachedCount.get();
     }
 
     /** Length of the messages that are not done, as they are in the heap. */
     long cachedBytes()
     {
-        return cachedBytes;
+        return cachedBytes.get();
     }
 
     /**
@@ -296,7 +296,7 @@ final class QueueWindow
      */
     boolean exceedsSpan(final long queueOffset, final int maxSpan, final int minCount)
     {
-        final CachedMessage oldest = first;
+        final CachedMessage oldest = first.get();
         return null != oldest && queueOffset - oldest.queueOffset() > maxSpan &&
             addedCount - oldest.sequence >= minCount;
     }
@@ -346,7 +346,7 @@ final class QueueWindow
     {
         if (null == message.previous)
         {
-            first = message.next;
+            first.setRelease(message.next);
         }
         else
         {

@@ -5,6 +5,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.common.PollingTurn;
 import io.perigee.client.common.SharedAgent;
 import io.perigee.client.common.TaskThreads;
 import io.perigee.client.exception.MQClientException;
@@ -138,6 +139,11 @@ final class RunningConsumer implements Agent, AutoCloseable
     PerigeeClient client()
     {
         return client;
+    }
+
+    PollingTurn pollingTurn()
+    {
+        return runner.pollingTurn();
     }
 
     /** Run a task in the I/O thread at once, and then from time to time. It must not wait. Called before the start. */
@@ -436,7 +442,12 @@ final class RunningConsumer implements Agent, AutoCloseable
     /** The I/O thread never waits, so the result comes soon, and an interrupt need not end the wait. */
     private <T> T call(final Supplier<T> request)
     {
-        return runner.isInCycle() ? request.get() : CompletableFuture.supplyAsync(request, this::execute).join();
+        if (runner.isInCycle())
+        {
+            return request.get();
+        }
+        runner.pollingTurn().leave();
+        return CompletableFuture.supplyAsync(request, this::execute).join();
     }
 
     private void execute(final Runnable task)

@@ -166,7 +166,7 @@ class ConsumeThreadsTest
         for (int offset = 0; offset < minutes.size(); offset++)
         {
             final CachedMessage message = new CachedMessage(new MessageExt(), offset, 200, null);
-            window.add(message);
+            window.add(List.of(message));
             dispatcher.submit(window, List.of(message));
         }
         calls.runNext();

@@ -380,7 +380,7 @@ class DispatcherTest
             final MessageExt message = new MessageExt();
             message.setQueueOffset(offset);
             final CachedMessage cached = new CachedMessage(message, offset, 200, null);
-            window.add(cached);
+            window.add(List.of(cached));
             messages.add(cached);
         }
         return messages;

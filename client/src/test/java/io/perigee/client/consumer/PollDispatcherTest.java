@@ -167,7 +167,7 @@ class PollDispatcherTest
             message.setQueueId(window.queue().getQueueId());
             message.setQueueOffset(offset);
             final CachedMessage cached = new CachedMessage(message, offset, 200, null);
-            window.add(cached);
+            window.add(List.of(cached));
             messages.add(cached);
         }
         dispatcher.submit(window, messages);
