@@ -25,7 +25,7 @@ import java.nio.file.Path;
     exitCodeOnInvalidInput = GateOptions.USAGE,
     subcommands = {
         RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
-        GateCommand.class, CalibrateCommand.class},
+        CompareCommand.class, GateCommand.class, CalibrateCommand.class},
     description = "Measure latency and throughput, and compare them with the limits of the machine.",
     footer = {
         "",
@@ -42,7 +42,8 @@ public final class PerfCommand implements Runnable
     public void run()
     {
         throw new ParameterException(
-            spec.commandLine(), "a command is missing: run, throughput, limits, soak, append, gate or calibrate");
+            spec.commandLine(),
+            "a command is missing: run, throughput, limits, soak, append, compare, gate or calibrate");
     }
 
     public static void main(final String[] args)

@@ -13,6 +13,7 @@ import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
 import org.agrona.CloseHelper;
@@ -376,7 +377,8 @@ final class Rig
     private static long timeoutNs(final LoadSettings settings)
     {
         final long messagesNs = settings.messages() * TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT;
+        final int steps = LoadStep.split(settings).size();
         // A closed or late loop may exceed its duration; only a hanging one is ended.
-        return 3 * (settings.durationNs() + settings.warmupNs()) + messagesNs + SPARE_NS;
+        return 3 * (steps * settings.durationNs() + settings.warmupNs()) + settings.silenceNs() + messagesNs + SPARE_NS;
     }
 }

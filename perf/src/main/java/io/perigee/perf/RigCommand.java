@@ -2,7 +2,9 @@ package io.perigee.perf;
 
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Mixin;
 
@@ -66,9 +68,12 @@ abstract class RigCommand implements Callable<Integer>
         final RigOptions options, final LoadSettings settings, final LoadSettings... limits)
     {
         final List<LoadSettings> loads = new ArrayList<>(options.isWithLimits() ? List.of(limits) : List.of());
+        // The echo has one subscriber, and no log.
+        loads.replaceAll((limit) -> limit.copy().subscribers(1).with(LoadFlag.DIRECT, false));
         if (null != options.peer())
         {
-            loads.add(settings.copy().isClassic(false).slaves(0, 0).peer(options.peer()));
+            loads.add(settings.copy().isClassic(false).slaves(0, 0).peer(options.peer())
+                .with(LoadFlag.DIRECT, settings.has(LoadFlag.DIRECT) && Peer.ARCHIVE != options.peer()));
         }
         loads.add(settings);
         return loads;
@@ -88,10 +93,11 @@ abstract class RigCommand implements Callable<Integer>
     /** Title of a table. */
     static String title(final LoadSettings settings)
     {
-        final String size = settings.isMixed() ? "mixed" : settings.sizeBytes() + " B";
+        final String size = settings.has(LoadFlag.MIXED) ? "mixed" : settings.sizeBytes() + " B";
         final String load = (settings.isOpenLoop() ?
             String.format(Locale.ROOT, "%,d/s x %s", settings.rate(), size) : size + ", as fast as the window allows") +
-            (settings.subscribers() > 1 ? "  " + settings.subscribers() + " subscribers" : "");
+            (settings.subscribers() > 1 ? "  " + settings.subscribers() + " subscribers" : "") +
+            (settings.has(LoadFlag.DIRECT) ? "  direct" : "") + (settings.has(LoadFlag.PLACED) ? "  placed" : "");
         final boolean isEcho = Workload.ECHO == settings.workload() || Workload.ECHO_THROUGHPUT == settings.workload();
         return (null == settings.peer() ? "" : settings.peer().title() + " ") +
             settings.workload().label() + "  " + load +

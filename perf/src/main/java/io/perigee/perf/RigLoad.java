@@ -101,12 +101,18 @@ final class RigLoad implements Load
         }
     }
 
-    private static String classPath(final Path directory)
+    /** The distribution in a directory, which is a built checkout or that distribution. */
+    static Path home(final Path directory)
     {
-        final Path home = Stream.of(directory.resolve("dist/target/perigee"), directory)
+        return Stream.of(directory.resolve("dist/target/perigee"), directory)
             .filter((place) -> Files.isDirectory(place.resolve("lib")) && Files.isDirectory(place.resolve("perf")))
             .findFirst().orElseThrow(() -> new RunException(
-            directory + " is neither a built checkout nor a distribution of Perigee, which a scenario with rig needs"));
+            directory + " is neither a built checkout nor a distribution of Perigee, which the rig needs"));
+    }
+
+    private static String classPath(final Path directory)
+    {
+        final Path home = home(directory);
         return home.resolve("lib/*") + File.pathSeparator + home.resolve("perf/*");
     }
 }

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
@@ -50,6 +51,12 @@ final class RigOptions
     @Option(names = "--subscribers", paramLabel = "N", defaultValue = "1",
         description = "subscribers that each receive every message (default: ${DEFAULT-VALUE})")
     private int subscribers;
+
+    private boolean isDirect;
+
+    @Option(names = "--placed",
+        description = "give the threads that carry messages the hot cores, as --cores auto does, on both sides")
+    private boolean isPlaced;
 
     @Option(names = "--duration", paramLabel = "TIME", defaultValue = "20s", converter = Converters.Duration.class,
         description = "length of the measurement (default: ${DEFAULT-VALUE})")
@@ -116,9 +123,9 @@ final class RigOptions
         description = "also measure Aeron Archive under the same load, in turn with Perigee, and print the ratios")
     private String peer;
 
-    @Option(names = "--api", paramLabel = "classic",
+    @Option(names = "--api", paramLabel = "classic|classic-polling",
         description = "send and receive through DefaultMQProducer and DefaultMQPushConsumer, in turn with Publisher " +
-            "and Subscriber, and print the ratios")
+            "and Subscriber, and print the ratios; classic-polling: callbacks and listeners on the polling thread")
     private String api;
 
     @Option(names = "--slaves", paramLabel = "N",
@@ -150,6 +157,7 @@ final class RigOptions
         check();
         checkSlaves(workload);
         checkLoad(workload);
+        checkPlaced(workload);
         if (Workload.SOAK == workload && null != peer)
         {
             throw invalid("--peer is an option of run, throughput and limits");
@@ -163,7 +171,10 @@ final class RigOptions
             .carrier(carrierOr(Carrier.IPC))
             .rate(rate())
             .sizeBytes((int)sizeBytes)
-            .isMixed(isMixed())
+            .with(LoadFlag.MIXED, isMixed())
+            .with(LoadFlag.DIRECT, isDirect)
+            .with(LoadFlag.PLACED, isPlaced)
+            .with(LoadFlag.POLLING, "classic-polling".equalsIgnoreCase(api))
             .subscribers(subscribers)
             .durationNs(isQuick ? QUICK_DURATION_NS : durationNs)
             .warmupNs(isQuick ? QUICK_WARMUP_NS : warmupNs)
@@ -252,7 +263,7 @@ final class RigOptions
         checkName("--threading", threading, List.of("shared", "dedicated"));
         checkName("--idle", null == idle ? "yield" : idle, IdleStrategies.NAMES);
         checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer, List.of(Peer.ARCHIVE.label()));
-        checkName("--api", null == api ? "classic" : api, List.of("classic"));
+        checkName("--api", null == api ? "classic" : api, List.of("classic", "classic-polling"));
         checkName("-o", output, List.of("table", "json"));
         if (isSingleJvm && !nameserver.isEmpty())
         {
@@ -285,13 +296,25 @@ final class RigOptions
         {
             throw invalid("--load mixed and --size exclude each other: the mixed load has 40 to 400 bytes");
         }
-        if (null != api && (isMixed() || subscribers > 1))
+        if (null != api && (isMixed() || subscribers > 1 || isDirect))
         {
-            throw invalid("--api cannot be combined with --load mixed or --subscribers");
+            throw invalid("--api cannot be combined with --load mixed, --subscribers or --direct");
         }
-        if (subscribers > 1 && !workload.isReceiving())
+        if ((subscribers > 1 || isDirect) && (!workload.isReceiving() || Workload.ECHO == workload))
         {
-            throw invalid("--subscribers needs a measurement that receives, such as 'run e2e' or 'throughput'");
+            throw invalid("--subscribers and --direct are options of 'run e2e', throughput and soak");
+        }
+    }
+
+    private void checkPlaced(final Workload workload)
+    {
+        if (isPlaced && (isWithLimits || Workload.ECHO == workload))
+        {
+            throw invalid("--placed cannot be combined with the limits of the machine or --replicas");
+        }
+        if (isPlaced && (isSingleJvm || slaves > 0 || null != peer && "dedicated".equalsIgnoreCase(threading)))
+        {
+            throw invalid("--placed cannot be combined with --single-jvm, --slaves or a dedicated --peer");
         }
     }
 

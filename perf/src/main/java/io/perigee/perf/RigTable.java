@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
 import tools.jackson.databind.JsonNode;
 
@@ -44,6 +45,10 @@ final class RigTable
         if (json.has("lost"))
         {
             line.append("lost ").append(json.path("lost").asLong()).append("  ");
+        }
+        if (json.has("directShare"))
+        {
+            line.append(String.format(Locale.ROOT, "direct %.0f %%  ", 100 * json.path("directShare").asDouble()));
         }
         if (json.has("loadCpuUs"))
         {

@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Workload;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;

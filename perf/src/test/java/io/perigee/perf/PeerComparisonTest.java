@@ -2,6 +2,7 @@ package io.perigee.perf;
 
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
 import org.junit.jupiter.api.Test;

@@ -53,6 +53,18 @@ class PerfCommandTest
         "soak --api classic",
         "run ack --api fast",
         "throughput --api classic --transport udp",
+        "throughput --load heavy",
+        "throughput --load mixed --size 100",
+        "throughput --subscribers 0",
+        "run ack --subscribers 2",
+        "throughput --api classic --direct",
+        "run e2e --placed --single-jvm",
+        "run e2e --placed --limits",
+        "compare --rows lunch",
+        "compare --rows mixed",
+        "compare --pairs 0",
+        "compare --silence 10ms",
+        "compare --baseline no-such-build",
     })
     void shouldRejectInvalidOptions(final String line)
     {

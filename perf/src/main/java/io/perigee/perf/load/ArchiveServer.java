@@ -7,7 +7,10 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
@@ -27,6 +30,7 @@ final class ArchiveServer implements AutoCloseable
 
     ArchiveServer(final LoadSettings settings)
     {
+        final CoreLayout layout = settings.has(LoadFlag.PLACED) ? ThreadPlacement.layout(CoreLayout.AUTO) : null;
         final boolean isDedicated = "dedicated".equals(settings.threading());
         // From level 1 on, the Archive forces each block before it publishes the recorded position.
         final int syncLevel = "sync".equals(settings.flush()) ? 1 : 0;
@@ -51,18 +55,13 @@ final class ArchiveServer implements AutoCloseable
                 .archiveClientContext(new AeronArchive.Context().controlResponseChannel(CONTROL_CHANNEL))
                 .replicationChannel(CONTROL_CHANNEL)
                 .errorHandler(ArchiveServer::onError));
+            runner = isDedicated ? null : start(settings, layout);
         }
         catch (final RuntimeException exception)
         {
             // The threads of the driver would keep this process alive.
             CloseHelper.quietClose(driver);
             throw exception;
-        }
-        runner = isDedicated ? null : new AgentRunner(
-            IdleStrategies.byName(settings.idle()), ArchiveServer::onError, null, new ArchiveAgent(archive, driver));
-        if (null != runner)
-        {
-            AgentRunner.startOnThread(runner);
         }
     }
 
@@ -72,14 +71,32 @@ final class ArchiveServer implements AutoCloseable
         CloseHelper.quietCloseAll(runner, archive, driver);
     }
 
+    /** Without a layout the thread is not placed. */
+    private AgentRunner start(final LoadSettings settings, final CoreLayout layout)
+    {
+        final AgentRunner started = new AgentRunner(IdleStrategies.byName(settings.idle()),
+            ArchiveServer::onError, null, new ArchiveAgent(archive, driver, layout));
+        AgentRunner.startOnThread(started);
+        return started;
+    }
+
     private static void onError(final Throwable throwable)
     {
         System.err.println("archive: " + throwable);
     }
 
     // The conductor of the Archive invokes the driver. Both must be closed by the thread that runs them.
-    private record ArchiveAgent(Archive archive, MediaDriver driver) implements Agent
+    private record ArchiveAgent(Archive archive, MediaDriver driver, CoreLayout layout) implements Agent
     {
+        @Override
+        public void onStart()
+        {
+            if (null != layout)
+            {
+                ThreadPlacement.place(layout, layout.brokerCores(0));
+            }
+        }
+
         @Override
         public int doWork()
         {

@@ -13,6 +13,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
@@ -57,7 +58,7 @@ final class ArchiveTarget implements LoadTarget
 
         archive.startRecording(RawAeron.receivingChannel(settings.carrier(), settings.pingPort()),
             RawAeron.PING_STREAM_ID, SourceLocation.REMOTE);
-        final int sizeBytes = settings.isMixed() ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
+        final int sizeBytes = settings.has(LoadFlag.MIXED) ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
         publication = aeron.addExclusivePublication(
             new ChannelUriStringBuilder(RawAeron.channel(settings.carrier(), settings.pingPort()))
                 .termLength(termLength(sizeBytes, settings.window())).build(),

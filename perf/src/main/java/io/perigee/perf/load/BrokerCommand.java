@@ -3,10 +3,12 @@ package io.perigee.perf.load;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.perf.process.RunException;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.thread.CoreLayout;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,12 +41,13 @@ public final class BrokerCommand
 
     public static List<String> arguments(final LoadSettings settings, final int port)
     {
-        return withThreads(settings, List.of(
+        final List<String> arguments = withThreads(settings, List.of(
             "dev",
             "--data", settings.dataDirectory().toString(),
             "--port", Integer.toString(port),
             "--flush", settings.flush(),
             "--aeron-dir", settings.aeronDirectory()));
+        return settings.has(LoadFlag.PLACED) ? with(arguments, "--cores", CoreLayout.AUTO) : arguments;
     }
 
     /** The command of a slave of that broker. */

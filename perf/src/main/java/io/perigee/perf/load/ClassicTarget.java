@@ -13,6 +13,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.remoting.exception.RemotingException;
 import org.agrona.DirectBuffer;
@@ -46,6 +47,10 @@ final class ClassicTarget implements LoadTarget
         producer.setNamesrvAddr(settings.nameserver());
         producer.setBackPressureForAsyncSendNum(
             Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
+        if (settings.has(LoadFlag.POLLING))
+        {
+            producer.setCallbackOnPollingThread(true);
+        }
         try
         {
             producer.start();
@@ -64,6 +69,10 @@ final class ClassicTarget implements LoadTarget
         final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
         consumer.setNamesrvAddr(settings.nameserver());
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        if (settings.has(LoadFlag.POLLING))
+        {
+            consumer.setListenerOnPollingThread(true);
+        }
         return new ClassicSubscriber(consumer, perigee.topic());
     }
 

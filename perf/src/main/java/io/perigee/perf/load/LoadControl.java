@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class LoadControl
 {
-    /** Phases of a run, in their order. */
+    /** Phases of a run. Those from warm-up to measurement are repeated for each step. */
     enum Phase
     {
         /** Threads connect. */

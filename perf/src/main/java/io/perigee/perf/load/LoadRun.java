@@ -7,13 +7,16 @@ import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
 import org.HdrHistogram.Histogram;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -22,7 +25,8 @@ import java.util.regex.Pattern;
 
 /**
  * One run against one target: connects both threads, warms up, waits until everything has arrived, measures, and waits
- * again. Every second it takes out the latencies, and all the time it measures pauses of the host.
+ * again; the same for each further step. Every second it takes out the latencies, and all the time it measures pauses
+ * of the host.
  */
 final class LoadRun
 {
@@ -35,6 +39,7 @@ final class LoadRun
     private static final long BROKER_COUNTERS_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** Threads that open files of segments and touch no message. */
     private static final Pattern HOUSEKEEPING = Pattern.compile("housekeeping|preparer|slave");
+    private static final List<String> LOAD_THREADS = List.of(PublisherLoop.THREAD_NAME, SubscriberLoop.THREAD_NAME);
     private static final long LAG_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final double NANOS_PER_MICRO = 1_000.0;
 
@@ -66,12 +71,17 @@ final class LoadRun
      */
     LoadResult run()
     {
-        final LoadResult result = new LoadResult(settings.workload().label());
+        final List<LoadSettings> steps = LoadStep.split(settings);
+        final List<LoadResult> results = steps.stream().map((step) -> new LoadResult(step.workload().label())).toList();
         String interruption = "";
         try
         {
             connect();
-            measure(result);
+            for (int i = 0; i < steps.size(); i++)
+            {
+                warmUp(results.get(i));
+                measure(steps.get(i), results.get(i));
+            }
         }
         catch (final RunException exception)
         {
@@ -87,7 +97,12 @@ final class LoadRun
         {
             interruption = failureText();
         }
-        return result.judge(interruption);
+        for (final LoadResult result : results)
+        {
+            result.disorder(subscriber.duplicates(), subscriber.malformed()).judge(interruption);
+        }
+        results.stream().skip(1).forEach(results.get(0)::addStep);
+        return settings.has(LoadFlag.DIRECT) ? results.get(0).directShare(subscriber.directShare()) : results.get(0);
     }
 
     private void connect()
@@ -106,52 +121,67 @@ final class LoadRun
         await(control::isPublisherConnected, "the publisher did not connect");
     }
 
-    private void measure(final LoadResult result)
+    private void warmUp(final LoadResult result)
     {
         control.phase(Phase.WARMUP);
         awaitPublisher(Phase.WARMUP, null);
         awaitArrival();
         control.phase(Phase.PAUSE);
+        if (settings.silenceNs() > 0)
+        {
+            // In the first half the broker may still compile, or write what the warm-up has left.
+            sleep(settings.silenceNs() / 2);
+            final long beginNs = System.nanoTime();
+            final long cpuBeforeNs = cpuNs(settings.serverPid());
+            sleep(settings.silenceNs() / 2);
+            result.idleCpuPercent(100.0 * (cpuNs(settings.serverPid()) - cpuBeforeNs) / (System.nanoTime() - beginNs));
+        }
+    }
 
+    private void measure(final LoadSettings step, final LoadResult result)
+    {
         final AllocationSnapshot brokerBefore = brokerAllocation();
         final AllocationSnapshot slaveBefore = target.slaveAllocation();
         final AllocationSnapshot othersBefore = ThreadAllocation.ofThreads(target.dataPathThreads());
+        final AllocationSnapshot loadBefore = ThreadAllocation.ofThreads(LOAD_THREADS);
         final long sentBefore = control.sent().get();
         final long receivedBefore = control.received().get();
         final long settledBefore = control.settled().get();
         recorder.restart();
         hostPause.restart();
         slaveLags.reset();
-        final long cpuBeforeNs = cpuNs(settings.serverPid());
-        final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
 
-        final long beginNs = System.nanoTime();
-        control.phase(Phase.MEASURE);
+        final long elapsedNs;
+        final long cpuNs;
+        final long loadCpuNs;
         final Path log = settings.resultDirectory().resolve(settings.workload().label() + ".hlog");
         try (IntervalLog intervalLog = settings.workload().isTimed() ?
             new IntervalLog(log, settings.workload().label()) : null)
         {
+            final long cpuBeforeNs = cpuNs(settings.serverPid());
+            final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
+            final long beginNs = System.nanoTime();
+            control.phase(Phase.MEASURE);
             awaitPublisher(Phase.MEASURE, intervalLog);
             awaitArrival();
+            elapsedNs = System.nanoTime() - beginNs;
+            cpuNs = cpuNs(settings.serverPid()) - cpuBeforeNs;
+            loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
             takeInterval(intervalLog);
         }
-        final long elapsedNs = System.nanoTime() - beginNs;
-        final long cpuNs = cpuNs(settings.serverPid()) - cpuBeforeNs;
-        final long loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
 
-        final AllocationSnapshot others =
-            ThreadAllocation.ofThreads(target.dataPathThreads()).since(othersBefore);
+        final AllocationSnapshot load = ThreadAllocation.ofThreads(LOAD_THREADS).since(loadBefore);
+        final AllocationSnapshot others = ThreadAllocation.ofThreads(target.dataPathThreads()).since(othersBefore);
         final AllocationSnapshot broker = brokerAllocation().since(brokerBefore);
         final AllocationSnapshot slave = target.slaveAllocation().since(slaveBefore);
-        control.phase(Phase.END);
-        join(publisherThread);
-        join(subscriberThread);
-
         final long sent = control.sent().get() - sentBefore;
         final long received = settings.workload().isReceiving() ?
             control.received().get() - receivedBefore : control.settled().get() - settledBefore;
-        report(result, sent, received, elapsedNs);
-        result.allocation(sent, allocation(broker, slave, others));
+        report(step, result, sent, received, elapsedNs);
+        if (!settings.has(LoadFlag.WITHOUT_ALLOCATION))
+        {
+            result.allocation(sent, allocation(broker, slave, load, others));
+        }
         if (cpuNs > 0 && sent > 0)
         {
             result.serverCpuUs(cpuNs / NANOS_PER_MICRO / sent);
@@ -173,39 +203,36 @@ final class LoadRun
             .map(Duration::toNanos).orElse(0L);
     }
 
-    private void report(final LoadResult result, final long sent, final long received, final long elapsedNs)
+    private void report(
+        final LoadSettings step, final LoadResult result, final long sent, final long received, final long elapsedNs)
     {
         if (settings.workload().isTimed())
         {
             result.latency(LatencySummary.of(recorder.total()));
         }
-        if (settings.isOpenLoop())
+        if (step.isOpenLoop())
         {
-            result.rates(settings.rate(), publisher.achievedRate())
+            result.rates(step.rate(), publisher.achievedRate())
                 .maxLatenessUs(publisher.maxLatenessNs() / NANOS_PER_MICRO);
         }
         else
         {
             result.throughput((double)received * TimeUnit.SECONDS.toNanos(1) / elapsedNs);
         }
-        result.counts(sent, received, publisher.refused())
-            .disorder(subscriber.duplicates(), subscriber.malformed())
-            .hostPause(LatencySummary.of(hostPause.histogram()));
+        result.counts(sent, received, publisher.refused()).hostPause(LatencySummary.of(hostPause.histogram()));
     }
 
     private Map<String, AllocationSnapshot> allocation(
-        final AllocationSnapshot broker, final AllocationSnapshot slave, final AllocationSnapshot others)
+        final AllocationSnapshot broker,
+        final AllocationSnapshot slave,
+        final AllocationSnapshot load,
+        final AllocationSnapshot others)
     {
         final Map<String, AllocationSnapshot> sides = new LinkedHashMap<>();
         sides.put("broker", broker.of((thread) -> !HOUSEKEEPING.matcher(thread).find()));
         sides.put("slave", slave.of((thread) -> !HOUSEKEEPING.matcher(thread).find()));
-        sides.put("publisher",
-            new AllocationSnapshot(Map.of(PublisherLoop.THREAD_NAME, publisher.allocatedBytes())));
-        if (settings.workload().isReceiving())
-        {
-            sides.put("subscriber",
-                new AllocationSnapshot(Map.of(SubscriberLoop.THREAD_NAME, subscriber.allocatedBytes())));
-        }
+        sides.put("publisher", load.of(PublisherLoop.THREAD_NAME::equals));
+        sides.put("subscriber", load.of(SubscriberLoop.THREAD_NAME::equals));
         // Reported apart, as is the driver of the client, which belongs to neither side.
         sides.put("brokerHousekeeping", broker.of((thread) -> HOUSEKEEPING.matcher(thread).find()));
         sides.put("clientDriver", others);
@@ -216,15 +243,21 @@ final class LoadRun
     {
         final boolean isReported = !settings.isOpenLoop() ||
             new Schedule(0, settings.rate()).count(settings.durationNs()) >= LoadResult.MIN_ALLOCATION_MESSAGES;
-        if (isReported && target.brokerAllocation().isKnown())
+        if (isReported && !settings.has(LoadFlag.WITHOUT_ALLOCATION) && target.brokerAllocation().isKnown())
         {
-            final long deadlineNs = System.nanoTime() + BROKER_COUNTERS_NS;
-            while (System.nanoTime() - deadlineNs < 0)
-            {
-                hostPause.sleep();
-            }
+            sleep(BROKER_COUNTERS_NS);
         }
         return target.brokerAllocation();
+    }
+
+    private void sleep(final long durationNs)
+    {
+        final long deadlineNs = System.nanoTime() + durationNs;
+        while (System.nanoTime() - deadlineNs < 0)
+        {
+            hostPause.sleep();
+            checkFailure();
+        }
     }
 
     private void awaitPublisher(final Phase phase, final IntervalLog intervalLog)

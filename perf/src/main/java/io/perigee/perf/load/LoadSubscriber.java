@@ -14,6 +14,12 @@ interface LoadSubscriber extends AutoCloseable
      */
     int poll(LoadHandler handler, int limit);
 
+    /** Number of messages that it has read directly from the log of the broker. */
+    default long directMessages()
+    {
+        return 0;
+    }
+
     @Override
     void close();
 }

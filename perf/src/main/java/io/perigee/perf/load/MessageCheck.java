@@ -1,6 +1,7 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.DirectBuffer;
 
@@ -26,7 +27,7 @@ final class MessageCheck implements LoadHandler
         this.recorder = recorder;
         this.sampling = new Sampling(settings);
         this.sizeBytes = settings.sizeBytes();
-        this.isMixed = settings.isMixed();
+        this.isMixed = settings.has(LoadFlag.MIXED);
     }
 
     @Override

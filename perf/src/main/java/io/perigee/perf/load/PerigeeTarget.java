@@ -14,6 +14,7 @@ import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.Disturbance;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.server.PerigeeServer;
 import io.perigee.transport.TransportException;
@@ -64,11 +65,11 @@ final class PerigeeTarget implements LoadTarget
         client = PerigeeClient.connect(context
             .nameServers(settings.nameserver())
             .clientId("perf-" + ProcessHandle.current().pid())
-            .maxInFlight(Math.max(settings.window(), context.maxInFlight()))
+            .maxInFlight(Math.max(settings.window(), context.get(ClientContext.MAX_IN_FLIGHT)))
             .aeronContext(aeronContext));
         try (Admin admin = client.admin())
         {
-            admin.timeout(CONNECT_TIMEOUT).createTopic(topic, settings.isMixed() ? MixedLoad.QUEUES : 1);
+            admin.timeout(CONNECT_TIMEOUT).createTopic(topic, settings.has(LoadFlag.MIXED) ? MixedLoad.QUEUES : 1);
             for (int i = 0; Disturbance.TOPICS == settings.during() && i < MORE_TOPICS; i++)
             {
                 admin.createTopic("perf-more-" + i, 1);
@@ -82,11 +83,11 @@ final class PerigeeTarget implements LoadTarget
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        final Publisher publisher = settings.isMixed() ?
+        final Publisher publisher = settings.has(LoadFlag.MIXED) ?
             client.addIdempotentPublisher(topic, "", QUEUE_ID) : client.addPublisher(topic, QUEUE_ID);
         publisher.awaitConnected(CONNECT_TIMEOUT);
         // An idempotent publisher has a smaller window of its own.
-        if (!settings.isMixed() && publisher.maxInFlight() < settings.window())
+        if (!settings.has(LoadFlag.MIXED) && publisher.maxInFlight() < settings.window())
         {
             throw new RunException("the broker grants a window of " + publisher.maxInFlight() + ", not of " +
                 settings.window());
@@ -98,10 +99,11 @@ final class PerigeeTarget implements LoadTarget
     public LoadSubscriber newSubscriber()
     {
         final Subscription subscription = new Subscription().topic(topic);
-        final Subscriber subscriber = client.addSubscriber(
-            (settings.isMixed() ? subscription.allQueues() : subscription.queue(QUEUE_ID)).fromEarliest());
+        (settings.has(LoadFlag.MIXED) ? subscription.allQueues() : subscription.queue(QUEUE_ID)).fromEarliest();
+        final boolean isDirect = settings.has(LoadFlag.DIRECT);
+        final Subscriber subscriber = client.addSubscriber(subscription);
         subscriber.awaitConnected(CONNECT_TIMEOUT);
-        return new PerigeeSubscriber(subscriber, newAttributes());
+        return new PerigeeSubscriber(subscriber, newAttributes(), isDirect);
     }
 
     String topic()
@@ -144,7 +146,7 @@ final class PerigeeTarget implements LoadTarget
     /** Null for a load without keys and tags. */
     private MixedAttributes newAttributes()
     {
-        return settings.isMixed() ? new MixedAttributes() : null;
+        return settings.has(LoadFlag.MIXED) ? new MixedAttributes() : null;
     }
 
     private static AllocationSnapshot allocation(final String driverDirectory)
@@ -234,10 +236,12 @@ final class PerigeeTarget implements LoadTarget
     {
         private final Subscriber subscriber;
         private final MixedAttributes attributes;
+        private final boolean isDirect;
         private LoadHandler handler;
 
-        PerigeeSubscriber(final Subscriber subscriber, final MixedAttributes attributes)
+        PerigeeSubscriber(final Subscriber subscriber, final MixedAttributes attributes, final boolean isDirect)
         {
+            this.isDirect = isDirect;
             this.subscriber = subscriber;
             this.attributes = attributes;
         }

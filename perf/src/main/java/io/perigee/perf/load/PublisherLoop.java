@@ -1,9 +1,13 @@
 package io.perigee.perf.load;
 
+import io.perigee.client.HotThread;
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Workload;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,6 +28,11 @@ final class PublisherLoop implements Runnable, AckListener
     private static final int QUICK_BYTES = 64 * 1024 * 1024;
     /** Window of the warm-up, even if that of the run is smaller. */
     static final int QUICK_WINDOW = 256;
+    /** Bodies that subscribers may lag at full load, so that the run measures a rate that they can sustain. */
+    private static final int MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
+    private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** The message after a silence must not meet the rig's own work at the start of a measurement. */
+    private static final long LAST_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long DRAIN_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final LoadSettings settings;
@@ -33,6 +42,7 @@ final class PublisherLoop implements Runnable, AckListener
     private final IdleStrategy idleStrategy;
     private final UnsafeBuffer message;
     private final int sizeBytes;
+    private final long maxBacklog;
     private final long delayNs;
     private final boolean isMixed;
     private final Sampling sampling;
@@ -49,8 +59,7 @@ final class PublisherLoop implements Runnable, AckListener
     private long lastSentNs;
     private long measuredBegin;
     private Schedule schedule;
-    private long allocatedAtBegin;
-    private volatile long allocatedBytes;
+    private long backlogLimit;
 
     PublisherLoop(
         final LoadSettings settings,
@@ -63,9 +72,11 @@ final class PublisherLoop implements Runnable, AckListener
         this.control = control;
         this.ackRecorder = recorder;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
-        this.isMixed = settings.isMixed();
+        this.isMixed = settings.has(LoadFlag.MIXED);
         this.sampling = new Sampling(settings);
         this.sizeBytes = isMixed ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
+        final boolean isHeldBack = Workload.E2E == settings.workload() || settings.subscribers() > 1;
+        this.maxBacklog = isHeldBack ? Math.max(settings.window(), MAX_BACKLOG_BYTES / sizeBytes) : Long.MAX_VALUE / 2;
         this.delayNs = settings.delayNs();
         this.isTimed = settings.workload().isTimed();
         this.isTimedByAcks = settings.workload().isTimedByAcks();
@@ -81,19 +92,12 @@ final class PublisherLoop implements Runnable, AckListener
         try (LoadPublisher connected = target.newPublisher(this))
         {
             publisher = connected;
+            if (settings.has(LoadFlag.PLACED))
+            {
+                HotThread.place();
+            }
             control.publisherConnected();
-            awaitPhase(Phase.WARMUP);
-            warmUp();
-            control.publisherDone(Phase.WARMUP);
-
-            awaitPhase(Phase.MEASURE);
-            measuredBegin = sent;
-            maxLatenessNs = 0;
-            allocatedAtBegin = ThreadAllocation.ofThisThread();
-            load(settings.durationNs(), settings.messages());
-            allocatedBytes = ThreadAllocation.ofThisThread() - allocatedAtBegin;
-            control.publisherDone(Phase.MEASURE);
-
+            LoadStep.split(settings).forEach(this::runStep);
             awaitPhase(Phase.END);
         }
         catch (final Throwable throwable)
@@ -141,10 +145,31 @@ final class PublisherLoop implements Runnable, AckListener
         return schedule.achievedRate(sent - measuredBegin, lastSentNs);
     }
 
-    /** Bytes that this thread has allocated during the measurement. */
-    long allocatedBytes()
+    private void runStep(final LoadSettings step)
     {
-        return allocatedBytes;
+        final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
+        awaitPhase(Phase.WARMUP);
+        if (isTimed && 0 == sent)
+        {
+            warmUpQuickly();
+        }
+        window = step.window();
+        load(rate, step.warmupNs(), 0);
+        control.publisherDone(Phase.WARMUP);
+
+        awaitPhase(Phase.MEASURE);
+        measuredBegin = sent;
+        maxLatenessNs = 0;
+        if (step.silenceNs() > 0)
+        {
+            sendOnSchedule(rate, LAST_SILENCE_NS, 1);
+            awaitSettled();
+        }
+        else
+        {
+            load(rate, step.durationNs(), step.messages());
+        }
+        control.publisherDone(Phase.MEASURE);
     }
 
     private void recordAcks(final int count)
@@ -164,23 +189,18 @@ final class PublisherLoop implements Runnable, AckListener
      * Load with a wide window first. At a thousand messages a second a method would run for a minute before it is
      * compiled, and the compiler would take cores from the measurement.
      */
-    private void warmUp()
+    private void warmUpQuickly()
     {
-        if (isTimed)
-        {
-            window = Math.max(settings.window(), QUICK_WINDOW);
-            sendByWindow(settings.warmupNs() / 2, Math.max(1, Math.min(QUICK_MESSAGES, QUICK_BYTES / sizeBytes)));
-            awaitSettled();
-        }
-        window = settings.window();
-        load(settings.warmupNs(), 0);
+        window = Math.max(settings.window(), QUICK_WINDOW);
+        sendByWindow(settings.warmupNs() / 2, Math.max(1, Math.min(QUICK_MESSAGES, QUICK_BYTES / sizeBytes)));
+        awaitSettled();
     }
 
-    private void load(final long durationNs, final long messages)
+    private void load(final long rate, final long durationNs, final long messages)
     {
-        if (settings.isOpenLoop())
+        if (LoadSettings.MAX_RATE != rate)
         {
-            sendOnSchedule(durationNs);
+            sendOnSchedule(rate, START_NS, durationNs);
         }
         else
         {
@@ -189,33 +209,34 @@ final class PublisherLoop implements Runnable, AckListener
         awaitSettled();
     }
 
-    private void sendOnSchedule(final long durationNs)
+    private void sendOnSchedule(final long rate, final long startInNs, final long durationNs)
     {
-        schedule = new Schedule(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(1), settings.rate());
-        if (durationNs <= 0)
-        {
-            return;
-        }
-
+        schedule = new Schedule(System.nanoTime() + startInNs, rate);
         final long begin = sent;
-        final long end = begin + schedule.count(durationNs);
+        final long end = durationNs > 0 ? begin + schedule.count(durationNs) : begin;
         while (sent < end && isRunning())
         {
-            final long nowNs = System.nanoTime();
-            int workCount = 0;
-            while (sent < end && workCount < BURST && sent - settled < window)
-            {
-                final long dueNs = schedule.intendedNs(sent - begin);
-                if (nowNs - dueNs < 0 || !offer(dueNs))
-                {
-                    break;
-                }
-                lastSentNs = nowNs;
-                maxLatenessNs = Math.max(maxLatenessNs, nowNs - dueNs);
-                workCount++;
-            }
-            idleStrategy.idle(workCount + publisher.poll());
+            sendDue(begin, end);
         }
+    }
+
+    /** A cycle is a method of its own, so that its compiled code survives the end of the warm-up's loop. */
+    private void sendDue(final long begin, final long end)
+    {
+        final long first = sent;
+        final long limit = burstLimit(end);
+        final long nowNs = System.nanoTime();
+        while (sent < limit)
+        {
+            final long dueNs = schedule.intendedNs(sent - begin);
+            if (nowNs - dueNs < 0 || !offer(dueNs))
+            {
+                break;
+            }
+            lastSentNs = nowNs;
+            maxLatenessNs = Math.max(maxLatenessNs, nowNs - dueNs);
+        }
+        idleStrategy.idle((int)(sent - first) + publisher.poll());
     }
 
     /** Until so many messages were sent, or for so long; what is 0 does not count. Without either there is no load. */
@@ -227,19 +248,31 @@ final class PublisherLoop implements Runnable, AckListener
         }
         final long startNs = System.nanoTime();
         final long end = 0 == messages ? Long.MAX_VALUE : sent + messages;
-        while (sent < end && isRunning())
+        while (sent < end && isRunning() && (0 == durationNs || System.nanoTime() - startNs < durationNs))
         {
-            int workCount = 0;
-            while (sent < end && workCount < BURST && sent - settled < window && offer(timeToSendNs()))
-            {
-                workCount++;
-            }
-            if (0 != durationNs && System.nanoTime() - startNs >= durationNs)
-            {
-                break;
-            }
-            idleStrategy.idle(workCount + publisher.poll());
+            sendBurst(end);
         }
+    }
+
+    private void sendBurst(final long end)
+    {
+        if (sent + BURST > backlogLimit)
+        {
+            backlogLimit = control.received().get() + maxBacklog;
+        }
+
+        final long limit = burstLimit(Math.min(end, backlogLimit));
+        int workCount = 0;
+        while (sent < limit && offer(timeToSendNs()))
+        {
+            workCount++;
+        }
+        idleStrategy.idle(workCount + publisher.poll());
+    }
+
+    private long burstLimit(final long end)
+    {
+        return Math.min(end, Math.min(sent + BURST, settled + window));
     }
 
     /** Without a schedule a message is meant to be sent when there is room for it. */
@@ -309,7 +342,7 @@ final class PublisherLoop implements Runnable, AckListener
 
     private void awaitPhase(final Phase phase)
     {
-        while (control.phase().compareTo(phase) < 0)
+        while (phase != control.phase() && isRunning())
         {
             idleStrategy.idle(publisher.poll());
         }

@@ -1,8 +1,10 @@
 package io.perigee.perf.load;
 
+import io.perigee.client.HotThread;
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.IdleStrategy;
@@ -23,7 +25,8 @@ final class SubscriberLoop implements Runnable
     private final IdleStrategy idleStrategy;
     private final LoadSubscriber[] subscribers;
     private final MessageCheck[] checks;
-    private volatile long allocatedBytes;
+    private final boolean isPlaced;
+    private double directShare;
 
     SubscriberLoop(
         final LoadSettings settings,
@@ -34,6 +37,8 @@ final class SubscriberLoop implements Runnable
         this.target = target;
         this.control = control;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
+        // A classic consumer has threads of its own, which follow the placed publisher.
+        this.isPlaced = settings.has(LoadFlag.PLACED) && !settings.isClassic();
         this.subscribers = new LoadSubscriber[settings.subscribers()];
         this.checks = new MessageCheck[subscribers.length];
         Arrays.setAll(checks, (i) -> new MessageCheck(settings, recorder));
@@ -49,11 +54,17 @@ final class SubscriberLoop implements Runnable
                 subscribers[i] = target.newSubscriber();
                 pollFirst(i + 1);
             }
+            if (isPlaced)
+            {
+                HotThread.place();
+            }
             control.subscriberConnected();
-            pollUntil(Phase.MEASURE);
-            final long allocatedAtBegin = ThreadAllocation.ofThisThread();
-            pollUntil(Phase.END);
-            allocatedBytes = ThreadAllocation.ofThisThread() - allocatedAtBegin;
+            while (Phase.END != control.phase())
+            {
+                idleStrategy.idle(pollFirst(subscribers.length));
+            }
+            directShare = (double)Arrays.stream(subscribers).mapToLong(LoadSubscriber::directMessages).sum() /
+                Math.max(1, Arrays.stream(checks).mapToLong(MessageCheck::received).sum());
         }
         catch (final Throwable throwable)
         {
@@ -77,18 +88,10 @@ final class SubscriberLoop implements Runnable
         return Arrays.stream(checks).mapToLong(MessageCheck::malformed).sum();
     }
 
-    /** Bytes that this thread has allocated during the measurement. */
-    long allocatedBytes()
+    /** Share of the messages that were read directly; known when the thread has ended. */
+    double directShare()
     {
-        return allocatedBytes;
-    }
-
-    private void pollUntil(final Phase phase)
-    {
-        while (control.phase().compareTo(phase) < 0)
-        {
-            idleStrategy.idle(pollFirst(subscribers.length));
-        }
+        return directShare;
     }
 
     private int pollFirst(final int count)

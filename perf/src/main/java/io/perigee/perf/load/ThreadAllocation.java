@@ -20,12 +20,6 @@ final class ThreadAllocation
     {
     }
 
-    /** Allocated bytes of the calling thread. Allocates nothing. */
-    static long ofThisThread()
-    {
-        return THREADS.getCurrentThreadAllocatedBytes();
-    }
-
     /**
      * Allocated bytes of other threads.
      *

@@ -34,12 +34,14 @@ final class LoadDescription
         }
         if (settings.isClassic())
         {
-            node.put("api", "classic");
+            node.put("api", settings.has(LoadFlag.POLLING) ? "classic-polling" : "classic");
         }
         node.put("transport", settings.carrier().name().toLowerCase(Locale.ROOT));
         node.put("size", settings.sizeBytes());
-        node.put("load", settings.isMixed() ? "mixed" : "uniform");
+        node.put("load", settings.has(LoadFlag.MIXED) ? "mixed" : "uniform");
         node.put("subscribers", settings.subscribers());
+        node.put("direct", settings.has(LoadFlag.DIRECT));
+        node.put("placed", settings.has(LoadFlag.PLACED));
         node.put("window", settings.window());
         if (0 < settings.messages())
         {

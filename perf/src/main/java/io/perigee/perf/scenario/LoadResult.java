@@ -99,6 +99,33 @@ public final class LoadResult
         return this;
     }
 
+    /** Set the processor time of the broker during a silence, as a percentage of one core. */
+    public LoadResult idleCpuPercent(final double percent)
+    {
+        json.put("idleCpuPercent", round(percent, 100.0));
+        return this;
+    }
+
+    /** Set the share of all messages of the run that subscribers have read directly, from 0 to 1. */
+    public LoadResult directShare(final double share)
+    {
+        json.put("directShare", round(share, 1000.0));
+        return this;
+    }
+
+    /** Add the result of a further {@link LoadStep}. */
+    public void addStep(final LoadResult step)
+    {
+        json.withArray("/furtherSteps").add(step.json);
+    }
+
+    /** The result of a step, from 0; this one, if the run has failed before that step. */
+    public LoadResult step(final int index)
+    {
+        final JsonNode step = json.path("furtherSteps").path(index - 1);
+        return step.isMissingNode() ? this : new LoadResult(step);
+    }
+
     public LoadResult slaveLag(final LatencySummary lag)
     {
         json.set("slaveLagUs", lag.toJson());

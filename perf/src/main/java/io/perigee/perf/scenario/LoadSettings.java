@@ -104,15 +104,14 @@ public final class LoadSettings
         return set("size", sizeBytes);
     }
 
-    /** Whether messages differ in queue, length, key and tag, and are sent by an idempotent publisher. */
-    public boolean isMixed()
+    public boolean has(final LoadFlag flag)
     {
-        return Boolean.parseBoolean(text("mixed"));
+        return Boolean.parseBoolean(text(flag.name()));
     }
 
-    public LoadSettings isMixed(final boolean isMixed)
+    public LoadSettings with(final LoadFlag flag, final boolean isSet)
     {
-        return set("mixed", isMixed);
+        return set(flag.name(), isSet);
     }
 
     /** Each of them receives every message. */
@@ -154,6 +153,17 @@ public final class LoadSettings
     public LoadSettings warmupNs(final long warmupNs)
     {
         return set("warmup", warmupNs);
+    }
+
+    /** Time without messages after the warm-up. With one, only a single message is measured, at a rate. */
+    public long silenceNs()
+    {
+        return number("silence");
+    }
+
+    public LoadSettings silenceNs(final long silenceNs)
+    {
+        return set("silence", silenceNs);
     }
 
     /** Number of measured messages; 0 if the duration decides. */
@@ -410,13 +420,13 @@ public final class LoadSettings
         return set("replay-bytes", bytes);
     }
 
-    private LoadSettings set(final String name, final Object value)
+    LoadSettings set(final String name, final Object value)
     {
         properties.setProperty(name, String.valueOf(value));
         return this;
     }
 
-    private String text(final String name)
+    String text(final String name)
     {
         return properties.getProperty(name, "");
     }

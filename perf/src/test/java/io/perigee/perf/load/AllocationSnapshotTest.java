@@ -34,9 +34,10 @@ class AllocationSnapshotTest
     @Test
     void shouldMeasureAllocation()
     {
-        final long before = ThreadAllocation.ofThisThread();
+        final List<String> names = List.of(Thread.currentThread().getName());
+        final AllocationSnapshot before = ThreadAllocation.ofThreads(names);
         final byte[] garbage = new byte[100_000];
-        assertTrue(ThreadAllocation.ofThisThread() - before >= garbage.length);
+        assertTrue(ThreadAllocation.ofThreads(names).since(before).bytesPerMessage(1) >= garbage.length);
 
         final String name = Thread.currentThread().getName();
         final AllocationSnapshot snapshot = ThreadAllocation.ofThreads(List.of(name));

@@ -1,16 +1,20 @@
 package io.perigee.perf.load;
 
 import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.server.FreePorts;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -36,12 +40,44 @@ class LoadTargetSystemTest
         final String flush,
         final int sizeBytes)
     {
-        final int port = FreePorts.find(BrokerCommand.HOST, BrokerCommand.PORTS);
-        final LoadSettings settings = new LoadSettings()
+        final LoadSettings settings = newSettings()
             .workload(workload)
             .carrier(carrier)
             .flush(flush)
-            .sizeBytes(sizeBytes)
+            .sizeBytes(sizeBytes);
+
+        final LoadResult result;
+        try (LoadTarget target = isArchive ? new ArchiveTarget(settings) : new ClassicTarget(settings))
+        {
+            result = new LoadRun(settings, target, new LoadControl()).run();
+        }
+        assertEquals("", result.failure());
+        assertEquals(500, result.json().path("received").asLong());
+        assertEquals(500, result.json().path("sent").asLong());
+    }
+
+    @Test
+    void shouldCheckTheMixedLoadAtEachSubscriberInEachStep()
+    {
+        final LoadSettings settings = LoadStep.combine(
+            newSettings().workload(Workload.E2E).carrier(Carrier.IPC).flush("async").with(LoadFlag.MIXED, true)
+            .with(LoadFlag.WITHOUT_ALLOCATION, true).subscribers(2),
+            List.of(new LoadStep(LoadSettings.MAX_RATE, 256), new LoadStep(LoadSettings.MAX_RATE, 128)));
+
+        final LoadResult result;
+        try (LoadTarget target = new PerigeeTarget(settings))
+        {
+            result = new LoadRun(settings, target, new LoadControl()).run();
+        }
+        assertEquals("", result.failure() + result.step(1).failure());
+        assertEquals(500, result.json().path("received").asLong());
+        assertEquals(500, result.json().at("/furtherSteps/0/received").asLong());
+    }
+
+    private LoadSettings newSettings()
+    {
+        final int port = FreePorts.find(BrokerCommand.HOST, BrokerCommand.PORTS);
+        return new LoadSettings()
             .window(64)
             .messages(500)
             .warmupNs(TimeUnit.MILLISECONDS.toNanos(100))
@@ -53,14 +89,5 @@ class LoadTargetSystemTest
             .aeronDirectory(directory.resolve("driver").toString())
             .dataDirectory(directory.resolve("data"))
             .resultDirectory(directory);
-
-        final LoadResult result;
-        try (LoadTarget target = isArchive ? new ArchiveTarget(settings) : new ClassicTarget(settings))
-        {
-            result = new LoadRun(settings, target, new LoadControl()).run();
-        }
-        assertEquals("", result.failure());
-        assertEquals(500, result.json().path("received").asLong());
-        assertEquals(500, result.json().path("sent").asLong());
     }
 }

@@ -1,4 +1,4 @@
-package io.perigee.perf;
+package io.perigee.perf.scenario;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,4 @@
-package io.perigee.perf;
-
-import io.perigee.perf.scenario.Spread;
+package io.perigee.perf.scenario;
 
 import java.util.Arrays;
 
@@ -12,12 +10,12 @@ import java.util.Arrays;
  * @param low    end of the interval; NaN for fewer than five values.
  * @param high   end of the interval; NaN for fewer than five values.
  */
-record MedianInterval(double median, double low, double high)
+public record MedianInterval(double median, double low, double high)
 {
     /** Probability that the true median is below the interval, and that it is above. */
     private static final double MAX_TAIL = 0.05;
 
-    static MedianInterval of(final double... values)
+    public static MedianInterval of(final double... values)
     {
         final double[] sorted = values.clone();
         Arrays.sort(sorted);
@@ -38,7 +36,7 @@ record MedianInterval(double median, double low, double high)
             0 == rank ? Double.NaN : sorted[sorted.length - rank]);
     }
 
-    boolean hasInterval()
+    public boolean hasInterval()
     {
         return !Double.isNaN(low);
     }

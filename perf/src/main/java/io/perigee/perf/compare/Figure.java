@@ -1,0 +1,43 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.scenario.LoadResult;
+
+/**
+ * The number that a row takes from a run.
+ */
+enum Figure
+{
+    THROUGHPUT("million messages/s", "/throughput", 1e6),
+    P50("p50, us", "/latencyUs/p50", 1),
+    P99("p99, us", "/latencyUs/p99", 1),
+    P999("p99.9, us", "/latencyUs/p999", 1),
+    IDLE_CPU("% of a core", "/idleCpuPercent", 1),
+    /** The only message of a run. */
+    FIRST_MESSAGE("us", "/latencyUs/max", 1);
+
+    private final String title;
+    private final String pointer;
+    private final double unit;
+
+    Figure(final String title, final String pointer, final double unit)
+    {
+        this.title = title;
+        this.pointer = pointer;
+        this.unit = unit;
+    }
+
+    String title()
+    {
+        return title;
+    }
+
+    boolean isHigherBetter()
+    {
+        return THROUGHPUT == this;
+    }
+
+    double of(final LoadResult result)
+    {
+        return result.json().at(pointer).asDouble() / unit;
+    }
+}

@@ -1,0 +1,46 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.scenario.LoadStep;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A line of the table.
+ *
+ * @param name      for {@code --rows}; related lines have the same.
+ * @param load      in words.
+ * @param step      of both sides.
+ * @param figure    that is compared.
+ * @param subject   that is judged.
+ * @param reference that it is divided by; null if the figure itself is judged.
+ * @param bound     that the median must meet; null if the line only informs.
+ */
+public record Row(String name, String load, LoadStep step, Figure figure, Side subject, Side reference, Bound bound)
+{
+    /** Unique, and fit for a file name. */
+    String id()
+    {
+        return (name + "-" + step.rate() + "-" + step.window() + "-" + figure).toLowerCase(Locale.ROOT);
+    }
+
+    List<Side> sides()
+    {
+        return null == reference ? List.of(subject) : List.of(subject, reference);
+    }
+
+    public boolean needsBaseline()
+    {
+        return null != reference && reference.isBaseline();
+    }
+
+    /**
+     * What a row must reach.
+     *
+     * @param limit that the median must meet.
+     * @param aim   beyond the limit; the limit itself without one.
+     */
+    record Bound(double limit, double aim)
+    {
+    }
+}

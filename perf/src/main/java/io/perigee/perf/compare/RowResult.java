@@ -1,0 +1,162 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.process.RunException;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.MedianInterval;
+import io.perigee.perf.scenario.Spread;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * The pairs of runs of a row, and their file.
+ */
+final class RowResult
+{
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+
+    private final Row row;
+    private final Method method;
+    /** The run of the subject, then that of the reference if there is one. */
+    private final List<List<LoadResult>> pairs = new ArrayList<>();
+    private String failure = "";
+
+    RowResult(final Row row, final Method method)
+    {
+        this.row = row;
+        this.method = method;
+    }
+
+    /** Null if the directory does not have the row. */
+    static RowResult read(final Row row, final Path directory)
+    {
+        final Path file = file(row, directory);
+        if (!Files.exists(file))
+        {
+            return null;
+        }
+
+        try
+        {
+            final JsonNode json = MAPPER.readTree(file.toFile());
+            final RowResult result = new RowResult(row, new Method(json.required("warmupNs").asLong(),
+                json.required("durationNs").asLong(), json.required("build").asString()));
+            for (final JsonNode pair : json.required("pairs"))
+            {
+                result.pairs.add(row.sides().stream()
+                    .map((side) -> new LoadResult(pair.required(side.title()).asObject())).toList());
+            }
+            // The load of the idle row names the silence.
+            return row.load().equals(json.required("load").asString()) ? result : null;
+        }
+        catch (final JacksonException exception)
+        {
+            throw new RunException(file + " is not a result of this command: delete it", exception);
+        }
+    }
+
+    void write(final Path directory)
+    {
+        final ObjectNode json = JsonNodeFactory.instance.objectNode()
+            .put("load", row.load())
+            .put("figure", row.figure().title())
+            .put("warmupNs", method.warmupNs())
+            .put("durationNs", method.durationNs())
+            .put("build", method.build());
+        json.putArray("pairs");
+        for (final List<LoadResult> pair : pairs)
+        {
+            final ObjectNode runs = json.withArray("/pairs").addObject();
+            for (int i = 0; i < pair.size(); i++)
+            {
+                runs.set(row.sides().get(i).title(), pair.get(i).json());
+            }
+        }
+        TextFiles.replace(file(row, directory), json.toPrettyString() + "\n");
+    }
+
+    /** A run that has only missed its rate counts: its latencies include the lateness, and hide no slow side. */
+    void add(final List<LoadResult> pair)
+    {
+        for (int i = 0; i < pair.size(); i++)
+        {
+            if (pair.get(i).isFailed() && !pair.get(i).isOnlyLate())
+            {
+                failure = row.sides().get(i).title() + ": " +
+                    String.join(" ", pair.get(i).failure().lines().limit(2).toList());
+                return;
+            }
+        }
+        pairs.add(pair);
+    }
+
+    Row row()
+    {
+        return row;
+    }
+
+    Method method()
+    {
+        return method;
+    }
+
+    int pairCount()
+    {
+        return pairs.size();
+    }
+
+    boolean isFailed()
+    {
+        return !failure.isEmpty();
+    }
+
+    String failure()
+    {
+        return failure;
+    }
+
+    Spread subject()
+    {
+        return Spread.of(values((pair) -> figure(pair, 0)));
+    }
+
+    Spread reference()
+    {
+        return Spread.of(values((pair) -> figure(pair, 1)));
+    }
+
+    MedianInterval ratio()
+    {
+        return MedianInterval.of(values((pair) -> figure(pair, 0) / figure(pair, 1)));
+    }
+
+    boolean meets(final double limit)
+    {
+        final double median = null == row.reference() ? subject().median() : ratio().median();
+        return row.figure().isHigherBetter() ? median >= limit : median <= limit;
+    }
+
+    private double figure(final List<LoadResult> pair, final int side)
+    {
+        return row.figure().of(pair.get(side));
+    }
+
+    private double[] values(final ToDoubleFunction<List<LoadResult>> value)
+    {
+        return pairs.stream().mapToDouble(value).toArray();
+    }
+
+    private static Path file(final Row row, final Path directory)
+    {
+        return directory.resolve(row.id() + ".json");
+    }
+}

@@ -1,0 +1,175 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.compare.Row.Bound;
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadFlag;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.Workload;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.perf.compare.Figure.FIRST_MESSAGE;
+import static io.perigee.perf.compare.Figure.IDLE_CPU;
+import static io.perigee.perf.compare.Figure.P50;
+import static io.perigee.perf.compare.Figure.P99;
+import static io.perigee.perf.compare.Figure.P999;
+import static io.perigee.perf.compare.Figure.THROUGHPUT;
+
+/**
+ * The rows of the table, with their loads and bounds. Runs at full load are never shared with runs at a rate, which
+ * would meet their dirty pages and their compiled code.
+ */
+public final class Rows
+{
+    static final LoadStep FULL_LOAD = new LoadStep(LoadSettings.MAX_RATE, 4096);
+    static final LoadStep RATE_10K = new LoadStep(10_000, 4096);
+
+    private static final LoadStep RATE_100K = new LoadStep(100_000, 4096);
+    private static final LoadStep WINDOW_256 = new LoadStep(LoadSettings.MAX_RATE, 256);
+    private static final LoadStep WINDOW_1 = new LoadStep(LoadSettings.MAX_RATE, 1);
+
+    private final List<Row> rows = new ArrayList<>();
+    private final Side fullArchive = archive(async());
+    private final Side fullClassic = perigee(async().isClassic(true));
+    private final Side fullSyncArchive = archive(sync());
+    private final Side ratedPerigee = perigee(async());
+    private final Side ratedArchive = archive(async());
+
+    private Rows()
+    {
+    }
+
+    /**
+     * All rows, in the order of the table.
+     *
+     * @param silenceNs before the first message of the idle row.
+     */
+    public static List<Row> all(final long silenceNs)
+    {
+        final Rows table = new Rows();
+        table.addFullLoads();
+        table.addLatencies();
+        table.addClassic();
+        table.addIdle(silenceNs);
+        table.addWithoutBounds();
+        return List.copyOf(table.rows);
+    }
+
+    private void addFullLoads()
+    {
+        add("throughput", "window 4,096", FULL_LOAD, THROUGHPUT, perigee(async()), fullArchive, new Bound(1.5, 2));
+        final LoadSettings large = async().sizeBytes(1024);
+        add("large", "1 KiB", FULL_LOAD, THROUGHPUT, perigee(large), archive(large), new Bound(1, 1.5));
+
+        final Side forcing = perigee(sync());
+        add("forces", "sync, window 4,096", FULL_LOAD, THROUGHPUT, forcing, fullSyncArchive, new Bound(1.2, 2));
+        add("forces", "sync, window 256", WINDOW_256, THROUGHPUT, forcing, fullSyncArchive, new Bound(1.2, 2));
+        final LoadSettings ack = sync().workload(Workload.ACK);
+        add("ack", "sync, window 1, until the ack", WINDOW_1, P50, perigee(ack), archive(ack), new Bound(1.1, 1));
+
+        final LoadSettings mixed = async().with(LoadFlag.MIXED, true);
+        add("mixed", "mixed load", FULL_LOAD, THROUGHPUT, perigee(mixed), baseline(mixed), new Bound(2, 4));
+    }
+
+    private void addLatencies()
+    {
+        final LoadSettings placed = async().with(LoadFlag.PLACED, true);
+        final Side placedPerigee = perigee(placed);
+        final Side placedArchive = archive(placed);
+        final Side baseline = baseline(async());
+        final List<LoadStep> rates = List.of(RATE_10K, RATE_100K);
+        for (final LoadStep rate : rates)
+        {
+            final String load = text(rate) + ", placed";
+            add("placed", load, rate, P50, placedPerigee, placedArchive, new Bound(0.7, 0.5));
+            add("placed", load, rate, P99, placedPerigee, placedArchive, new Bound(0.8, 0.5));
+            add("placed", load, rate, P999, placedPerigee, placedArchive, new Bound(1, 0.5));
+        }
+        rates.forEach((rate) -> add("tail", text(rate) + ", placed; the baseline is not", rate, P99,
+            placedPerigee, baseline, new Bound(0.1, 0.1)));
+        rates.forEach((rate) -> add("latency", text(rate), rate, P50, ratedPerigee, ratedArchive, new Bound(0.7, 0.5)));
+    }
+
+    private void addClassic()
+    {
+        final LoadSettings classic = async().isClassic(true);
+        add("classic", "classic API", FULL_LOAD, THROUGHPUT, fullClassic, baseline(classic), new Bound(2, 4));
+        add("polling", "classic API on its polling thread, " + text(RATE_10K), RATE_10K, P50,
+            perigee(classic.copy().with(LoadFlag.POLLING, true)), baseline(classic), new Bound(0.6, 0.6));
+    }
+
+    private void addIdle(final long silenceNs)
+    {
+        final Side idle = perigee(async().silenceNs(silenceNs));
+        add("idle", "idle broker with a client", RATE_10K, IDLE_CPU, idle, null, new Bound(5, 1));
+        add("idle", "first message after " + TimeUnit.NANOSECONDS.toSeconds(silenceNs) + " s", RATE_10K,
+            FIRST_MESSAGE, idle, null, new Bound(200, 200));
+    }
+
+    private void addWithoutBounds()
+    {
+        add("latency", text(RATE_10K), RATE_10K, P99, ratedPerigee, ratedArchive, null);
+        final Side ratedSyncArchive = archive(sync());
+        addPercentiles("sync", "sync", perigee(sync()), ratedSyncArchive);
+
+        add("classic-async", "classic API", FULL_LOAD, THROUGHPUT, fullClassic, fullArchive, null);
+        addPercentiles("classic-async", "classic API", perigee(async().isClassic(true)), ratedArchive);
+        final LoadSettings classic = sync().isClassic(true);
+        add("classic-sync", "classic API, sync", FULL_LOAD, THROUGHPUT, perigee(classic), fullSyncArchive, null);
+        addPercentiles("classic-sync", "classic API, sync", perigee(classic), ratedSyncArchive);
+    }
+
+    private void addPercentiles(final String name, final String load, final Side subject, final Side reference)
+    {
+        add(name, load + ", " + text(RATE_10K), RATE_10K, P50, subject, reference, null);
+        add(name, load + ", " + text(RATE_10K), RATE_10K, P99, subject, reference, null);
+    }
+
+    private void add(
+        final String name,
+        final String load,
+        final LoadStep step,
+        final Figure figure,
+        final Side subject,
+        final Side reference,
+        final Bound bound)
+    {
+        rows.add(new Row(name, load, step, figure, subject, reference, bound));
+    }
+
+    private static String text(final LoadStep step)
+    {
+        return String.format(Locale.ROOT, "%,d/s", step.rate());
+    }
+
+    private static LoadSettings async()
+    {
+        return new LoadSettings().workload(Workload.E2E).carrier(Carrier.IPC).sizeBytes(100).flush("async")
+            .threading("shared").idle(null).with(LoadFlag.WITHOUT_ALLOCATION, true);
+    }
+
+    private static LoadSettings sync()
+    {
+        return async().flush("sync");
+    }
+
+    private static Side perigee(final LoadSettings settings)
+    {
+        return new Side(settings.copy(), false);
+    }
+
+    private static Side archive(final LoadSettings settings)
+    {
+        return new Side(settings.copy().peer(Peer.ARCHIVE), false);
+    }
+
+    private static Side baseline(final LoadSettings settings)
+    {
+        return new Side(settings.copy(), true);
+    }
+}

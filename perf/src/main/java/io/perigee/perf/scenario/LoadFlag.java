@@ -1,0 +1,18 @@
+package io.perigee.perf.scenario;
+
+/**
+ * A choice that a run has or has not.
+ */
+public enum LoadFlag
+{
+    /** Messages differ in queue, length, key and tag, and the publisher is idempotent. */
+    MIXED,
+    /** Subscribers read the broker's log directly. */
+    DIRECT,
+    /** The threads that carry messages have the hot cores, in both processes. */
+    PLACED,
+    /** The classic API runs callbacks and listeners on its polling thread. */
+    POLLING,
+    /** The run does not wait for the broker to publish its allocations, and reports none. */
+    WITHOUT_ALLOCATION
+}

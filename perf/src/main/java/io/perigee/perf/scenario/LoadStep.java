@@ -1,0 +1,47 @@
+package io.perigee.perf.scenario;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * One measurement of a run. A run can have several, which share its JVMs, connections and warm-up. They must be of one
+ * kind, all at a rate or all at full load, and the first one has the widest window.
+ *
+ * @param rate   in messages per second, or {@link LoadSettings#MAX_RATE}.
+ * @param window in messages.
+ */
+public record LoadStep(long rate, int window)
+{
+    private static final String KEY = "further-steps";
+    private static final long FURTHER_WARMUP_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The settings of a run with these steps. */
+    public static LoadSettings combine(final LoadSettings settings, final List<LoadStep> steps)
+    {
+        return steps.get(0).applyTo(settings).set(KEY,
+            steps.stream().skip(1).map((step) -> step.rate + "/" + step.window).collect(Collectors.joining(" ")));
+    }
+
+    /** The settings of each step of a run. */
+    public static List<LoadSettings> split(final LoadSettings settings)
+    {
+        final List<LoadSettings> steps = new ArrayList<>(List.of(settings));
+        for (final String step : settings.text(KEY).split(" "))
+        {
+            if (!step.isEmpty())
+            {
+                final String[] parts = step.split("/");
+                steps.add(new LoadStep(Long.parseLong(parts[0]), Integer.parseInt(parts[1])).applyTo(settings)
+                    .warmupNs(Math.min(settings.warmupNs(), FURTHER_WARMUP_NS)));
+            }
+        }
+        return steps;
+    }
+
+    private LoadSettings applyTo(final LoadSettings settings)
+    {
+        return settings.copy().rate(rate).window(window);
+    }
+}

@@ -1,0 +1,145 @@
+package io.perigee.perf.compare;
+
+import io.perigee.perf.process.RunException;
+import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class ComparisonTest
+{
+    private static final Method METHOD = new Method(20_000_000_000L, 1_500_000_000L, "a");
+
+    private final List<Row> table = Rows.all(TimeUnit.SECONDS.toNanos(60));
+    private final List<String> runs = new ArrayList<>();
+    private String archiveFailure = "";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldJudgeTheMedianOfThePairs()
+    {
+        final String markdown = measure(METHOD, 5, "throughput").markdown();
+
+        assertEquals(List.of("Perigee", "Archive", "Archive", "Perigee"), runs.subList(0, 4));
+        assertHas(markdown, "| throughput | window 4,096 | million messages/s | 5.00 (1.00-9.00) | Archive | 2.00 | " +
+            "2.50 (0.500-4.50) | >= 1.5 (2) | yes |");
+        assertHas(markdown, "5 runs of each side, 1.5 s after 20 s of warm-up.");
+        assertHas(markdown, "| low-latency | async | messages/s | 5.00 M | 2.00 M |");
+    }
+
+    @Test
+    void shouldShareRunsAndGiveEachRowItsStep()
+    {
+        final String markdown = measure(METHOD, 1, "placed", "tail", "latency").markdown();
+
+        assertEquals(List.of("Perigee", "Archive", "baseline", "Perigee", "Archive"), runs);
+        assertHas(markdown, "| 10,000/s, placed | p50, us | 10.0 | Archive | 20.0 | 0.500 | <= 0.7 (0.5) | yes |");
+        assertHas(markdown, "| 100,000/s, placed | p50, us | 100 | Archive | 200 | 0.500 | <= 0.7 (0.5) | yes |");
+        assertHas(markdown, "| p99, us | 2,000 | baseline | 2,000 | 1.00 | <= 0.1 | **no** |");
+        assertHas(markdown, "| async | p50 / p99 at 10,000/s | 10.0 us / 2.00 ms | 20.0 us / **1.00 ms** |");
+    }
+
+    @Test
+    void shouldContinueWithSavedPairsOfTheSameMethodOnly() throws IOException
+    {
+        measure(METHOD, 2, "large");
+        measure(METHOD, 3, "large");
+        assertEquals(6, runs.size());
+
+        final String markdown = measure(METHOD, 1, "idle").markdown();
+        assertHas(markdown, "3 runs of each side, 1.5 s after 20 s of warm-up: large.");
+        assertHas(markdown, "| idle | idle broker with a client | % of a core | 6.00 | | | | <= 5 (1) | **no** |");
+        assertEquals(markdown, Files.readString(directory.resolve("table.md")));
+
+        assertHas(measure(new Method(1, 1, "b"), 3, "large").markdown(), "The rows come from different builds.");
+        assertEquals(13, runs.size());
+    }
+
+    @Test
+    void shouldGiveUpOnlyTheRowsOfAFailedSide()
+    {
+        archiveFailure = "3 of 9 messages did not arrive";
+        final Comparison comparison = measure(METHOD, 3, "large", "mixed");
+
+        assertTrue(comparison.isFailed());
+        assertEquals(2 + 6, runs.size());
+        assertHas(comparison.markdown(), "| >= 1 (1.5) | **failed**: Archive: 3 of 9 messages did not arrive |");
+    }
+
+    @Test
+    void shouldCountARunThatWasOnlyLate()
+    {
+        archiveFailure = "the rate was 9000.0/s instead of 10000/s";
+
+        assertFalse(measure(METHOD, 2, "sync").isFailed());
+        assertEquals(4, runs.size());
+    }
+
+    @Test
+    void shouldNameADamagedFile() throws IOException
+    {
+        final Path file = directory.resolve(table.get(0).id() + ".json");
+        for (final String text : List.of("", "{", "[]", "{\"warmupNs\":\"soon\"}"))
+        {
+            Files.writeString(file, text);
+            assertHas(assertThrows(RunException.class, () -> measure(METHOD, 1)).getMessage(), file.toString());
+        }
+    }
+
+    @Test
+    void shouldHaveAFileForEachRowAndStepsOfOneKindInEachRun()
+    {
+        assertEquals(table.size(), table.stream().map(Row::id).distinct().count());
+        for (final Row row : table)
+        {
+            table.stream().filter((other) -> other.sides().stream().anyMatch(row.sides()::contains))
+                .forEach((other) -> assertEquals(0 == row.step().rate(), 0 == other.step().rate(), row.id()));
+        }
+    }
+
+    private Comparison measure(final Method method, final int pairs, final String... names)
+    {
+        final Comparison comparison = new Comparison(table, directory, this::run, new PrintWriter(Writer.nullWriter()));
+        comparison.measure(table.stream().filter((row) -> List.of(names).contains(row.name())).toList(), method, pairs);
+        return comparison;
+    }
+
+    /** Perigee's throughput is the number of the run, and a p50 follows from the rate. */
+    private LoadResult run(final Side side, final LoadSettings settings)
+    {
+        runs.add(side.title());
+        final boolean isArchive = null != settings.peer();
+        final List<LoadResult> steps = LoadStep.split(settings).stream().map((step) -> new LoadResult("e2e")
+            .throughput(1e6 * (isArchive ? 2 : runs.size()))
+            .latency(new LatencySummary(Map.of("p50", step.rate() / (isArchive ? 500.0 : 1000.0),
+            "p99", isArchive ? 1000.0 : 2000.0, "p999", 3000.0, "max", 4000.0)))
+            .idleCpuPercent(6)
+            .judge(isArchive ? archiveFailure : "")).toList();
+        steps.stream().skip(1).forEach(steps.get(0)::addStep);
+        return steps.get(0);
+    }
+
+    private static void assertHas(final String text, final String part)
+    {
+        assertTrue(text.contains(part), text);
+    }
+}
