@@ -2,13 +2,18 @@ package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.AgentScheduler;
+import io.perigee.pipeline.BackgroundIdleStrategy;
+import io.perigee.pipeline.DoorbellIdleStrategy;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.RestingIdleStrategy;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.LinkedHashMap;
@@ -28,20 +33,26 @@ final class BrokerThreads
     private static final long HOUSEKEEPING_MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long HOUSEKEEPING_REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int HOUSEKEEPING_IDLES = 500;
+    private static final long SCRUB_REST_NS = TimeUnit.MILLISECONDS.toNanos(30);
+    private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
     private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final SignalledIdleStrategy flusherIdle;
+    private final Doorbell doorbell;
+    private final Lull lull;
     private final boolean isSync;
 
     BrokerThreads(final BrokerContext ctx, final AgentScheduler scheduler)
     {
         this.ctx = ctx;
         this.scheduler = scheduler;
+        doorbell = ctx.transport().doorbell();
+        lull = ctx.transport().lull();
         isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
-        flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS);
+        flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS, lull);
     }
 
     SignalledIdleStrategy flusherIdle()
@@ -53,7 +64,12 @@ final class BrokerThreads
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            scheduler.start(hotAgent("hot", duties), newIdleStrategy());
+            // A slave or member also polls links to other brokers, which do not ring this doorbell.
+            final DutyAgent agent = hotAgent("hot", duties);
+            final boolean maySleep = IdleStrategyKind.YIELD == ctx.get(IDLE_STRATEGY) &&
+                !ctx.replica().isSlave() && !ctx.replica().isMember();
+            scheduler.start(agent, !maySleep ? newIdleStrategy() : new DoorbellIdleStrategy(
+                doorbell, lull, ctx.positions().append()::get, this::sessionCount, ctx.nanoClock(), agent::onWake));
         }
         else
         {
@@ -67,14 +83,15 @@ final class BrokerThreads
     /** Start an agent that no client waits for, so that it takes no core from the others. */
     void startBackground(final Duty... duties)
     {
-        scheduler.start(agent(duties[0].roleName(), duties), new RestingIdleStrategy(
-            0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS));
+        startRinging(duties, new RestingIdleStrategy(
+            0, HOUSEKEEPING_MIN_PARK_NS, HOUSEKEEPING_MAX_PARK_NS, HOUSEKEEPING_IDLES, HOUSEKEEPING_REST_NS,
+            lull, duties[0] instanceof Housekeeping ? scrubRestNs() : Lull.REST_NS));
     }
 
     void startFlusher(final Duty... duties)
     {
-        scheduler.start(agent(duties[0].roleName(), duties),
-            isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
+        startRinging(
+            duties, isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
     }
 
     Map<String, Thread> byName()
@@ -86,9 +103,19 @@ final class BrokerThreads
         return threads;
     }
 
-    private DutyAgent agent(final String roleName, final Duty... duties)
+    /** The scrub checks one slice in a cycle, so it needs enough cycles for its rate. */
+    private long scrubRestNs()
     {
-        return new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties);
+        return ctx.journal().get(JournalContext.SCRUB_RATE) <= SCRUB_RATE_AT_REST ?
+            SCRUB_REST_NS : HOUSEKEEPING_REST_NS;
+    }
+
+    private void startRinging(final Duty[] duties, final IdleStrategy idleStrategy)
+    {
+        final String roleName = duties[0].roleName();
+        scheduler.start(
+            new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties),
+            new BackgroundIdleStrategy(idleStrategy, doorbell));
     }
 
     private DutyAgent hotAgent(final String roleName, final Duty... duties)
@@ -99,7 +126,11 @@ final class BrokerThreads
 
     private IdleStrategy newIdleStrategy()
     {
-        return ctx.get(IDLE_STRATEGY).newStrategy(ctx.positions().append()::get,
-            () -> ctx.counters().sessions().get() + ctx.replica().peerCount, ctx.nanoClock());
+        return ctx.get(IDLE_STRATEGY).newStrategy(ctx.positions().append()::get, this::sessionCount, ctx.nanoClock());
+    }
+
+    private long sessionCount()
+    {
+        return ctx.counters().sessions().get() + ctx.replica().peerCount;
     }
 }

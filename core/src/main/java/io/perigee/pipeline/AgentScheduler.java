@@ -18,7 +18,7 @@ import java.util.concurrent.ThreadFactory;
  */
 public final class AgentScheduler implements AutoCloseable
 {
-    private final List<AgentRunner> runners = new ArrayList<>();
+    private final List<AutoCloseable> runners = new ArrayList<>();
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final ThreadFactory threadFactory;
@@ -50,7 +50,7 @@ public final class AgentScheduler implements AutoCloseable
      * Start an agent: on its own thread with the name of its role, or stepped by {@link #invoke()}.
      *
      * @param agent        to run.
-     * @param idleStrategy for its thread.
+     * @param idleStrategy for its thread; closed after it if it is {@link AutoCloseable}.
      */
     public void start(final Agent agent, final IdleStrategy idleStrategy)
     {
@@ -58,6 +58,10 @@ public final class AgentScheduler implements AutoCloseable
         {
             final AgentRunner runner = new AgentRunner(idleStrategy, errorHandler, errorCounter, agent);
             runners.add(runner);
+            if (idleStrategy instanceof AutoCloseable closeable)
+            {
+                runners.add(closeable);
+            }
             threads.add(AgentRunner.startOnThread(runner, threadFactory));
         }
         else

@@ -57,6 +57,12 @@ public final class DutyAgent implements Agent
         return isHot;
     }
 
+    /** The thread has slept for lack of work, which is no part of a cycle. */
+    public void onWake()
+    {
+        lastCycleNs = nanoClock.nanoTime();
+    }
+
     @Override
     public void onStart()
     {

@@ -16,7 +16,7 @@ public enum IdleStrategyKind
 {
     /** Spin: the lowest latency, at the cost of a core for each thread. Use at most one thread less than cores. */
     SPIN,
-    /** Yield while messages flow; park for 100 us at a time after a short silence, and for 2 ms without clients. */
+    /** Yield while messages flow; after a short silence sleep until a doorbell rings, or else poll. */
     YIELD,
     /**
      * Spin, yield, then sleep for longer and longer: almost no CPU when idle, but up to a millisecond of latency, and

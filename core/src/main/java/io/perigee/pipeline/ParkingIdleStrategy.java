@@ -1,16 +1,15 @@
 package io.perigee.pipeline;
 
+import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
- * Yields while messages flow and parks after a short silence. Nothing wakes the thread for a frame that another process
- * has written, so it looks for one again and again.
+ * Yields while messages flow and parks after a short silence.
  * <p>
  * One for each agent: it keeps state.
  */
@@ -35,6 +34,7 @@ final class ParkingIdleStrategy implements IdleStrategy
     private final LongSupplier position;
     private final LongSupplier sessions;
     private final NanoClock clock;
+    private final Sleep sleep;
     private long lastPosition;
     private long lastMessageNs;
     /** Of the first message after the last silence. */
@@ -42,8 +42,15 @@ final class ParkingIdleStrategy implements IdleStrategy
     private int idles;
     private int busyCycles;
 
+    /** Idles the thread once during a silence. */
+    interface Sleep
+    {
+        /** @param parkNs longest time to sleep if nothing wakes the thread for a frame. */
+        void sleep(long silenceNs, long parkNs);
+    }
+
     /**
-     * Create for one agent.
+     * Create for one agent that nothing wakes.
      *
      * @param position of the log, which moves with each message.
      * @param sessions of clients, which could send at any time.
@@ -51,6 +58,13 @@ final class ParkingIdleStrategy implements IdleStrategy
      */
     ParkingIdleStrategy(final LongSupplier position, final LongSupplier sessions, final NanoClock clock)
     {
+        this(position, sessions, clock, (silenceNs, parkNs) -> Doorbell.NONE.park(parkNs));
+    }
+
+    ParkingIdleStrategy(
+        final LongSupplier position, final LongSupplier sessions, final NanoClock clock, final Sleep sleep)
+    {
+        this.sleep = sleep;
         this.position = position;
         this.sessions = sessions;
         this.clock = clock;
@@ -81,7 +95,7 @@ final class ParkingIdleStrategy implements IdleStrategy
             final long silenceNs = silenceNs();
             if (silenceNs >= Math.max(MIN_SILENCE_NS, Math.min(lastMessageNs - firstMessageNs, SILENCE_NS)))
             {
-                LockSupport.parkNanos(parkNs(silenceNs));
+                sleep.sleep(silenceNs, parkNs(silenceNs));
             }
             else
             {

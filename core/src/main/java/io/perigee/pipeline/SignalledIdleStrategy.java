@@ -1,5 +1,6 @@
 package io.perigee.pipeline;
 
+import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.lang.invoke.MethodHandles;
@@ -32,6 +33,7 @@ public final class SignalledIdleStrategy implements IdleStrategy
     }
 
     private final long maxParkNs;
+    private final Lull lull;
     private Thread sleeper;
     private boolean isAsleep;
     private boolean isAboutToSleep;
@@ -41,7 +43,16 @@ public final class SignalledIdleStrategy implements IdleStrategy
      */
     public SignalledIdleStrategy(final long maxParkNs)
     {
+        this(maxParkNs, new Lull());
+    }
+
+    /**
+     * @param lull during which the thread sleeps longer.
+     */
+    public SignalledIdleStrategy(final long maxParkNs, final Lull lull)
+    {
         this.maxParkNs = maxParkNs;
+        this.lull = lull;
     }
 
     /**
@@ -67,7 +78,7 @@ public final class SignalledIdleStrategy implements IdleStrategy
         }
         else if (isAboutToSleep)
         {
-            LockSupport.parkNanos(maxParkNs);
+            lull.park(maxParkNs, Lull.REST_NS);
             reset();
         }
         else

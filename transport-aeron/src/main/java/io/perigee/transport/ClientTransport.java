@@ -1,5 +1,7 @@
 package io.perigee.transport;
 
+import io.perigee.transport.idle.Doorbell;
+
 /**
  * The network interface of a client: links to brokers.
  */
@@ -24,6 +26,12 @@ public interface ClientTransport extends AutoCloseable
     default boolean mayShareClock(final BrokerAddress address)
     {
         return true;
+    }
+
+    /** For one thread that polls the links. It cannot be armed while frames flow. */
+    default Doorbell doorbell()
+    {
+        return Doorbell.NONE;
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.perigee.transport;
 
+import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.SleepingIdleStrategy;
 
 import java.util.concurrent.TimeUnit;
 
@@ -24,9 +24,13 @@ public final class RestingIdleStrategy implements IdleStrategy
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Nearly all of them park for a millisecond, so these are about a second. */
     private static final int IDLES_BEFORE_REST = 1_000;
+    /** The agent's own work may go on in steps with another thread. */
+    private static final int IDLES_BEFORE_LULL = 20;
 
     private final IdleStrategy active;
-    private final IdleStrategy resting;
+    private final long restNs;
+    private final Lull lull;
+    private final long lullRestNs;
     private final int idlesBeforeRest;
     private int idles;
 
@@ -54,8 +58,25 @@ public final class RestingIdleStrategy implements IdleStrategy
         final int idlesBeforeRest,
         final long restNs)
     {
+        this(maxYields, minParkNs, maxParkNs, idlesBeforeRest, restNs, new Lull(), restNs);
+    }
+
+    /**
+     * Create a strategy for a background agent of a broker, which rests sooner and longer during a lull.
+     */
+    public RestingIdleStrategy(
+        final int maxYields,
+        final long minParkNs,
+        final long maxParkNs,
+        final int idlesBeforeRest,
+        final long restNs,
+        final Lull lull,
+        final long lullRestNs)
+    {
         this.active = new BackoffIdleStrategy(MAX_SPINS, maxYields, minParkNs, maxParkNs);
-        this.resting = new SleepingIdleStrategy(restNs);
+        this.restNs = restNs;
+        this.lull = lull;
+        this.lullRestNs = lullRestNs;
         this.idlesBeforeRest = idlesBeforeRest;
     }
 
@@ -75,14 +96,14 @@ public final class RestingIdleStrategy implements IdleStrategy
     @Override
     public void idle()
     {
-        if (idles < idlesBeforeRest)
+        if (idles < idlesBeforeRest && (idles < IDLES_BEFORE_LULL || !lull.isOn()))
         {
             idles++;
             active.idle();
         }
         else
         {
-            resting.idle();
+            lull.park(restNs, lullRestNs);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.perigee.transport;
 
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Lull;
+
 import java.util.Map;
 
 /**
@@ -44,6 +47,18 @@ public interface ServerTransport extends AutoCloseable
     default Map<String, Thread> threads()
     {
         return Map.of();
+    }
+
+    /** For a thread that polls the acceptors of all lanes, and does all writes to their links. */
+    default Doorbell doorbell()
+    {
+        return Doorbell.NONE;
+    }
+
+    /** The lull in which the threads of this transport sleep longer; the caller may add its own threads. */
+    default Lull lull()
+    {
+        return new Lull();
     }
 
     /**

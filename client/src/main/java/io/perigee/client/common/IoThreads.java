@@ -15,9 +15,10 @@ import java.util.concurrent.locks.LockSupport;
  * busy agent gets a thread of its own for as long as it is busy. An agent may block, as in an application's strategy or
  * in the last commit at a silent broker: then a watchdog starts another thread for the other agents.
  * <p>
- * While many agents are all idle, the process is quiet: this thread and the media driver doze, which delays the next
- * message by some milliseconds, and the agents rest for longer. The threads start with the first agent and end with the
- * last one.
+ * During a silence the one thread sleeps until the doorbell of the transport rings, if all links can ring it. While
+ * many agents are all idle, the process is quiet: the agents rest for longer, and without a doorbell this thread and
+ * the media driver doze, which delays the next message by some milliseconds. The threads start with the first agent and
+ * end with the last one.
  */
 final class IoThreads
 {
@@ -108,6 +109,7 @@ final class IoThreads
             isQuiet = false;
             ending = List.copyOf(started);
         }
+        idleStrategy.wake();
         ending.forEach(LockSupport::unpark);
         ending.forEach(ClientThreads::join);
     }
@@ -254,10 +256,15 @@ final class IoThreads
             {
                 idleStrategy.reset();
             }
-            else if (!hasWorked)
+            if (hasWorked || isExpecting || !trySleep(nowNs))
             {
-                idle();
+                idleStrategy.doorbellWait().reset();
+                if (!hasWorked)
+                {
+                    idle();
+                }
             }
+            Thread.interrupted();
         }
 
         private void checkQuiet(final boolean isActive, final long nowNs)
@@ -274,6 +281,25 @@ final class IoThreads
             }
         }
 
+        /** Take a step of sleeping on the doorbell, until the agents' rest ends at the latest. */
+        private boolean trySleep(final long nowNs)
+        {
+            if (!isQuiet && !idleStrategy.isParking())
+            {
+                return false;
+            }
+            for (final SharedAgent agent : agents)
+            {
+                if (!agent.maySleep())
+                {
+                    return false;
+                }
+            }
+            final long restNs = SharedAgent.REST_NS - Math.floorMod(nowNs, SharedAgent.REST_NS);
+            return idleStrategy.doorbellWait().tryIdle(
+                SharedTransport.doorbell(), TimeUnit.NANOSECONDS.toMillis(restNs) + 1);
+        }
+
         private void idle()
         {
             if (isQuiet)
@@ -284,7 +310,6 @@ final class IoThreads
             {
                 idleStrategy.idle();
             }
-            Thread.interrupted();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.perigee.client.common;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.transport.idle.DoorbellWait;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.locks.LockSupport;
@@ -9,7 +10,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Idles the I/O threads of producers and consumers. They poll for a moment after each message, because waking a thread
  * takes longer than a message through the broker. Then they sleep: briefly while an answer is expected, otherwise up to
- * a millisecond, which {@link #wake()} ends.
+ * a millisecond or until a doorbell rings. {@link #wake()} ends each of these.
  */
 @Internal
 public final class PacedIdleStrategy implements IdleStrategy
@@ -20,6 +21,7 @@ public final class PacedIdleStrategy implements IdleStrategy
     private static final long MAX_PARK_NS = 1_000_000;
 
     private final BooleanSupplier isExpecting;
+    private final DoorbellWait wait = new DoorbellWait();
     private boolean isIdle;
     private long idleSinceNs;
     private long parkNs = MIN_PARK_NS;
@@ -67,6 +69,17 @@ public final class PacedIdleStrategy implements IdleStrategy
         }
     }
 
+    /** Whether the time to poll after a message is over. */
+    boolean isParking()
+    {
+        return isIdle && System.nanoTime() - idleSinceNs >= POLL_NS;
+    }
+
+    DoorbellWait doorbellWait()
+    {
+        return wait;
+    }
+
     /** Sleep for a time, which {@link #wake()} ends. */
     void park(final long durationNs)
     {
@@ -90,7 +103,7 @@ public final class PacedIdleStrategy implements IdleStrategy
 
     /**
      * Wake the thread. Called by any thread; a call just before the thread sleeps may have no effect, which costs one
-     * sleep at most.
+     * sleep at most. A wait for the doorbell misses no call.
      */
     public void wake()
     {
@@ -99,5 +112,6 @@ public final class PacedIdleStrategy implements IdleStrategy
         {
             LockSupport.unpark(thread);
         }
+        wait.wake();
     }
 }

@@ -148,6 +148,12 @@ public final class SharedAgent implements Agent
         return !hasOwnThread && (isWoken || nowNs - dueNs >= 0);
     }
 
+    /** Whether all its work comes with a ring of the doorbell, with {@link #wake()}, or at the end of a rest. */
+    boolean maySleep()
+    {
+        return !isWoken && !hasOwnThread && !pollingTurn.isTaken() && null != transport && !transport.isBehind();
+    }
+
     /** One cycle, unless another thread has one. */
     int doWork(final long nowNs)
     {

@@ -7,6 +7,7 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.mux.MuxClientTransport;
 
 import java.util.Arrays;
@@ -54,6 +55,13 @@ final class SharedTransport
             workCount += shared.transport.poll();
         }
         return workCount;
+    }
+
+    /** One thread cannot wait for several transports, which only changed settings lead to. */
+    static Doorbell doorbell()
+    {
+        final SharedTransport[] all = open;
+        return 1 == all.length ? all[0].transport.doorbell() : Doorbell.NONE;
     }
 
     /**
@@ -148,6 +156,19 @@ final class SharedTransport
             for (final ClientLink link : links)
             {
                 if (!link.isClosed() && (!MuxClientTransport.isBranch(link) || link.hasUnread() || !link.isConnected()))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Whether the client has frames that it has not read, or branches that are connecting. */
+        boolean isBehind()
+        {
+            for (final ClientLink link : links)
+            {
+                if (MuxClientTransport.isBranch(link) && !link.isClosed() && (link.hasUnread() || !link.isConnected()))
                 {
                     return true;
                 }

@@ -6,6 +6,7 @@ import io.aeron.Subscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameHandler;
+import io.perigee.transport.aeron.doorbell.Wire;
 import io.perigee.transport.aeron.driver.Failures;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
@@ -21,6 +22,8 @@ final class AeronClientLink extends AeronLink implements ClientLink
 
     private final AeronConnection connection;
     private final LinkChannels channels;
+    /** Null if the broker cannot be rung. */
+    private final Wire offeredWire;
     private final ErrorHandler errorHandler;
     private final NanoClock nanoClock;
     private final long startNs;
@@ -38,16 +41,20 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private volatile Thread owner;
     /** Read by other threads only to find an owner that has been blocked for seconds. */
     private boolean isInPoll;
+    /** Read by other threads only to estimate the traffic. */
+    private int frameCount;
 
     AeronClientLink(
         final AeronConnection connection,
         final LinkChannels channels,
+        final Wire offeredWire,
         final ErrorHandler errorHandler,
         final NanoClock nanoClock,
         final long connectTimeoutNs)
     {
         this.connection = connection;
         this.channels = channels;
+        this.offeredWire = offeredWire;
         this.errorHandler = errorHandler;
         this.nanoClock = nanoClock;
         this.connectTimeoutNs = connectTimeoutNs;
@@ -60,6 +67,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         this.fault = fault;
         connection = null;
         channels = null;
+        offeredWire = null;
         errorHandler = null;
         nanoClock = null;
         connectTimeoutNs = 0;
@@ -86,6 +94,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         isInPoll = !image.isClosed();
         final int frames = pollImage(image, handler, frameLimit);
         isInPoll = false;
+        frameCount += frames;
         if (0 == frames && (image.isClosed() || connection.isLost()) && !super.isClosed())
         {
             onImageClosed();
@@ -116,6 +125,18 @@ final class AeronClientLink extends AeronLink implements ClientLink
     public void close()
     {
         end("the connection was closed");
+    }
+
+    /** Whether a frame or room for one can come without a ring. */
+    boolean needsPolling()
+    {
+        return !isClosed() && (isWaiting() || !hasOpenWire());
+    }
+
+    /** Frames received so far; wraps around. */
+    int frameCount()
+    {
+        return frameCount;
     }
 
     /** Whether its owner is in a frame handler or fills a claim. Any thread. */
@@ -237,7 +258,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         {
             // The driver connects the two by this correlation id, so the subscription must exist first.
             publicationId = connection.tryAddPublication(
-                channels.requestChannel(subscription.registrationId()), channels.requestStreamId());
+                channels.requestChannel(subscription.registrationId(), offeredWire), channels.requestStreamId());
             return AeronConnection.NOT_NOW == publicationId ? 0 : 1;
         }
 
@@ -290,6 +311,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return false;
         }
 
+        wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
         image(responses);
         publication(requests);
         return true;

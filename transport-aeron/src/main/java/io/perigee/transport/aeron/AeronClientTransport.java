@@ -13,6 +13,7 @@ import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
+import io.perigee.transport.idle.Doorbell;
 import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
@@ -52,12 +53,14 @@ public final class AeronClientTransport implements ClientTransport
     private final Map<String, String> wayByBroker = new HashMap<>();
     /** Of all drivers that were joined: clients of the process may still have the route of an earlier one. */
     private final Set<String> usedDirectories = new HashSet<>();
+    private final ClientDoorbell doorbell;
     private EmbeddedDriver ownDriver;
     private boolean isClosed;
 
     private AeronClientTransport(final AeronClientContext context)
     {
         this.context = context;
+        this.doorbell = new ClientDoorbell(context.nanoClock());
     }
 
     /**
@@ -131,6 +134,7 @@ public final class AeronClientTransport implements ClientTransport
                     Media.IPC, connection(address.driverDirectory(), false), address, address::host, lane, termLength) :
                 newLink(Media.UDP, ownConnection(), address, host, lane, termLength);
             links.add(link);
+            doorbell.watch(links);
             return link;
         }
         catch (final RuntimeException ex)
@@ -150,6 +154,12 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     @Override
+    public Doorbell doorbell()
+    {
+        return doorbell.doorbell();
+    }
+
+    @Override
     public synchronized void close()
     {
         if (!isClosed)
@@ -158,6 +168,7 @@ public final class AeronClientTransport implements ClientTransport
             replaced.forEach(AeronConnection::prepareClose);
             connectionByDirectory.values().forEach(AeronConnection::prepareClose);
             links.forEach(AeronClientLink::close);
+            doorbell.close();
             Uninterruptible.run(this::closeDrivers);
         }
     }
@@ -206,6 +217,7 @@ public final class AeronClientTransport implements ClientTransport
         final AeronClientLink link = new AeronClientLink(
             connection,
             channels,
+            Media.IPC == media ? doorbell.wireTo(connection) : null,
             context.errorHandler(),
             context.nanoClock(),
             context.get(CONNECT_TIMEOUT));

@@ -42,7 +42,7 @@ final class AeronConnection implements AutoCloseable
 
     private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(4);
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    private static final int IDLES_BEFORE_REST = 40;
+    private static final int IDLES_BEFORE_REST = 12;
     /** Time between the end of a stream and the unmapping of its buffers, for handlers that still read a frame. */
     private static final long RESOURCE_LINGER_NS = TimeUnit.SECONDS.toNanos(10);
     /** The same after Aeron has closed the whole client. */

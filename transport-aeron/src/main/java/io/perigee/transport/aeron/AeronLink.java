@@ -9,6 +9,7 @@ import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
+import io.perigee.transport.aeron.doorbell.Wire;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -32,6 +33,10 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     private Object attachment;
     /** Read by other threads only to find an owner that has been blocked for seconds. */
     private boolean hasClaim;
+    /** Null unless the other end rings and is rung. Set before the publication. */
+    private Wire wire;
+    /** The other end does not ring when it makes room. */
+    private volatile boolean wasRefused;
 
     @Override
     public final long id()
@@ -97,7 +102,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         final long result =
             null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
         hasClaim = result > 0;
-        return result;
+        return hasClaim ? result : refused(result);
     }
 
     @Override
@@ -117,6 +122,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     {
         claim.commit();
         hasClaim = false;
+        ring();
     }
 
     @Override
@@ -151,7 +157,14 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             throw new IllegalArgumentException("frame is longer than maxFrameLengthBytes");
         }
 
-        return publication.offer(header, headerOffset, headerLength, body, bodyOffset, bodyLength, null);
+        final long result = publication.offer(header, headerOffset, headerLength, body, bodyOffset, bodyLength, null);
+        if (result < 0)
+        {
+            return refused(result);
+        }
+
+        ring();
+        return result;
     }
 
     @Override
@@ -192,6 +205,28 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         return image.controlledPoll(this, frameLimit);
     }
 
+    final void wire(final Wire wire)
+    {
+        this.wire = wire;
+    }
+
+    /** Whether the link is connecting, or a write was refused since the last call. For the thread of the doorbell. */
+    final boolean isWaiting()
+    {
+        final boolean isWaiting = wasRefused;
+        if (isWaiting)
+        {
+            wasRefused = false;
+        }
+
+        return isWaiting || null == publication;
+    }
+
+    final boolean hasOpenWire()
+    {
+        return null != wire && wire.isOpen();
+    }
+
     final boolean hasClaim()
     {
         return hasClaim;
@@ -228,6 +263,24 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     final void markClosed()
     {
         isClosed = true;
+    }
+
+    private void ring()
+    {
+        if (null != wire)
+        {
+            wire.ring();
+        }
+    }
+
+    private long refused(final long result)
+    {
+        if (!wasRefused)
+        {
+            wasRefused = true;
+        }
+
+        return result;
     }
 
     /** Checks for an unread frame, and aborts the poll so that the frame is not consumed. */

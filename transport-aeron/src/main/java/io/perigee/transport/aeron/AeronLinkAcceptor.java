@@ -5,6 +5,8 @@ import io.aeron.Subscription;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
+import io.perigee.transport.aeron.doorbell.WireListener;
+import io.perigee.transport.idle.Doorbell;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
@@ -37,6 +39,9 @@ final class AeronLinkAcceptor implements LinkAcceptor
     private final ErrorHandler errorHandler;
     private final NanoClock nanoClock;
     private final Lane lane;
+    private final Doorbell doorbell;
+    /** Null if clients cannot ring. */
+    private final WireListener wires;
     private final AtomicBoolean isChanged = new AtomicBoolean();
     private final Subscription ipcSubscription;
     private final Subscription udpSubscription;
@@ -54,8 +59,12 @@ final class AeronLinkAcceptor implements LinkAcceptor
         final AeronConnection connection,
         final AeronServerContext context,
         final ClientStreams streams,
-        final Lane lane)
+        final Lane lane,
+        final Doorbell doorbell,
+        final WireListener wires)
     {
+        this.doorbell = doorbell;
+        this.wires = wires;
         this.connection = connection;
         this.streams = streams;
         this.context = context;
@@ -119,6 +128,18 @@ final class AeronLinkAcceptor implements LinkAcceptor
         return !links.isEmpty();
     }
 
+    /** Whether work can come without a ring of the doorbell. */
+    boolean needsPolling()
+    {
+        boolean needsPolling = !handshakes.isEmpty() || !removals.isEmpty();
+        for (int i = 0, size = links.size(); i < size; i++)
+        {
+            needsPolling |= links.get(i).needsPolling();
+        }
+
+        return needsPolling && !isClosed;
+    }
+
     private Subscription subscribe(final Media media)
     {
         final String channel = Channels.serverRequests(
@@ -126,8 +147,19 @@ final class AeronLinkAcceptor implements LinkAcceptor
         return connection.listen(
             channel,
             Channels.requestStreamId(media, lane, context.get(REQUEST_PORT)),
-            (image) -> isChanged.set(true),
-            (image) -> isChanged.set(true));
+            (image) -> onImage(Media.IPC == media),
+            (image) -> onImage(false));
+    }
+
+    /** Called by Aeron's conductor, which also has to take a later step of the link's handshake. */
+    private void onImage(final boolean mayHaveWire)
+    {
+        if (mayHaveWire && null != wires)
+        {
+            wires.accept();
+        }
+        isChanged.set(true);
+        doorbell.ring();
     }
 
     private int onImagesChanged()
@@ -201,6 +233,7 @@ final class AeronLinkAcceptor implements LinkAcceptor
             if (link.handshake(nowNs))
             {
                 handshakes.remove(i);
+                link.findWire(wires);
                 links.add(link);
                 opened(handler, link);
                 workCount++;

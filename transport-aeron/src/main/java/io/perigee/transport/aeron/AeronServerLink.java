@@ -4,6 +4,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Image;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.aeron.driver.Failures;
+import io.perigee.transport.aeron.doorbell.WireListener;
 import org.agrona.ErrorHandler;
 
 import static io.perigee.transport.aeron.AeronServerContext.HANDSHAKE_TIMEOUT;
@@ -123,6 +124,17 @@ final class AeronServerLink extends AeronLink
         }
 
         return true;
+    }
+
+    void findWire(final WireListener wires)
+    {
+        wire(Media.IPC == media && null != wires ? wires.find(image().initialTermId()) : null);
+    }
+
+    /** Whether a frame or room for one can come without a ring. Over UDP, the embedded media driver rings. */
+    boolean needsPolling()
+    {
+        return isWaiting() || (Media.IPC == media ? !hasOpenWire() : !streams.isInUse());
     }
 
     long publicationId()

@@ -14,6 +14,8 @@ import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
+import io.perigee.transport.aeron.doorbell.SelectorDoorbell;
+import io.perigee.transport.aeron.doorbell.WireListener;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreads;
@@ -21,6 +23,8 @@ import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Lull;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -48,11 +52,17 @@ public final class AeronServerTransport implements ServerTransport
 
     /** The driver frees a stream some time after its link has ended, so its limit is higher than that of links. */
     private static final int SESSIONS_FOR_LINK = 4;
+    /** Each wire takes one of the files that a broker has to spare. */
+    private static final int LINKS_FOR_WIRE = 8;
+    private static final int MAX_WIRES = 128;
 
     private final AeronServerContext context;
     private final ClientStreams streams;
     private final DriverThreads driverThreads = new DriverThreads();
+    private final SelectorDoorbell doorbell = new SelectorDoorbell(this::needsPolling);
     private final EmbeddedDriver driver;
+    /** Null if clients cannot ring. */
+    private final WireListener wires;
     private final AeronConnection connection;
     private final BrokerAddress address;
     private final CounterFactory counters;
@@ -93,6 +103,9 @@ public final class AeronServerTransport implements ServerTransport
             streams.counter(counters.newCounter(TYPE_DATAGRAMS_REFUSED, "datagrams refused"));
         }
 
+        wires = null == driver ? null : WireListener.tryListen(
+            directory, Math.min(MAX_WIRES, 1 + context.get(MAX_LINKS) / LINKS_FOR_WIRE), doorbell);
+
         final BootId bootId = BootId.current();
         address = new BrokerAddress(
             bootId.high(),
@@ -132,7 +145,8 @@ public final class AeronServerTransport implements ServerTransport
     {
         try
         {
-            final AeronLinkAcceptor acceptor = new AeronLinkAcceptor(connection, context, streams, lane);
+            final AeronLinkAcceptor acceptor =
+                new AeronLinkAcceptor(connection, context, streams, lane, doorbell, wires);
             acceptors.add(acceptor);
             return acceptor;
         }
@@ -164,6 +178,18 @@ public final class AeronServerTransport implements ServerTransport
     public Map<String, Thread> threads()
     {
         return driverThreads.byName();
+    }
+
+    @Override
+    public Doorbell doorbell()
+    {
+        return doorbell;
+    }
+
+    @Override
+    public Lull lull()
+    {
+        return driverThreads.lull();
     }
 
     /**
@@ -224,8 +250,19 @@ public final class AeronServerTransport implements ServerTransport
             {
                 EmbeddedDriver.awaitLastFrames();
             }
-            CloseHelper.closeAll(context.errorHandler(), connection, driver);
+            CloseHelper.closeAll(context.errorHandler(), connection, wires, doorbell, driver);
         });
+    }
+
+    private boolean needsPolling()
+    {
+        boolean needsPolling = false;
+        for (int i = 0, size = acceptors.size(); i < size; i++)
+        {
+            needsPolling |= acceptors.get(i).needsPolling();
+        }
+
+        return needsPolling;
     }
 
     /** Other clients of the embedded driver receive through it, too. */
@@ -236,7 +273,7 @@ public final class AeronServerTransport implements ServerTransport
         final MediaDriver.Context driverContext)
     {
         return context.get(REQUEST_PORT) == channel.remoteData().getPort() ?
-            new RequestEndpoint(channel, dispatcher, status, driverContext, streams) :
+            new RequestEndpoint(channel, dispatcher, status, driverContext, streams, doorbell) :
             new CheckedReceiveEndpoint(channel, dispatcher, status, driverContext);
     }
 

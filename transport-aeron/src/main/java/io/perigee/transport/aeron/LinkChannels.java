@@ -4,6 +4,7 @@ import io.aeron.ChannelUriStringBuilder;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
+import io.perigee.transport.aeron.doorbell.Wire;
 
 import static io.perigee.transport.aeron.AeronClientContext.UDP_MTU_LENGTH;
 
@@ -47,8 +48,14 @@ final class LinkChannels
         responseStreamId = Channels.responseStreamId(media, lane, address.requestPort());
     }
 
-    String requestChannel(final long responseCorrelationId)
+    /** @param wire whose token tells the broker that the link rings; null if it does not. */
+    String requestChannel(final long responseCorrelationId, final Wire wire)
     {
+        if (null != wire)
+        {
+            requestChannel.initialTermId(wire.token()).termId(wire.token()).termOffset(0);
+        }
+
         return requestChannel.responseCorrelationId(responseCorrelationId).build();
     }
 

@@ -7,6 +7,7 @@ import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
+import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.CachedNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -15,11 +16,12 @@ import java.net.InetSocketAddress;
 
 /**
  * The socket for the requests of clients. It drops the datagrams that {@link ClientStreams} rejects, before the driver
- * allocates memory for them.
+ * allocates memory for them, and rings the doorbell for the others.
  */
 final class RequestEndpoint extends CheckedReceiveEndpoint
 {
     private final ClientStreams streams;
+    private final Doorbell doorbell;
     private final CachedNanoClock clock;
     private final UnsafeBuffer endBuffer = new UnsafeBuffer(new byte[DataHeaderFlyweight.HEADER_LENGTH]);
     private final DataHeaderFlyweight end = new DataHeaderFlyweight(endBuffer);
@@ -29,10 +31,12 @@ final class RequestEndpoint extends CheckedReceiveEndpoint
         final DataPacketDispatcher dispatcher,
         final AtomicCounter statusIndicator,
         final MediaDriver.Context context,
-        final ClientStreams streams)
+        final ClientStreams streams,
+        final Doorbell doorbell)
     {
         super(channel, dispatcher, statusIndicator, context);
         this.streams = streams;
+        this.doorbell = doorbell;
         clock = context.receiverCachedNanoClock();
         streams.use();
     }
@@ -66,8 +70,17 @@ final class RequestEndpoint extends CheckedReceiveEndpoint
         final InetSocketAddress srcAddress,
         final int transportIndex)
     {
-        return streams.admit(header, buffer, length) ?
-            super.onDataPacket(header, buffer, length, srcAddress, transportIndex) : 0;
+        if (!streams.admit(header, buffer, length))
+        {
+            return 0;
+        }
+
+        final int insertedLength = super.onDataPacket(header, buffer, length, srcAddress, transportIndex);
+        if (0 != header.frameLength()) // not a heartbeat
+        {
+            doorbell.ring();
+        }
+        return insertedLength;
     }
 
     /** Let the driver free a stream at once, as if its publication had been revoked. */

@@ -6,6 +6,7 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
+import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Arrays;
@@ -123,6 +124,12 @@ public final class MuxClientTransport implements ClientTransport
     public boolean mayShareClock(final BrokerAddress address)
     {
         return transport.mayShareClock(address);
+    }
+
+    @Override
+    public Doorbell doorbell()
+    {
+        return transport.doorbell();
     }
 
     @Override

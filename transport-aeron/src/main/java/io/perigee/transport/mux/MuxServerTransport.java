@@ -4,6 +4,8 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
@@ -58,6 +60,18 @@ public final class MuxServerTransport implements ServerTransport
     public Map<String, Thread> threads()
     {
         return transport.threads();
+    }
+
+    @Override
+    public Doorbell doorbell()
+    {
+        return transport.doorbell();
+    }
+
+    @Override
+    public Lull lull()
+    {
+        return transport.lull();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
+import io.perigee.transport.idle.Lull;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,6 +17,7 @@ public final class DriverThreads
     private static final String PREFIX = "perigee-driver";
 
     private final Map<String, Thread> byName = new LinkedHashMap<>();
+    private final Lull lull = new Lull();
 
     /**
      * Wrap the thread factories of the driver's context.
@@ -41,6 +43,12 @@ public final class DriverThreads
     public Map<String, Thread> byName()
     {
         return Collections.unmodifiableMap(byName);
+    }
+
+    /** Lets the threads sleep longer while there are no datagrams. */
+    public Lull lull()
+    {
+        return lull;
     }
 
     private ThreadFactory remembering(final String name, final ThreadFactory factory)

@@ -10,6 +10,7 @@ import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.DozingIdleStrategy;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.idle.Lull;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
@@ -86,7 +87,7 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             checkSpace(directory, context.get(MIN_SHARED_MEMORY));
             driver = MediaDriver.launch(threads.remember(checked(
-                driverContext(context, directory, sessionLimit, errorHandler), receiveEndpoints)));
+                driverContext(context, directory, sessionLimit, errorHandler, threads.lull()), receiveEndpoints)));
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
             return new EmbeddedDriver(lock, driver, threads);
@@ -144,7 +145,8 @@ public final class EmbeddedDriver implements AutoCloseable
         final MediaDriverContext context,
         final String directory,
         final int sessionLimit,
-        final ErrorHandler errorHandler)
+        final ErrorHandler errorHandler,
+        final Lull lull)
     {
         final int receiveBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), false);
@@ -153,7 +155,7 @@ public final class EmbeddedDriver implements AutoCloseable
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
         final LongSupplier traffic = () -> datagramBytes(driver.systemCounters());
-        final IdleStrategy shared = IdleStrategies.named(context.get(IDLE_STRATEGY), traffic);
+        final IdleStrategy shared = IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull);
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -161,9 +163,9 @@ public final class EmbeddedDriver implements AutoCloseable
             .dirDeleteOnShutdown(false)
             .warnIfDirectoryExists(false)
             .threadingMode(context.get(THREADING).mode())
-            .conductorIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
-            .senderIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
-            .receiverIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic))
+            .conductorIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
+            .senderIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
+            .receiverIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
             .sharedIdleStrategy(null == context.isQuiet() ? shared : new DozingIdleStrategy(shared, context.isQuiet()))
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)

@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import io.perigee.transport.RestingIdleStrategy;
+import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SystemNanoClock;
@@ -26,7 +27,7 @@ final class IdleStrategies
 
     static void check(final String name)
     {
-        named(name, () -> 0);
+        named(name, () -> 0, new Lull());
     }
 
     /**
@@ -37,12 +38,12 @@ final class IdleStrategies
      * @return the strategy.
      * @throws IllegalArgumentException if the name is unknown.
      */
-    static IdleStrategy named(final String name, final LongSupplier datagramBytes)
+    static IdleStrategy named(final String name, final LongSupplier datagramBytes, final Lull lull)
     {
         return switch (name)
         {
             case "spin" -> BusySpinIdleStrategy.INSTANCE;
-            case "yield" -> new TrafficIdleStrategy(datagramBytes, SystemNanoClock.INSTANCE);
+            case "yield" -> new TrafficIdleStrategy(datagramBytes, SystemNanoClock.INSTANCE, lull);
             case "backoff" -> new RestingIdleStrategy(
                 MAX_YIELDS, MIN_PARK_NS, MAX_PARK_NS, IDLES_BEFORE_REST, REST_NS);
             default -> throw new IllegalArgumentException(

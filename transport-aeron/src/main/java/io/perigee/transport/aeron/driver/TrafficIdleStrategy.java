@@ -1,10 +1,10 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,6 +21,8 @@ final class TrafficIdleStrategy implements IdleStrategy
     /** Flow control has work after each eighth of a window, and soon again. */
     static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(20);
     static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** Clients that connect wait for this time, at two steps. */
+    static final long MAX_LULL_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Longest time to park while there are peers, whose next message may come at any time. */
     static final long MAX_PEER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     /** Silence after which to park. Heartbeats and keep-alives of idle peers are further apart. */
@@ -30,6 +32,7 @@ final class TrafficIdleStrategy implements IdleStrategy
 
     private final LongSupplier datagramBytes;
     private final NanoClock clock;
+    private final Lull lull;
     private long lastBytes;
     private long lastTrafficNs;
     private long parkNs = MIN_PARK_NS;
@@ -42,6 +45,12 @@ final class TrafficIdleStrategy implements IdleStrategy
      */
     TrafficIdleStrategy(final LongSupplier datagramBytes, final NanoClock clock)
     {
+        this(datagramBytes, clock, new Lull());
+    }
+
+    TrafficIdleStrategy(final LongSupplier datagramBytes, final NanoClock clock, final Lull lull)
+    {
+        this.lull = lull;
         this.datagramBytes = datagramBytes;
         this.clock = clock;
         this.lastTrafficNs = clock.nanoTime() - QUIET_NS;
@@ -64,7 +73,7 @@ final class TrafficIdleStrategy implements IdleStrategy
             // The work was not for a datagram.
             parkNs = workCount > 0 ? MIN_PARK_NS :
                 Math.min(2 * parkNs, silenceNs < QUIET_NS ? MAX_PEER_PARK_NS : MAX_PARK_NS);
-            LockSupport.parkNanos(parkNs);
+            lull.park(parkNs, MAX_PARK_NS == parkNs ? MAX_LULL_PARK_NS : parkNs);
         }
         else if (workCount <= 0)
         {

@@ -2,6 +2,8 @@ package io.perigee.transport.aeron.driver;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.concurrent.locks.LockSupport;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -57,6 +59,7 @@ class TrafficIdleStrategyTest
 
     private long shortestIdleNs(final int workCount)
     {
+        LockSupport.parkNanos(1); // uses up a permit that another test has left
         long shortestNs = Long.MAX_VALUE;
         for (int i = 0; i < IDLES; i++)
         {

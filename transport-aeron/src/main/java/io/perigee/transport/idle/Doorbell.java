@@ -1,0 +1,53 @@
+package io.perigee.transport.idle;
+
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Wakes the thread that polls all links of a transport. While the doorbell is armed, the next frame on any link rings
+ * it; otherwise frames cost no system call. {@link DoorbellWait} calls these methods in the right order.
+ * <p>
+ * Any thread may ring. The other methods belong to the polling thread.
+ */
+public interface Doorbell
+{
+    /** Of a transport that must be polled. */
+    Doorbell NONE = new Doorbell()
+    {
+    };
+
+    /**
+     * Ask all sources of work to ring. Work that arrived before has not rung, so poll once more before waiting.
+     *
+     * @return false if some source cannot ring now.
+     */
+    default boolean tryArm()
+    {
+        return false;
+    }
+
+    /**
+     * Sleep until the armed doorbell rings, or the thread is interrupted.
+     *
+     * @param timeoutMs at least 1.
+     * @return whether another process has rung.
+     */
+    default boolean await(final long timeoutMs)
+    {
+        return false;
+    }
+
+    default void disarm()
+    {
+    }
+
+    /** Sleep briefly without arming. Threads of this process can end that, unless they ring just before. */
+    default void park(final long durationNs)
+    {
+        LockSupport.parkNanos(durationNs);
+    }
+
+    /** Wake the polling thread, after work for it was published. Costs a fence, and a system call if it sleeps. */
+    default void ring()
+    {
+    }
+}
