@@ -469,6 +469,38 @@
     <field name="damagedFile" id="9" type="int64" sinceVersion="2" description="For CORRUPT: log position that its file is named by; -1 otherwise"/>
   </sbe:message>
 
+  <sbe:message name="WindowRequest" id="46" sinceVersion="12" description="Asks for the tail window, or reports that the client has mapped it">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="epoch" id="3" type="int64" description="0 to ask; that of WindowReply to receive DirectStart from now on"/>
+  </sbe:message>
+
+  <sbe:message name="WindowReply" id="47" sinceVersion="12" description="The tail window of the broker">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="epoch" id="3" type="int64" description="As in the header of the file; 0 for a client of another host"/>
+    <field name="lengthBytes" id="4" type="int32" description="Without the header"/>
+    <field name="recordVersion" id="5" type="int32" description="Highest version of the records that the broker may write"/>
+    <data name="path" id="6" type="text"/>
+  </sbe:message>
+
+  <sbe:message name="DirectStart" id="48" sinceVersion="12" description="The client reads the next messages of a pull from the tail window">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="nextQueueOffset" id="4" type="int64"/>
+    <field name="position" id="5" type="int64" description="Of that message, or of a record before it"/>
+  </sbe:message>
+
+  <sbe:message name="DirectReport" id="49" sinceVersion="12" description="Progress of a pull after DirectStart">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="nextQueueOffset" id="4" type="int64"/>
+    <field name="messageCount" id="5" type="int64" description="Handed out since the last report"/>
+    <field name="creditLimitBytes" id="6" type="int64" description="-1: the client reads on; otherwise the broker sends records again, and counts credit from 0"/>
+  </sbe:message>
+
   <!-- NameServer: datagrams, one question and one answer. -->
   <sbe:message name="RouteQuery" id="60" description="Brokers of a topic; all brokers when the topic is empty">
     <field name="correlationId" id="1" type="int64"/>

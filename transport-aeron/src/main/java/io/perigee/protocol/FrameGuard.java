@@ -98,6 +98,10 @@ public final class FrameGuard
         bytes(RecordsDecoder.TEMPLATE_ID, RecordsDecoder.BLOCK_LENGTH);
         bytes(RecordPartDecoder.TEMPLATE_ID, RecordPartDecoder.BLOCK_LENGTH);
         texts(PullEndDecoder.TEMPLATE_ID, PullEndDecoder.BLOCK_LENGTH, 0);
+        texts(WindowRequestDecoder.TEMPLATE_ID, WindowRequestDecoder.BLOCK_LENGTH, 0);
+        texts(WindowReplyDecoder.TEMPLATE_ID, WindowReplyDecoder.BLOCK_LENGTH, 1);
+        texts(DirectStartDecoder.TEMPLATE_ID, DirectStartDecoder.BLOCK_LENGTH, 0);
+        texts(DirectReportDecoder.TEMPLATE_ID, DirectReportDecoder.BLOCK_LENGTH, 0);
         texts(LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.BLOCK_LENGTH, 0);
         bytes(LogBytesDecoder.TEMPLATE_ID, LogBytesDecoder.BLOCK_LENGTH);
         texts(LogAckDecoder.TEMPLATE_ID, LogAckDecoder.BLOCK_LENGTH, 0);

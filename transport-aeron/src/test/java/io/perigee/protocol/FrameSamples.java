@@ -161,6 +161,10 @@ final class FrameSamples
         add(begin(new RecordsEncoder()).putRecords(BODY, 0, BODY.length), new RecordsDecoder());
         add(begin(new RecordPartEncoder()).putSlice(BODY, 0, BODY.length), new RecordPartDecoder());
         add(begin(new PullEndEncoder()), new PullEndDecoder());
+        add(begin(new WindowRequestEncoder()), new WindowRequestDecoder());
+        add(begin(new WindowReplyEncoder()).path("/data/window"), new WindowReplyDecoder());
+        add(begin(new DirectStartEncoder()), new DirectStartDecoder());
+        add(begin(new DirectReportEncoder()), new DirectReportDecoder());
     }
 
     private void addReplicationFrames()
