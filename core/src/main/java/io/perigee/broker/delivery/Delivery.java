@@ -13,11 +13,13 @@ import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.CreditDecoder;
+import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.WindowRequestDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
@@ -40,10 +42,13 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final PullDecoder pullDecoder = new PullDecoder();
     private final PullStopDecoder stopDecoder = new PullStopDecoder();
     private final TraceDecoder trace = new TraceDecoder();
+    private final WindowRequestDecoder windowDecoder = new WindowRequestDecoder();
+    private final DirectReportDecoder reportDecoder = new DirectReportDecoder();
     private final LatencyTracer tracer;
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
+    private final DirectPulls direct;
     private final Prefetcher prefetcher;
     private final LogShipper shipper;
     private final BrokerPositions positions;
@@ -63,16 +68,15 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     {
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
-        final PrefetchQueue singlePrefetches = new PrefetchQueue();
-        final PrefetchQueue prefetches = new PrefetchQueue();
         final RecordPublisher records = new RecordPublisher(ctx, log.newReader(), shipper);
+        this.direct = new DirectPulls(ctx, log);
         this.pulls = new PullScheduler(
             ctx, new TailReader(hotTail, records),
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records), records,
-            wakeQueue, consumeQueues, singlePrefetches, prefetches);
+            direct, wakeQueue, consumeQueues);
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, topics, log);
-        this.prefetcher = new Prefetcher(ctx, singlePrefetches, prefetches, log.newReader(), hotTail);
+        this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
         this.shipper = shipper;
         this.tracer = ctx.tracer();
         this.positions = ctx.positions();
@@ -101,7 +105,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             term = positions.term();
             endAll(ErrorCode.TERM_ENDED);
         }
-        final int workCount = poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs);
+        final int workCount = direct.publish() + poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs);
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
@@ -112,6 +116,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             {
                 if (session.isReplying)
                 {
+                    direct.sendWindowReply(session);
                     publisher.keepAlive(session, nowNs);
                 }
             }
@@ -177,6 +182,16 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 }
                 break;
 
+            case WindowRequestDecoder.TEMPLATE_ID:
+                windowDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                direct.onWindowRequest(session, windowDecoder.epoch());
+                break;
+
+            case DirectReportDecoder.TEMPLATE_ID:
+                reportDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+                onDirectReport(session.pulls.get(reportDecoder.pullId()));
+                break;
+
             case TraceDecoder.TEMPLATE_ID:
                 trace.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 if (session.isTraced)
@@ -212,6 +227,21 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private void endAll(final ErrorCode status)
     {
         sessions().forEach((session) -> end(session, status));
+    }
+
+    private void onDirectReport(final PullSession pull)
+    {
+        if (null == pull || PullSession.State.DIRECT != pull.state())
+        {
+            return;
+        }
+        final long unreadCount = pull.queue().consumeQueue().maxOffset() - pull.nextOffset;
+        pull.queue().sentMessages += Math.max(0, Math.min(reportDecoder.messageCount(), unreadCount));
+        if (reportDecoder.creditLimitBytes() >= 0)
+        {
+            pull.nextSample = tracer.dispatchedCount();
+            pulls.takeBack(pull, reportDecoder.nextQueueOffset(), reportDecoder.creditLimitBytes(), nowNs());
+        }
     }
 
     private void openPull(final DeliverySession session)

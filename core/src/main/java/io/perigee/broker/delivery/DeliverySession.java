@@ -15,6 +15,10 @@ final class DeliverySession extends Session
     long blockedCycle = -1;
     /** When catch-up readers may try again after that. */
     long retryNs;
+    /** Whether the client has asked for the tail window, and there was no room for the reply yet. */
+    boolean isWindowReplyDue;
+    /** Whether the client has mapped the tail window. */
+    boolean hasWindow;
 
     DeliverySession(final Link link, final long nowNs)
     {

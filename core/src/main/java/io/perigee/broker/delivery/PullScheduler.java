@@ -33,10 +33,11 @@ final class PullScheduler
     private final TailReader tailReader;
     private final CatchUpReader catchUpReader;
     private final RecordPublisher publisher;
+    private final DirectPulls direct;
     private final WakeQueue wakeQueue;
     private final ConsumeQueueStore consumeQueues;
-    private final PrefetchQueue singlePrefetches;
-    private final PrefetchQueue prefetches;
+    private final PrefetchQueue singlePrefetches = new PrefetchQueue();
+    private final PrefetchQueue prefetches = new PrefetchQueue();
     private final Position dispatch;
     private final AtomicCounter pullCount;
     private final AtomicCounter longPollsWoken;
@@ -59,21 +60,31 @@ final class PullScheduler
         final TailReader tailReader,
         final CatchUpReader catchUpReader,
         final RecordPublisher publisher,
+        final DirectPulls direct,
         final WakeQueue wakeQueue,
-        final ConsumeQueueStore consumeQueues,
-        final PrefetchQueue singlePrefetches,
-        final PrefetchQueue prefetches)
+        final ConsumeQueueStore consumeQueues)
     {
         this.tailReader = tailReader;
         this.catchUpReader = catchUpReader;
         this.publisher = publisher;
+        this.direct = direct;
         this.wakeQueue = wakeQueue;
         this.consumeQueues = consumeQueues;
-        this.singlePrefetches = singlePrefetches;
-        this.prefetches = prefetches;
         this.dispatch = ctx.positions().dispatch();
         this.pullCount = ctx.counters().pulls();
         this.longPollsWoken = ctx.counters().longPollsWoken();
+    }
+
+    /** For the prefetcher: pulls that need one message. */
+    PrefetchQueue singlePrefetches()
+    {
+        return singlePrefetches;
+    }
+
+    /** For the prefetcher: pulls that need a stretch of messages. */
+    PrefetchQueue prefetches()
+    {
+        return prefetches;
     }
 
     void onStart(final long nowNs)
@@ -136,6 +147,24 @@ final class PullScheduler
         }
     }
 
+    /** Send records again for a pull that its client has read directly up to an offset. */
+    void takeBack(final PullSession pull, final long nextOffset, final long creditLimit, final long nowNs)
+    {
+        if (nextOffset < pull.nextOffset || nextOffset > pull.queue().consumeQueue().maxOffset())
+        {
+            end(pull, ErrorCode.OK == pull.readStatus() ? ErrorCode.REQUEST_INVALID : pull.readStatus());
+            return;
+        }
+        pull.nextOffset = nextOffset;
+        pull.creditLimit = creditLimit;
+        pull.sentBytes = 0;
+        pull.prefetchedOffset = 0;
+        pull.isCatchingUp = true;
+        pull.lastActivityNs = nowNs;
+        pull.transition(PullSession.State.READY, "the client has returned it");
+        enlist(pull);
+    }
+
     /** End a pull and tell the client why. */
     void end(final PullSession pull, final ErrorCode status)
     {
@@ -175,7 +204,7 @@ final class PullScheduler
             case ENDING -> ending.addLast(pull);
             default ->
             {
-                // Without credit it waits for its client, and after its end for nothing.
+                // Without credit, or in direct read, it waits for its client, and after its end for nothing.
             }
         }
     }
@@ -196,7 +225,7 @@ final class PullScheduler
         int sent = 0;
         final int limit = 0 == frames ?
             0 : frames + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
-        while (sent < limit && reader.send(pull, nowNs))
+        while (sent < limit && !direct.handOver(pull, nowNs) && reader.send(pull, nowNs))
         {
             sent++;
         }

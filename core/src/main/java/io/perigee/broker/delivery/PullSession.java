@@ -19,6 +19,8 @@ final class PullSession
         LONG_POLL,
         /** Credit from its client. */
         NO_CREDIT,
+        /** Its client, which reads the tail window itself. */
+        DIRECT,
         /** The prefetcher, which brings its next messages into memory. */
         PREFETCH,
         /** Housekeeping, which opens or repairs a part of its queue. */
@@ -44,9 +46,9 @@ final class PullSession
 
     /** Queue offset of the next message. */
     long nextOffset;
-    /** Record bytes that the client has room for, since the pull was opened. */
+    /** Record bytes that the client has room for, since the pull was opened or returned from direct read. */
     long creditLimit;
-    /** Record bytes that were sent, since the pull was opened. */
+    /** Record bytes that were sent since then. */
     long sentBytes;
     /** Sent bytes of a record that is longer than a frame. */
     int partOffset;

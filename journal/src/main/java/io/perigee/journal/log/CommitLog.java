@@ -171,6 +171,24 @@ public final class CommitLog implements AutoCloseable
         return window.firstPosition();
     }
 
+    /**
+     * Let other processes read the tail window. One agent.
+     *
+     * @return its epoch: not 0, and different for each start of each broker.
+     */
+    public long shareWindow()
+    {
+        final long epoch = context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE) | Long.MIN_VALUE;
+        window.share(epoch);
+        return epoch;
+    }
+
+    /** Let other processes read the tail window up to the end of a committed record. One agent. */
+    public void showInWindow(final long position)
+    {
+        window.show(position);
+    }
+
     /** End of the last published record. */
     public long appendPosition()
     {

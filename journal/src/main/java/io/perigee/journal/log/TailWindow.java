@@ -1,11 +1,13 @@
 package io.perigee.journal.log;
 
+import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.MappedRegion;
 import io.perigee.journal.storage.StorageErrors;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.journal.storage.StoragePages;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.lang.invoke.VarHandle;
@@ -25,6 +27,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * </pre>
  * A process that is killed loses nothing, as the file stays in the page cache. A power loss leaves pages of any age, so
  * recovery takes only records that continue the segments.
+ * <p>
+ * Other processes can read the file: see {@link WindowLayout}.
  */
 public final class TailWindow implements AutoCloseable
 {
@@ -37,6 +41,8 @@ public final class TailWindow implements AutoCloseable
     private final StorageFile file;
     private final MappedRegion region;
     private final UnsafeBuffer buffer;
+    private final MappedRegion headerRegion;
+    private final UnsafeBuffer header;
     private final int length;
     /** Of this process, or of the last cut. */
     private volatile long startPosition;
@@ -51,16 +57,22 @@ public final class TailWindow implements AutoCloseable
      * Create for a file of zeros.
      *
      * @param file          to map; closed with the window.
+     * @param headerRegion  of the file; closed with the window.
      * @param length        of a segment.
      * @param startPosition end of the log; nothing before it can be read here.
      */
-    private TailWindow(final StorageFile file, final int length, final long startPosition)
+    private TailWindow(
+        final StorageFile file, final MappedRegion headerRegion, final int length, final long startPosition)
     {
         this.file = file;
+        this.headerRegion = headerRegion;
         this.length = length;
         this.startPosition = startPosition;
         region = file.map(0, length);
         buffer = region.buffer();
+        header = headerRegion.buffer();
+        header.putLongRelease(WindowLayout.RESERVED_OFFSET, startPosition);
+        header.putLongRelease(WindowLayout.VISIBLE_OFFSET, 0);
         reservedPosition.set(startPosition);
         writtenPosition.set(startPosition);
     }
@@ -106,18 +118,22 @@ public final class TailWindow implements AutoCloseable
         final StorageIo storageIo, final Path path, final int length, final long logId, final long startPosition)
     {
         final StorageFile file = open(storageIo, path, length, logId);
+        MappedRegion headerRegion = null;
         try
         {
+            headerRegion = file.map(length, WindowLayout.HEADER_LENGTH);
+            // Readers of the last process may still be there.
+            headerRegion.buffer().putLongVolatile(WindowLayout.EPOCH_OFFSET, 0);
             final ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(ZEROS_LENGTH, length));
             for (long position = 0; position < length; position += zeros.capacity())
             {
                 file.write(position, zeros.clear());
             }
-            return new TailWindow(file, length, startPosition);
+            return new TailWindow(file, headerRegion, length, startPosition);
         }
         catch (final RuntimeException ex)
         {
-            file.close();
+            CloseHelper.closeAll(headerRegion, file);
             throw ex;
         }
     }
@@ -232,9 +248,24 @@ public final class TailWindow implements AutoCloseable
         }
         final long reserved = Math.min(available, endPosition + length / RESERVATIONS);
         reservedPosition.setRelease(reserved);
+        // A cut lowers the reservation, but does not bring back what was overwritten.
+        header.putLongRelease(
+            WindowLayout.RESERVED_OFFSET, Math.max(reserved, header.getLong(WindowLayout.RESERVED_OFFSET)));
         // Before anything is overwritten; the counterpart is in holds().
         VarHandle.fullFence();
         return reserved;
+    }
+
+    /** Let other processes read the window for as long as it has this epoch. */
+    void share(final long epoch)
+    {
+        header.putLongRelease(WindowLayout.EPOCH_OFFSET, epoch);
+    }
+
+    /** Let other processes read the records before a position. */
+    void show(final long position)
+    {
+        header.putLongRelease(WindowLayout.VISIBLE_OFFSET, position);
     }
 
     /** Let the appender overwrite whole pages before the end of a record. For the flusher. */
@@ -306,6 +337,7 @@ public final class TailWindow implements AutoCloseable
     public void close()
     {
         region.close();
+        headerRegion.close();
         file.close();
     }
 }

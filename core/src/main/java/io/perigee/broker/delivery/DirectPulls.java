@@ -1,0 +1,147 @@
+package io.perigee.broker.delivery;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.pipeline.Position;
+import io.perigee.protocol.DirectStartEncoder;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.WindowReplyEncoder;
+import io.perigee.transport.Link;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Hands pulls over to clients that read the tail window themselves, and publishes how far they may read. The broker
+ * never waits for such a client. Part of delivery.
+ */
+final class DirectPulls
+{
+    private static final long NO_POSITION = -1;
+    private static final byte[] NO_PATH = {};
+
+    private final CommitLog log;
+    private final Position dispatch;
+    private final int windowLength;
+    private final int recordVersion;
+    private final byte[] path;
+    private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final WindowReplyEncoder replyEncoder = new WindowReplyEncoder();
+    private final DirectStartEncoder startEncoder = new DirectStartEncoder();
+    /** 0 until a client asks for the window. Nothing is published before, because a store can cause a page fault. */
+    private long epoch;
+    private long visiblePosition;
+
+    DirectPulls(final BrokerContext ctx, final CommitLog log)
+    {
+        this.log = log;
+        this.dispatch = ctx.positions().dispatch();
+        this.windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+        this.recordVersion = ctx.versions().format().version();
+        final byte[] name = ctx.journal().get(JournalContext.DIRECTORY).toAbsolutePath()
+            .resolve(DirectoryLayout.WINDOW_FILE).toString().getBytes(StandardCharsets.UTF_8);
+        this.path = name.length > FrameGuard.MAX_TEXT_LENGTH_BYTES ? NO_PATH : name;
+    }
+
+    /** Let direct readers read all that was dispatched. */
+    int publish()
+    {
+        final long position = 0 == epoch ? visiblePosition : dispatch.get();
+        if (position == visiblePosition)
+        {
+            return 0;
+        }
+        visiblePosition = position;
+        log.showInWindow(position);
+        return 1;
+    }
+
+    /** A client asks for the window, or names the epoch of the one that it has mapped. */
+    void onWindowRequest(final DeliverySession session, final long mappedEpoch)
+    {
+        session.isWindowReplyDue = 0 == mappedEpoch;
+        session.hasWindow = 0 != mappedEpoch && epoch == mappedEpoch;
+        sendWindowReply(session);
+    }
+
+    /** Send the reply if it is due, and there is room. */
+    void sendWindowReply(final DeliverySession session)
+    {
+        if (!session.isWindowReplyDue)
+        {
+            return;
+        }
+        final Link link = session.link();
+        final boolean isLocal = link.isLocal();
+        epoch = isLocal && 0 == epoch ? log.shareWindow() : epoch;
+        final byte[] shownPath = isLocal ? path : NO_PATH;
+        if (session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + WindowReplyEncoder.BLOCK_LENGTH +
+            WindowReplyEncoder.pathHeaderLength() + shownPath.length))
+        {
+            replyEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+                .sessionId(session.id)
+                .sequence(session.nextSendSequence++)
+                .epoch(isLocal ? epoch : 0)
+                .lengthBytes(windowLength)
+                .recordVersion(recordVersion)
+                .putPath(shownPath, 0, shownPath.length);
+            link.commit();
+            session.isWindowReplyDue = false;
+        }
+    }
+
+    /**
+     * Hand a pull over if its next message is in the newer half of the window. A pull first sends a record itself, so
+     * that a client which returns it at once makes progress.
+     *
+     * @return whether the client reads on.
+     */
+    boolean handOver(final PullSession pull, final long nowNs)
+    {
+        final DeliverySession session = pull.session();
+        if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset)
+        {
+            return false;
+        }
+        final long position = nextPosition(pull, nowNs);
+        if (position < Math.max(log.windowPosition(), log.appendPosition() - windowLength / 2) ||
+            !session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + DirectStartEncoder.BLOCK_LENGTH))
+        {
+            return false;
+        }
+
+        final Link link = session.link();
+        startEncoder.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence++)
+            .pullId(pull.id())
+            .nextQueueOffset(pull.nextOffset)
+            .position(position);
+        link.commit();
+        pull.transition(PullSession.State.DIRECT, "the next messages are in the window");
+        return true;
+    }
+
+    /** Position of the next message of a pull, or of a record before it. */
+    private long nextPosition(final PullSession pull, final long nowNs)
+    {
+        // Read first: the messages before this position are in their queues.
+        final long dispatchPosition = dispatch.get();
+        final ConsumeQueue queue = pull.queue().consumeQueue();
+        if (pull.nextOffset >= queue.maxOffset())
+        {
+            return RecordLayout.nextPosition(dispatchPosition, windowLength);
+        }
+
+        final boolean isInMemory =
+            nowNs - pull.lastActivityNs < TailReader.RESIDENT_NS || queue.isEntryInMemory(pull.nextOffset);
+        return isInMemory && ConsumeQueue.FOUND == queue.read(pull.nextOffset, entry) && !entry.isLost() ?
+            entry.position() : NO_POSITION;
+    }
+}
