@@ -34,11 +34,12 @@ final class ProductionCode
         "io.perigee.client.admin..")
         .as("layers of the client");
 
-    /** The layer between the journal and real files, the offsets that a client stores, and its host's devices. */
+    /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
     static final DescribedPredicate<JavaClass> FILE_ACCESS = topLevelNames("io.perigee.journal.storage.",
         Set.of("FileStorageIo", "MappedStorageFile", "StorageErrors"))
         .or(topLevelNames("io.perigee.client.consumer.", Set.of("LocalOffsets")))
         .or(topLevelNames("io.perigee.common.message.", Set.of("HostAddress")))
+        .or(topLevelNames("io.perigee.client.subscribe.", Set.of("FileWindowMapper")))
         .as("file access");
 
     /**

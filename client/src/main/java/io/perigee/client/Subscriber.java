@@ -78,6 +78,22 @@ public interface Subscriber extends AutoCloseable
     ErrorCode lastSessionEnd();
 
     /**
+     * Whether messages are {@linkplain Subscription#directRead(boolean) read directly} now, and why not.
+     */
+    default DirectReadState directReadState()
+    {
+        return DirectReadState.OFF;
+    }
+
+    /**
+     * Number of messages that were read directly and handed out.
+     */
+    default long directMessages()
+    {
+        return 0;
+    }
+
+    /**
      * The broker that messages come from.
      *
      * @return null as long as none was found.
@@ -203,7 +219,8 @@ public interface Subscriber extends AutoCloseable
     long missedMessages(int topicId, int queueId);
 
     /**
-     * Offset of the next message to be written to a queue, as the broker last reported it.
+     * Offset of the next message to be written to a queue, as the broker last reported it. In direct read it is the
+     * offset after the last message that was read.
      *
      * @return -1 if it is not known.
      */

@@ -30,6 +30,8 @@ public final class Subscription
     private boolean commitsDelivered;
     private boolean returnsCredit;
     private boolean tracksMinOffsets;
+    private boolean directRead;
+    private WindowMapper windowMapper;
     private int creditBytes;
     private SubscriptionListener listener = SubscriptionListener.NONE;
     private GroupAssignment assignment;
@@ -232,6 +234,48 @@ public final class Subscription
     {
         this.tracksMinOffsets = tracksMinOffsets;
         return this;
+    }
+
+    /**
+     * Read new messages from the broker's mapped log, if this process runs on the broker's host as its user. Otherwise,
+     * and while the subscriber is behind, the broker sends them: see {@link Subscriber#directReadState()}. The default
+     * is not to.
+     *
+     * @return this.
+     */
+    public Subscription directRead(final boolean directRead)
+    {
+        this.directRead = directRead;
+        return this;
+    }
+
+    /**
+     * Whether the subscriber reads the broker's mapped log where it can.
+     */
+    public boolean directRead()
+    {
+        return directRead;
+    }
+
+    /**
+     * Replace the file system for direct read.
+     *
+     * @return this.
+     */
+    @Internal
+    public Subscription windowMapper(final WindowMapper windowMapper)
+    {
+        this.windowMapper = windowMapper;
+        return this;
+    }
+
+    /**
+     * Null for the file system.
+     */
+    @Internal
+    public WindowMapper windowMapper()
+    {
+        return windowMapper;
     }
 
     /**

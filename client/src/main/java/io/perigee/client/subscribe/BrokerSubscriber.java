@@ -2,6 +2,7 @@ package io.perigee.client.subscribe;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.DirectReadState;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
@@ -66,7 +67,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         this.commits =
             new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
         this.refusals = new QueueRefusals(topics, subscription.listener());
-        this.delivery = new DeliverySession(context, subscription, membership, commits, refusals);
+        this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
         final QueueLocator locator = new QueueLocator(
             session, requests, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
@@ -131,6 +132,18 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     public ErrorCode lastSessionEnd()
     {
         return connection.lastSessionEnd();
+    }
+
+    @Override
+    public DirectReadState directReadState()
+    {
+        return null == delivery.direct() ? DirectReadState.OFF : delivery.direct().state();
+    }
+
+    @Override
+    public long directMessages()
+    {
+        return null == delivery.direct() ? 0 : delivery.direct().messageCount();
     }
 
     @Override

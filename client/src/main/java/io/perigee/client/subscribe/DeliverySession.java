@@ -8,6 +8,7 @@ import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.SessionFrameHandler;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -15,13 +16,13 @@ import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 import static io.perigee.client.ClientContext.CREDIT;
@@ -46,13 +47,15 @@ final class DeliverySession implements SessionFrameHandler
     private final OffsetCommits commits;
     private final BrokerSession session;
     private final Pulls pulls;
+    private final PullEndAdapter pullEnds;
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
+    /** Null unless the subscription asks for direct read, and in the session with the slave. */
+    private final DirectReader direct;
     private final RecordView view = new RecordView();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RecordsDecoder recordsDecoder = new RecordsDecoder();
     private final RecordPartDecoder partDecoder = new RecordPartDecoder();
-    private final PullEndDecoder endDecoder = new PullEndDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private boolean isDropping;
     private MessageHandler handler;
@@ -64,6 +67,7 @@ final class DeliverySession implements SessionFrameHandler
     DeliverySession(
         final ClientContext context,
         final Subscription subscription,
+        final SubscriberTopics topics,
         final GroupMembership membership,
         final OffsetCommits commits,
         final QueueRefusals refusals)
@@ -78,7 +82,9 @@ final class DeliverySession implements SessionFrameHandler
             refusals,
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
+        this.pullEnds = new PullEndAdapter(session, pulls, subscription, false);
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
+        this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
     }
 
     private DeliverySession(final DeliverySession master)
@@ -88,7 +94,9 @@ final class DeliverySession implements SessionFrameHandler
         this.commits = master.commits;
         this.session = new BrokerSession(context, Lane.DELIVERY, this);
         this.pulls = master.pulls;
+        this.pullEnds = new PullEndAdapter(session, pulls, subscription, true);
         this.slave = null;
+        this.direct = null;
     }
 
     void connect(final BrokerInfo broker, final long nowNs)
@@ -101,6 +109,10 @@ final class DeliverySession implements SessionFrameHandler
 
     void close()
     {
+        if (null != direct)
+        {
+            direct.close();
+        }
         session.close();
         slave.close();
     }
@@ -115,7 +127,15 @@ final class DeliverySession implements SessionFrameHandler
         handler = messageHandler;
         limit = messageLimit;
         delivered = 0;
-        session.poll(nowNs, Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT));
+        final int frameLimit = Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
+        if (null == direct)
+        {
+            session.poll(nowNs, frameLimit);
+        }
+        else
+        {
+            direct.poll(nowNs, frameLimit);
+        }
         pulls.poll(nowNs);
         session.tracer().poll();
         handler = null;
@@ -139,6 +159,23 @@ final class DeliverySession implements SessionFrameHandler
     void dropMessages()
     {
         isDropping = true;
+    }
+
+    /** Messages that were handed out in this poll. */
+    int delivered()
+    {
+        return delivered;
+    }
+
+    /** Whether this poll may hand out another message. */
+    boolean takesMessages()
+    {
+        return delivered < limit && null == pollFailure && !isDropping;
+    }
+
+    DirectReader direct()
+    {
+        return direct;
     }
 
     Pulls pulls()
@@ -171,8 +208,18 @@ final class DeliverySession implements SessionFrameHandler
                 return onRecordPart(buffer, partDecoder.limit() + RecordPartDecoder.sliceHeaderLength());
 
             case PullEndDecoder.TEMPLATE_ID:
-                endDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                onPullEnd();
+                pullEnds.onFrame(buffer, offset);
+                break;
+
+            case WindowReplyDecoder.TEMPLATE_ID, DirectStartDecoder.TEMPLATE_ID:
+                if (null == direct)
+                {
+                    return refuseFrame(templateId);
+                }
+                if (!isDropping)
+                {
+                    direct.onFrame(templateId, buffer, offset);
+                }
                 break;
 
             case TraceDecoder.TEMPLATE_ID:
@@ -185,8 +232,7 @@ final class DeliverySession implements SessionFrameHandler
                 break;
 
             default:
-                session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
-                break;
+                return refuseFrame(templateId);
         }
 
         return FrameAction.CONTINUE;
@@ -257,14 +303,20 @@ final class DeliverySession implements SessionFrameHandler
             return FrameAction.BREAK;
         }
 
+        return onNextMessage(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+    }
+
+    /** Returns whether the message was handed out, or has another tag. */
+    boolean onNextMessage(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    {
         if (!queue.topic().tags().accepts(view.wrap(buffer, offset)))
         {
-            queue.position().onRead(queueOffset, RecordLayout.term(buffer, offset));
+            queue.position().onRead(RecordLayout.queueOffset(buffer, offset), RecordLayout.term(buffer, offset));
             queue.pull().onConsumed(length);
-            return FrameAction.CONTINUE;
+            return true;
         }
 
-        return delivered < limit && deliver(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+        return delivered < limit && null == pollFailure && deliver(queue, buffer, offset, length);
     }
 
     private FrameAction onRecordPart(final DirectBuffer buffer, final int begin)
@@ -319,7 +371,7 @@ final class DeliverySession implements SessionFrameHandler
         return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
-    private int maxRecordLength()
+    int maxRecordLength()
     {
         return RecordLayout.maxRecordLength(
             context.get(MAX_MESSAGE_LENGTH) + session.handshake().maxAttributesLengthBytes() + ORIGIN_LENGTH);
@@ -370,74 +422,6 @@ final class DeliverySession implements SessionFrameHandler
         return true;
     }
 
-    private void onPullEnd()
-    {
-        final QueueSubscription queue = pulls.find(endDecoder.pullId());
-        if (null == queue)
-        {
-            return;
-        }
-
-        final ErrorCode status = ErrorCode.of(endDecoder.status());
-        final long fromOffset = queue.position().nextOffset();
-        final long toOffset = endDecoder.nextQueueOffset();
-        pulls.onPullEnd(queue, status);
-        final boolean isAtSlave = null == slave;
-        if (isAtSlave && ErrorCode.LONG_POLL_EXPIRED != status || ErrorCode.OFFSET_NOT_AVAILABLE == status)
-        {
-            // The next pull starts at the same offset.
-            return;
-        }
-
-        if (isRefusal(status))
-        {
-            pulls.onRefused(queue, status);
-            return;
-        }
-
-        queue.minOffset(endDecoder.minQueueOffset());
-        queue.maxOffset(endDecoder.maxQueueOffset());
-        switch (status)
-        {
-            case OK, LONG_POLL_EXPIRED, PULL_STOPPED:
-                queue.onConfirmed();
-                queue.position().skipTo(toOffset);
-                break;
-
-            case CORRUPT:
-                queue.onMissed(1);
-                queue.onMoved(toOffset);
-                subscription.listener().onMessageDamaged(
-                    queue.topic().name(), queue.queueId(), toOffset - 1, endDecoder.damagedPosition(),
-                    String.format(Locale.ROOT, "commitlog/%020d", endDecoder.damagedFile()));
-                break;
-
-            case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED:
-                queue.onMissed(ErrorCode.OFFSET_TOO_SMALL == status ? toOffset - fromOffset : 0);
-                // The group may have committed offsets in this log.
-                queue.onMoved(ErrorCode.LOG_CHANGED == status ? Math.max(queue.groupOffset(), toOffset) : toOffset);
-                subscription.listener().onOffsetMoved(
-                    queue.topic().name(), queue.queueId(), fromOffset, queue.position().nextOffset(), status);
-                break;
-
-            default:
-                session.end(status, queue.toString());
-                break;
-        }
-    }
-
-    private static boolean isRefusal(final ErrorCode status)
-    {
-        return switch (status)
-        {
-            case OK, LONG_POLL_EXPIRED, PULL_STOPPED, CORRUPT -> false;
-            case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED -> false;
-            // Only the next session can get the lease again.
-            case QUEUE_TAKEN -> false;
-            default -> true;
-        };
-    }
-
     /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */
     private FrameAction refuseLength(final QueueSubscription queue, final int recordLength)
     {
@@ -447,6 +431,12 @@ final class DeliverySession implements SessionFrameHandler
             " of queue " + queue.queueId() + " of '" + queue.topic().name() + "' is a record of " + recordLength +
             " bytes; raise " + ClientContext.MAX_MESSAGE_LENGTH + ", or seek past it");
         return FrameAction.CONTINUE;
+    }
+
+    private FrameAction refuseFrame(final int templateId)
+    {
+        session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
+        return FrameAction.BREAK;
     }
 
     private FrameAction refuseRecord()

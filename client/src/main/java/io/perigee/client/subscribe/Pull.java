@@ -9,6 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Pull
 {
+    private final DirectPull direct = new DirectPull();
     private long id;
     private long creditLimitBytes;
     private long consumedBytes;
@@ -30,12 +31,20 @@ final class Pull
         creditLimitBytes = Math.max(isMessageDue ? 1 : 0, creditBytes - keptBytes);
         isCreditDue = false;
         receivedLength = 0;
+        direct.state = DirectPull.State.OFF;
+        direct.messageCount = 0;
     }
 
     void end()
     {
         id = 0;
         isAtSlave = false;
+        direct.state = DirectPull.State.OFF;
+    }
+
+    DirectPull direct()
+    {
+        return direct;
     }
 
     /** Send the next pull to a slave. After its end the queue is read at the master again. */
@@ -88,6 +97,11 @@ final class Pull
     void onConsumed(final int recordLength)
     {
         consumedBytes += recordLength;
+    }
+
+    long keptBytes()
+    {
+        return keptBytes;
     }
 
     void onKept(final int recordLength)

@@ -22,6 +22,7 @@ final class Pulls
     private final SubscriberProxy requests;
     private final GroupMembership membership;
     private final QueueRefusals refusals;
+    private final DirectPulls direct;
     private final int creditBytes;
     private final int longPollMs;
     private QueueSubscription[] queues = {};
@@ -51,6 +52,7 @@ final class Pulls
         this.membership = membership;
         this.refusals = refusals;
         this.requests = new SubscriberProxy(session);
+        this.direct = new DirectPulls(requests, creditBytes);
         this.creditBytes = creditBytes;
         this.longPollMs = longPollMs;
     }
@@ -66,6 +68,11 @@ final class Pulls
     QueueRefusals refusals()
     {
         return refusals;
+    }
+
+    DirectPulls direct()
+    {
+        return direct;
     }
 
     /** Whether all queues were pulled or refused in this session. */
@@ -97,6 +104,7 @@ final class Pulls
     /** End the pull of a queue, if it has one. */
     void stop(final QueueSubscription queue)
     {
+        direct.report(queue);
         final long pullId = queue.pull().id();
         final BrokerSession pulled = queue.pull().isAtSlave() ? slaveSession : session;
         if (0 != pullId && pulled.isOpen() && requests(queue).pullStop(pullId) < 0)

@@ -5,6 +5,7 @@ import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.RequestProxy;
 import io.perigee.client.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
+import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
@@ -14,6 +15,7 @@ import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendBackEncoder;
+import io.perigee.protocol.WindowRequestEncoder;
 
 /**
  * Writes the requests of a subscriber to one of its two sessions.
@@ -33,6 +35,8 @@ final class SubscriberProxy extends RequestProxy
     private final PullEncoder pullEncoder = new PullEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
+    private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
+    private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
 
     SubscriberProxy(final BrokerSession session)
     {
@@ -169,5 +173,21 @@ final class SubscriberProxy extends RequestProxy
     {
         pullStopEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId);
         return write(pullStopEncoder.encodedLength());
+    }
+
+    long windowRequest(final long epoch)
+    {
+        windowRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).epoch(epoch);
+        return write(windowRequestEncoder.encodedLength());
+    }
+
+    long directReport(final QueueSubscription queue, final long creditLimitBytes)
+    {
+        directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .nextQueueOffset(queue.position().nextOffset())
+            .messageCount(queue.pull().direct().messageCount)
+            .creditLimitBytes(creditLimitBytes);
+        return write(directReportEncoder.encodedLength());
     }
 }

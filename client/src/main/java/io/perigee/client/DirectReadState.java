@@ -1,0 +1,38 @@
+package io.perigee.client;
+
+/**
+ * Whether a {@link Subscriber} reads the broker's log {@linkplain Subscription#directRead(boolean) directly}, and why
+ * not. In every state but {@link #ACTIVE} the broker sends messages.
+ */
+public enum DirectReadState
+{
+    OFF("the subscription does not ask for direct read"),
+    CONNECTING("the subscriber is connecting"),
+    ACTIVE("messages are read from the broker's window"),
+    READY("the broker sends the next message, and those that follow it are read from its window"),
+    BEHIND("the broker sends the messages of a queue until the subscriber has caught up"),
+    OTHER_HOST("the broker runs on another host"),
+    OLD_BROKER("the broker is older than version 0.3: upgrade it"),
+    NEWER_RECORDS("the broker may write records that this client cannot read: upgrade the client"),
+    NO_ACCESS("the file 'window' in the broker's data directory cannot be mapped: run the subscriber as the broker's " +
+        "user, with that directory under the same path");
+
+    private final String description;
+
+    DirectReadState(final String description)
+    {
+        this.description = description;
+    }
+
+    /** Whether the window is mapped, so that the subscriber reads it whenever it keeps up with a flow of messages. */
+    public boolean isAvailable()
+    {
+        return ACTIVE == this || READY == this || BEHIND == this;
+    }
+
+    /** The reason in one sentence, with the fix if there is one. */
+    public String description()
+    {
+        return description;
+    }
+}

@@ -1,0 +1,140 @@
+package io.perigee.server;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.client.ClientContext;
+import io.perigee.client.DirectReadState;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Publisher;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordView;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A direct reader of a real window, which the broker's thread overwrites again and again.
+ */
+@Tag("system")
+@Timeout(60)
+class DirectReadSystemTest
+{
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final String TOPIC = "load";
+    private static final int QUEUES = 2;
+    private static final int SEGMENT_LENGTH = 512 * 1024;
+    private static final int LARGE_LENGTH = 40 * 1024;
+    /** About two windows. */
+    private static final int MESSAGES = 4_000;
+
+    @TempDir
+    private Path directory;
+    private final UnsafeBuffer body = new UnsafeBuffer(new byte[LARGE_LENGTH]);
+    private final long[] nextOffsets = new long[QUEUES];
+    private final MessageHandler handler = this::onMessage;
+    private long sentCount;
+
+    @Test
+    void shouldReadEveryMessageOnceWhetherItKeepsUpOrIsOvertaken()
+    {
+        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+            .set(JournalContext.DIRECTORY, directory)
+            .set(PerigeeServerContext.PORT, 0)
+            .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
+            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, 128 * 1024)
+            .topic(TOPIC, QUEUES)))
+        {
+            assertTrue(server.awaitReady(TIMEOUT));
+            try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
+                Publisher publisher = client.addPublisher(TOPIC, 0);
+                Subscriber subscriber = client.addSubscriber(
+                    new Subscription().group("g").commitsDelivered(true).topic(TOPIC).directRead(true)))
+            {
+                publisher.awaitConnected(TIMEOUT);
+                subscriber.awaitConnected(TIMEOUT);
+                for (int round = 0; round < 3; round++)
+                {
+                    keepUp(publisher, subscriber);
+                    // Without a poll of the subscriber.
+                    send(publisher, MESSAGES);
+                    assertTrue(publisher.awaitAnswers(TIMEOUT));
+                }
+                keepUp(publisher, subscriber);
+                assertTrue(subscriber.directMessages() <= sentCount - 3 * MESSAGES / 2, "it was never overtaken");
+            }
+            assertNull(server.fault());
+        }
+    }
+
+    /** Until many messages were read directly, and all were read. */
+    private void keepUp(final Publisher publisher, final Subscriber subscriber)
+    {
+        final long directCount = subscriber.directMessages() + MESSAGES;
+        do
+        {
+            send(publisher, 200);
+            while (nextOffsets[0] + nextOffsets[1] < sentCount)
+            {
+                if (0 == publisher.poll() + subscriber.poll(handler, 50))
+                {
+                    giveWay();
+                }
+            }
+            assertTrue(subscriber.directReadState().isAvailable(), subscriber.directReadState().description());
+        }
+        while (subscriber.directMessages() < directCount || DirectReadState.ACTIVE != subscriber.directReadState());
+    }
+
+    private void send(final Publisher publisher, final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            for (int offset = 0; offset < length(sentCount); offset += Long.BYTES)
+            {
+                body.putLong(offset, sentCount + offset);
+            }
+            while (publisher.offer((int)(sentCount % QUEUES), body, 0, length(sentCount)) < 0)
+            {
+                publisher.poll();
+                giveWay();
+            }
+            sentCount++;
+        }
+    }
+
+    private void onMessage(final RecordView message)
+    {
+        assertEquals(nextOffsets[message.queueId()]++, message.queueOffset());
+        final long number = message.queueOffset() * QUEUES + message.queueId();
+        assertEquals(length(number), message.bodyLength());
+        for (int offset = 0; offset < message.bodyLength(); offset += Long.BYTES)
+        {
+            assertEquals(number + offset, message.buffer().getLong(message.bodyOffset() + offset));
+        }
+    }
+
+    private static int length(final long number)
+    {
+        return 0 == number % 777 ? LARGE_LENGTH : Long.BYTES * (int)(1 + number % 50);
+    }
+
+    private static void giveWay()
+    {
+        assertFalse(Thread.currentThread().isInterrupted());
+        Thread.yield();
+    }
+}
