@@ -113,7 +113,7 @@ public final class SimulatedLink implements ClientLink
     @Override
     public boolean isLocal()
     {
-        return !isRemote && !network.areHostsRemote();
+        return !isRemote && !network.isRemote(peer.address());
     }
 
     public void connected(final boolean isNowConnected)

@@ -24,6 +24,7 @@ public final class SimulatedNetwork
     private final Map<String, SimulatedAcceptor> acceptors = new LinkedHashMap<>();
     private final Map<InetSocketAddress, SimulatedDatagramPort> ports = new LinkedHashMap<>();
     private final List<Partition> partitions = new ArrayList<>();
+    private final List<String> localAddresses = new ArrayList<>();
     private NetworkSettings settings;
     private FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
     private long nextLinkId = 1;
@@ -53,9 +54,15 @@ public final class SimulatedNetwork
         areHostsRemote = true;
     }
 
-    boolean areHostsRemote()
+    /** Let servers take the clients of an address for those of their own host. */
+    public void makeLocal(final String address)
     {
-        return areHostsRemote;
+        localAddresses.add(address);
+    }
+
+    boolean isRemote(final String address)
+    {
+        return areHostsRemote && !localAddresses.contains(address);
     }
 
     /** Observe every frame. */

@@ -97,6 +97,8 @@ public enum TraceKind
     REFUSED,
     /** A message was read; detail: message and queue offset. */
     READ,
+    /** A frame has started with a message of a batch record. */
+    BATCH_RECORD_DELIVERED,
     /** A message was searched for and found, by key, position and time. */
     MESSAGE_FOUND,
     /** A group's offset was committed; detail: queue and offset. */
@@ -153,6 +155,8 @@ public enum TraceKind
     RECORDS_CUT,
     /** A NameServer died; detail: nanoseconds until it returns. */
     NAMESERVER_STOPPED,
+    /** A poll has handed out messages from the broker's window; detail: their number. */
+    READ_DIRECTLY,
     /** A broker did not store a repeated send, because it had stored the first one; detail: position. */
     DUPLICATE_SUPPRESSED,
     /** A client and a broker did not reach each other; detail: nanoseconds. */

@@ -39,6 +39,12 @@ final class FaultyStorageIo implements StorageIo
     }
 
     /** Cancel the death: the process has died in another way. */
+    /** For accesses that are not the broker's. */
+    SimulatedStorageIo delegate()
+    {
+        return delegate;
+    }
+
     void forgetDeath()
     {
         accessesUntilDeath = 0;

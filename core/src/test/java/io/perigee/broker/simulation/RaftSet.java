@@ -125,8 +125,8 @@ final class RaftSet
 
     ReplicaReader addReader(final boolean isMember)
     {
-        readers.add(
-            new ReplicaReader(simulation, network, swarm, history, isMember ? groupOffsets : null, nextClient++));
+        readers.add(new ReplicaReader(
+            simulation, network, swarm, history, isMember ? groupOffsets : null, members, nextClient++));
 
         return readers.get(readers.size() - 1);
     }

@@ -6,11 +6,13 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -25,11 +27,16 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     private final boolean isMember;
     /** Of this life, or of the whole group. */
     private final long[] nextOffsets;
+    private final SimulatedWindowMapper mapper;
+    private final boolean isDirect;
+    private SimulatedReplica mapped;
     private Subscriber subscriber;
     private long readCount;
+    private long lastPosition;
 
     /**
      * @param groupOffsets that the members of a group share; null for a reader without one.
+     * @param replicas     whose windows a direct reader maps.
      */
     ReplicaReader(
         final Simulation simulation,
@@ -37,6 +44,7 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
         final BrokerSwarm swarm,
         final History history,
         final long[] groupOffsets,
+        final List<SimulatedReplica> replicas,
         final int number)
     {
         this.swarm = swarm;
@@ -44,6 +52,12 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
         isMember = null != groupOffsets;
         nextOffsets = isMember ? groupOffsets : new long[swarm.queueCount()];
         process = new ClientProcess(simulation, network, swarm, "reader-" + number, number, this);
+        mapper = new SimulatedWindowMapper(() -> storageOfBroker(replicas));
+        isDirect = 0 == simulation.random("direct-" + number).nextInt(3);
+        if (isDirect)
+        {
+            network.makeLocal(process.address());
+        }
     }
 
     ClientProcess process()
@@ -71,7 +85,7 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     @Override
     public void start(final PerigeeClient client)
     {
-        final Subscription subscription = new Subscription().listener(this);
+        final Subscription subscription = new Subscription().listener(this).directRead(isDirect).windowMapper(mapper);
         for (int topic = 0; topic < swarm.topicCount(); topic++)
         {
             subscription.topic(BrokerSwarm.topicName(topic));
@@ -87,7 +101,14 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     @Override
     public int step()
     {
-        return subscriber.poll(this::onMessage, process.random().nextInt(1, 8));
+        mapper.followRestart();
+        final long directBefore = subscriber.directMessages();
+        final int count = subscriber.poll(this::onMessage, process.random().nextInt(1, 8));
+        if (count > 0 && count == subscriber.directMessages() - directBefore && null != mapped.broker())
+        {
+            mapper.checkCommitted(lastPosition, mapped.broker()::commitPosition);
+        }
+        return count;
     }
 
     @Override
@@ -131,8 +152,16 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
             (null == subscriber ? "" : " " + subscriber.fault() + " " + subscriber.broker());
     }
 
+    private SimulatedStorageIo storageOfBroker(final List<SimulatedReplica> replicas)
+    {
+        final String host = subscriber.broker().address().host();
+        mapped = replicas.stream().filter((replica) -> replica.address().equals(host)).findAny().orElse(null);
+        return null == mapped ? new SimulatedStorageIo() : mapped.storage;
+    }
+
     private void onMessage(final RecordView record)
     {
+        lastPosition = record.position();
         final int queue = queue(subscriber.topic(record.topicId()), record.queueId());
         final long offset = record.queueOffset();
         if (offset > nextOffsets[queue] || !isMember && offset < nextOffsets[queue])

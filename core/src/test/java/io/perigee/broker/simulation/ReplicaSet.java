@@ -84,8 +84,8 @@ final class ReplicaSet
 
     ReplicaReader addReader(final boolean isMember)
     {
-        final ReplicaReader reader =
-            new ReplicaReader(simulation, network, swarm, history, isMember ? groupOffsets : null, nextClient++);
+        final ReplicaReader reader = new ReplicaReader(
+            simulation, network, swarm, history, isMember ? groupOffsets : null, replicas, nextClient++);
         readers.add(reader);
         return reader;
     }

@@ -33,6 +33,8 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
     private final SimulatedBroker broker;
     private final ClientProcess process;
     private final RandomGenerator random;
+    private final SimulatedWindowMapper mapper;
+    private final boolean isDirect;
     private final long[] nextOffsets;
     private final long[] committed;
     private final long[] storeTimestampsMs;
@@ -69,6 +71,8 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         resumedNs = new long[swarm.queueCount()];
         process = new ClientProcess(simulation, network, swarm, "reader-" + number, number, this);
         random = process.random();
+        mapper = new SimulatedWindowMapper(broker.storage()::delegate);
+        isDirect = 0 == simulation.random("direct-" + number).nextInt(3);
     }
 
     @Override
@@ -116,7 +120,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
     @Override
     public void start(final PerigeeClient client)
     {
-        final Subscription subscription = new Subscription().listener(this);
+        final Subscription subscription = new Subscription().listener(this).directRead(isDirect).windowMapper(mapper);
         for (int topic = 0; topic < swarm.topicCount(); topic++)
         {
             subscription.topic(BrokerSwarm.topicName(topic));
@@ -159,6 +163,8 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
             return 1;
         }
 
+        mapper.followRestart();
+        final long directBefore = subscriber.directMessages();
         int workCount = 0;
         try
         {
@@ -167,6 +173,11 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         catch (final Refusal ignored)
         {
             hasRefused = true;
+        }
+        if (subscriber.directMessages() > directBefore)
+        {
+            simulation.trace().record(
+                TraceKind.READ_DIRECTLY, process.actor().id(), subscriber.directMessages() - directBefore);
         }
 
         if (readership.isGroup())
@@ -297,6 +308,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         }
 
         hasRefused = false;
+        mapper.checkCommitted(record.position(), broker::commitPosition);
         final int queue = queue(subscriber.topic(record.topicId()), record.queueId());
         if (readership.isGroup() && this != readership.owner(queue))
         {

@@ -5,6 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.GroupAssignment;
+import io.perigee.client.MessageHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
@@ -106,12 +107,12 @@ abstract class SubscriberCluster
     {
         final String name;
         final SimulatedClock clock = newClock();
+        final SimulatedStorageIo storage = new SimulatedStorageIo();
+        final PerigeeClient client;
+        Broker broker;
         private final String address = "10.0.0." + hostCount;
-        private final SimulatedStorageIo storage = new SimulatedStorageIo();
         private final SimulatedActor actor;
-        private final PerigeeClient client;
         private SimulatedHost host;
-        private Broker broker;
         private RegistrationAgent registration;
         private long lives;
 
@@ -203,6 +204,8 @@ abstract class SubscriberCluster
         final List<String> events = new ArrayList<>();
         final PerigeeClient client;
         final GroupAssignment assignment;
+        MessageHandler handler = (message) -> {};
+        int limit = 10;
         private final Supplier<Subscription> subscription;
         private final SimulatedActor actor;
         private boolean wasConnected;
@@ -263,12 +266,13 @@ abstract class SubscriberCluster
 
         private int poll()
         {
-            return subscribers.stream().mapToInt((subscriber) -> subscriber.poll(this::onMessage, 10)).sum();
+            return subscribers.stream().mapToInt((subscriber) -> subscriber.poll(this::onMessage, limit)).sum();
         }
 
         private void onMessage(final RecordView message)
         {
             received.add(message.buffer().getStringWithoutLengthUtf8(message.bodyOffset(), message.bodyLength()));
+            handler.onMessage(message);
         }
     }
 
