@@ -2,8 +2,10 @@ package io.perigee.journal.inspect;
 
 import io.perigee.journal.log.LogScanner;
 import io.perigee.journal.record.DurableMark;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
@@ -11,11 +13,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * What stands at a position of a log: a record, or bytes that are none.
+ * What stands at a position of a log: a record, a message of a batch record, or bytes that are neither.
  */
 public final class InspectedRecord
 {
@@ -27,19 +31,22 @@ public final class InspectedRecord
     private final RecordDefect defect;
     private final long enclosingPosition;
     private final UnsafeBuffer bytes;
+    private final UnsafeBuffer record;
 
     private InspectedRecord(
         final long position,
         final String file,
         final RecordDefect defect,
         final long enclosingPosition,
-        final UnsafeBuffer bytes)
+        final UnsafeBuffer bytes,
+        final UnsafeBuffer record)
     {
         this.position = position;
         this.file = file;
         this.defect = defect;
         this.enclosingPosition = enclosingPosition;
         this.bytes = bytes;
+        this.record = record;
     }
 
     static InspectedRecord read(final LogFiles files, final LogScanner scan, final long position)
@@ -63,7 +70,28 @@ public final class InspectedRecord
         final long enclosing = RecordDefect.NONE == defect ? position : findEnclosing(files, scan, start, position);
         final String file =
             isInWindow ? DirectoryLayout.WINDOW_FILE : DirectoryLayout.COMMIT_LOG + "/" + PositionName.of(start);
-        return new InspectedRecord(position, file, defect, enclosing, new UnsafeBuffer(content, 0, lengthRead));
+        final UnsafeBuffer bytes = new UnsafeBuffer(content, 0, lengthRead);
+        final InspectedRecord found = new InspectedRecord(position, file, defect, enclosing, bytes, bytes);
+        return enclosing < 0 || enclosing == position ? found : read(files, scan, enclosing).messages().stream()
+            .filter((message) -> position == message.position).findFirst().orElse(found);
+    }
+
+    /** The messages of a valid batch record; otherwise none. */
+    public List<InspectedRecord> messages()
+    {
+        final List<InspectedRecord> messages = new ArrayList<>();
+        if (isValid() && RecordType.BATCH == RecordLayout.type(record, 0))
+        {
+            final MessageCursor message = new MessageCursor().wrap(record, 0, position);
+            while (message.next())
+            {
+                final UnsafeBuffer expanded = new UnsafeBuffer(new byte[message.length()]);
+                message.view().buffer().getBytes(0, expanded.byteArray());
+                messages.add(new InspectedRecord(message.position(), file, defect, position,
+                    new UnsafeBuffer(record, message.distance(), message.storedLength()), expanded));
+            }
+        }
+        return messages;
     }
 
     /** Where in the log this stands. */
@@ -83,7 +111,7 @@ public final class InspectedRecord
     }
 
     /**
-     * Whether a record stands here that is valid by itself.
+     * Whether a record stands here that is valid by itself, or a message of such a batch record.
      *
      * @return true if it is.
      */
@@ -113,14 +141,19 @@ public final class InspectedRecord
     }
 
     /**
-     * The bytes: the whole record if it is valid, otherwise some that stand here. Records are laid out as
-     * {@link io.perigee.journal.record.RecordLayout} says, from index 0.
+     * The bytes: the whole record or entry if it is valid, otherwise some that stand here.
      *
      * @return the bytes; the capacity is their number.
      */
     public DirectBuffer bytes()
     {
         return bytes;
+    }
+
+    /** A valid record from index 0, as {@link RecordLayout} defines it. An entry is expanded. */
+    public DirectBuffer record()
+    {
+        return record;
     }
 
     /**
@@ -130,7 +163,7 @@ public final class InspectedRecord
      */
     public long durableMark()
     {
-        return isValid() ? DurableMark.decode(
+        return position == enclosingPosition ? DurableMark.decode(
             bytes.getLong(RecordLayout.DURABLE_MARK_OFFSET, LITTLE_ENDIAN),
             RecordLayout.crc(bytes, 0)) : DurableMark.NONE;
     }

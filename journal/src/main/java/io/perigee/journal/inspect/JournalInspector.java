@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Inspects a data directory without owning it: takes no lock, writes nothing and maps nothing. The directory may be in
@@ -67,7 +68,7 @@ public final class JournalInspector
     }
 
     /**
-     * Read the record at a position of the log.
+     * Read the record or message at a position of the log.
      *
      * @param position in the log.
      * @return the record there, or the bytes there if it is none.
@@ -85,9 +86,9 @@ public final class JournalInspector
     /**
      * Read the records from a position to the end of the log.
      *
-     * @param position start of a record, or end of the log.
-     * @param handler  gets each record, and returns false to stop. If there are bytes that are no record before the
-     *                 durable position, it gets those last.
+     * @param position start of a record or message, or end of the log.
+     * @param handler  gets each record, after a batch record also its messages, and returns false to stop. If there are
+     *                 bytes that are no record before the durable position, it gets those last.
      * @throws OutsideLogException if the position lies before the first segment or after the last one.
      */
     public void records(final long position, final Predicate<InspectedRecord> handler)
@@ -96,16 +97,26 @@ public final class JournalInspector
         try (LogFiles logFiles = LogFiles.openAll(storageIo, directory))
         {
             final LogScanner scanner = new LogScanner(logFiles);
-            scanner.seek(position);
+            scanner.seek(startOfRecord(logFiles, scanner, position));
             boolean isWanted = true;
             while (isWanted && RecordDefect.NONE == scanner.next())
             {
-                isWanted = handler.test(InspectedRecord.read(logFiles, scanner, scanner.position()));
+                final InspectedRecord record = InspectedRecord.read(logFiles, scanner, scanner.position());
+                isWanted = Stream.concat(Stream.of(record), record.messages().stream())
+                    .allMatch((it) -> it.position() < position || handler.test(it));
             }
             if (isWanted && (scanner.position() < mark || position > logFiles.endPosition()))
             {
                 handler.test(InspectedRecord.read(logFiles, scanner, scanner.position()));
             }
         }
+    }
+
+    /** Start of the batch record that has a message at a position; otherwise that position. */
+    private static long startOfRecord(final LogFiles logFiles, final LogScanner scanner, final long position)
+    {
+        final InspectedRecord record =
+            logFiles.segmentOf(position) < 0 ? null : InspectedRecord.read(logFiles, scanner, position);
+        return null != record && record.isValid() ? record.enclosingPosition() : position;
     }
 }

@@ -109,8 +109,8 @@ final class JournalCommand implements Runnable
 
     @Command(
         name = "dump",
-        description = "Print the record at a position of the log, or all records from there on.",
-        footer = {"", "Exits with 0 if a valid record starts there, with 1 if none does."})
+        description = "Print the record or message at a position of the log, or all records from there on.",
+        footer = {"", "Exits with 0 if a valid record or message starts there, with 1 if none does."})
     int dump(
         @Mixin final OutputOptions output,
         @Parameters(paramLabel = "DIR", description = DIRECTORY_DESCRIPTION) final Path directory,

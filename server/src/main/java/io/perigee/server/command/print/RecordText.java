@@ -27,7 +27,7 @@ public final class RecordText
     {
         this.record = record;
         bytes = record.bytes();
-        view.wrap(bytes, 0);
+        view.wrap(record.record(), 0);
     }
 
     public String lines(final boolean isHex)
@@ -43,7 +43,7 @@ public final class RecordText
                 line(text, "keys", MessageText.printable(MessageText.keys(view)));
             }
             MessageText.properties(view).forEach((name, value) -> line(text, "property", name + "=" + value));
-            if (view.bodyLength() > 0)
+            if (view.bodyLength() > 0 && !isBatch())
             {
                 line(text, "body", MessageText.printable(MessageText.body(view)));
             }
@@ -65,8 +65,11 @@ public final class RecordText
         if (record.isValid())
         {
             fields().forEach(json::field);
-            json.field("keys", MessageText.keys(view)).field("properties", MessageText.properties(view));
-            MessageText.addBody(json, view);
+            if (!isBatch())
+            {
+                json.field("keys", MessageText.keys(view)).field("properties", MessageText.properties(view));
+                MessageText.addBody(json, view);
+            }
         }
         else
         {
@@ -101,18 +104,32 @@ public final class RecordText
             case RecordType.OFFSETS -> "offsets";
             case RecordType.LEASES -> "leases";
             case RecordType.DELAYED -> "delayed message";
+            case RecordType.BATCH -> "batch";
             default -> "unknown (" + type + ")";
         };
+    }
+
+    private boolean isBatch()
+    {
+        return RecordType.BATCH == view.type();
     }
 
     private Map<String, Object> fields()
     {
         final Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("type", type(view.type()));
-        fields.put("length", view.length());
-        fields.put("crc", String.format("%08x", RecordLayout.crc(bytes, 0)));
-        fields.put("flags", RecordLayout.flags(bytes, 0));
-        fields.put("prevCrc", String.format("%08x", RecordLayout.prevCrc(bytes, 0)));
+        if (isBatch())
+        {
+            fields.put("messages", record.messages().size());
+        }
+        else if (record.enclosingPosition() != record.position())
+        {
+            fields.put("recordPosition", record.enclosingPosition());
+        }
+        fields.put("length", bytes.capacity());
+        fields.put("crc", String.format("%08x", RecordLayout.crc(view.buffer(), 0)));
+        fields.put("flags", RecordLayout.flags(view.buffer(), 0));
+        fields.put("prevCrc", String.format("%08x", RecordLayout.prevCrc(view.buffer(), 0)));
         if (record.durableMark() >= 0)
         {
             fields.put("durableMark", record.durableMark());
