@@ -101,7 +101,8 @@ final class Prefetcher implements Duty
 
     /**
      * Prefetch a stretch, or up to the end of the queue or to the hot tail. It holds at least one message, even if its
-     * entry is not valid: delivery handles that.
+     * entry is not valid: delivery handles that. It does not end inside a batch record, which the next one would count
+     * again.
      */
     private void prefetchStretch(final PullSession behind)
     {
@@ -118,7 +119,7 @@ final class Prefetcher implements Duty
             }
             length += ConsumeQueueEntry.LENGTH;
             queueOffset++;
-            isMore &= length < stretchLength;
+            isMore &= length < stretchLength || isInPrefetchedBatch(behind, queueOffset);
         }
         behind.prefetchedOffset = queueOffset;
         prefetchedBytes.getAndAddRelease(length);
@@ -142,6 +143,11 @@ final class Prefetcher implements Duty
         final int length = Math.max(entry.distance(), RecordLayout.length(lengthField, 0));
 
         return reader.prefetch(position, Math.min(length, BatchLayout.MAX_LENGTH));
+    }
+
+    private boolean isInPrefetchedBatch(final PullSession behind, final long queueOffset)
+    {
+        return entry.distance() > 0 && isFound(behind, queueOffset) && batchPosition == entry.recordPosition();
     }
 
     private boolean isFound(final PullSession behind, final long queueOffset)
