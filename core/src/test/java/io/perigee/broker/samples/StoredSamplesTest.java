@@ -40,7 +40,7 @@ class StoredSamplesTest
     @ParameterizedTest
     @ValueSource(strings = {
         "format-1-stopped", "format-1-killed", "format-2-stopped", "format-2-killed", "format-3-stopped",
-        "format-3-killed"})
+        "format-3-killed", "format-3-batches"})
     void shouldServeSampleAndGoOn(final String name)
     {
         final Sample sample = new Sample(name);
@@ -142,9 +142,29 @@ class StoredSamplesTest
     }
 
     @Test
-    void shouldDeliverRetriesOfKilledBroker()
+    void shouldRebuildQueuesFromBatchRecords()
     {
-        final Sample sample = new Sample("format-3-killed");
+        final Sample sample = new Sample("format-3-batches");
+        final SimulatedStorageIo storage = sample.storage(1);
+        filesIn(storage, "consumequeue").forEach(storage::lose);
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).rebuildsQueues().startAlone(storage);
+
+        assertEquals(sample.listing(), cluster.listing());
+        assertSearchesFind(sample, cluster);
+        final JournalInspector inspector = new JournalInspector(storage, Sample.DIRECTORY);
+        for (final String queue : List.of("orders/0", "orders/1", "orders/2", "checks/0"))
+        {
+            assertTrue(sample.listing().stream().filter((line) -> line.startsWith("message " + queue))
+                .map((line) -> inspector.record(Sample.number(line, "position")))
+                .anyMatch((message) -> message.enclosingPosition() < message.position()), queue);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format-3-killed", "format-3-batches"})
+    void shouldDeliverRetriesOfKilledBroker(final String name)
+    {
+        final Sample sample = new Sample(name);
         assertDeliversRetries(
             sample, new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(sample.storage(1)));
     }

@@ -10,6 +10,8 @@ import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendCallback;
+import io.perigee.client.producer.SendResult;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -22,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /**
  * The client of the script {@code write}, which compiles it with the jars of a released version. Arguments: the
@@ -68,6 +71,8 @@ public final class SampleClient
                 case "fill" -> sample.fill();
                 case "finish" -> sample.finish();
                 case "retry" -> sample.retry();
+                case "runs" -> sample.runs();
+                case "retry-run" -> sample.retryRun();
                 case "list" -> Listing.of(sample.client, () -> LockSupport.parkNanos(1_000_000))
                     .forEach(System.out::println);
                 default -> throw new IllegalArgumentException(step);
@@ -117,7 +122,66 @@ public final class SampleClient
         consume("billing", "orders", 0, 2);
     }
 
-    /** Three messages wait two hours for their retry. */
+    /** Sends that wait together: idempotent ones with keys and tags for several queues, then plain ones. */
+    private void runs() throws Exception
+    {
+        admin.createTopic("early", 2);
+        admin.createTopic("orders", 3);
+        for (int i = 0; i < 4; i++)
+        {
+            send(order("early", i, 0), 0);
+        }
+        sendTogether(IntStream.range(0, 150).mapToObj((i) -> order("orders", i, 0)).toList(), 3);
+        try (Publisher publisher = client.addPublisher("orders", 1))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            for (int i = 0; i < 250; i++)
+            {
+                final UnsafeBuffer body = new UnsafeBuffer(("tick " + i).getBytes(StandardCharsets.UTF_8));
+                while (publisher.offer(body, 0, body.capacity()) < 0)
+                {
+                    publisher.poll();
+                }
+            }
+            publisher.awaitAnswers(TIMEOUT);
+        }
+        consume("billing", "orders", 1, 11);
+    }
+
+    private void retryRun() throws Exception
+    {
+        admin.createTopic("checks", 1);
+        send(order("orders", 200, 0), 0);
+        sendTogether(IntStream.range(270, 330).mapToObj((i) -> order("orders", i, 0)).toList(), 1);
+        sendTogether(IntStream.range(300, 303).mapToObj((i) -> order("checks", i, 0)).toList(), 1);
+        failChecks();
+    }
+
+    private void sendTogether(final List<Message> messages, final int queueCount) throws Exception
+    {
+        final CountDownLatch stored = new CountDownLatch(messages.size());
+        final SendCallback callback = new SendCallback()
+        {
+            @Override
+            public void onSuccess(final SendResult result)
+            {
+                stored.countDown();
+            }
+
+            @Override
+            public void onException(final Throwable failure)
+            {
+                failure.printStackTrace();
+                System.exit(1);
+            }
+        };
+        for (int i = 0; i < messages.size(); i++)
+        {
+            producer.send(messages.get(i), queue(messages.get(i).getTopic(), i % queueCount), callback);
+        }
+        stored.await();
+    }
+
     private void retry() throws Exception
     {
         admin.createTopic("checks", 1);
@@ -125,6 +189,12 @@ public final class SampleClient
         {
             send(order("checks", i, 0), 0);
         }
+        failChecks();
+    }
+
+    /** Three messages wait two hours for their retry. */
+    private void failChecks() throws Exception
+    {
         final CountDownLatch seen = new CountDownLatch(3);
         final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("risk");
         consumer.setNamesrvAddr(nameServer);
