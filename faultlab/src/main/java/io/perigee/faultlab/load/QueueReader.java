@@ -1,11 +1,13 @@
 package io.perigee.faultlab.load;
 
+import io.perigee.broker.history.DeliveredRecords;
 import io.perigee.broker.history.History;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
@@ -28,6 +30,7 @@ public final class QueueReader implements SubscriptionListener, AutoCloseable
     private final long[] next = new long[LoadSetup.QUEUE_COUNT];
     private final long[][] lastIds = new long[LoadSetup.QUEUE_COUNT][LoadSetup.PRODUCERS];
     private final BitSet damaged = new BitSet();
+    private final BatchedMessages batched = new BatchedMessages();
 
     /**
      * A reader that connects when it is polled.
@@ -66,6 +69,11 @@ public final class QueueReader implements SubscriptionListener, AutoCloseable
         return damaged;
     }
 
+    public BatchedMessages batched()
+    {
+        return batched;
+    }
+
     /** Whether all queues were read to their ends. */
     public boolean isAt(final List<QueueOffsets> ends)
     {
@@ -97,7 +105,7 @@ public final class QueueReader implements SubscriptionListener, AutoCloseable
     public void onMessageDamaged(
         final String topic, final int queueId, final long queueOffset, final long position, final String file)
     {
-        damaged.set((int)queueOffset * LoadSetup.QUEUE_COUNT + queueId);
+        damaged.set(number(queueId, queueOffset));
         advance(queueId, queueOffset);
     }
 
@@ -132,6 +140,16 @@ public final class QueueReader implements SubscriptionListener, AutoCloseable
         }
         lastIds[queueId][producer] = id;
         setup.counts().count("messages read");
+        if (DeliveredRecords.isFromBatchRecord(message.buffer(), message.offset()))
+        {
+            batched.add(number(queueId, message.queueOffset()), RecordLayout.crc(message.buffer(), message.offset()));
+            setup.counts().count(BatchedMessages.COUNT);
+        }
+    }
+
+    private static int number(final int queueId, final long queueOffset)
+    {
+        return (int)queueOffset * LoadSetup.QUEUE_COUNT + queueId;
     }
 
     private void advance(final int queueId, final long queueOffset)

@@ -3,6 +3,7 @@ package io.perigee.faultlab.memory;
 import io.perigee.client.Admin;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.TopicInfo;
+import io.perigee.faultlab.load.BatchedMessages;
 import io.perigee.faultlab.load.LoadClient;
 import io.perigee.faultlab.load.LoadSetup;
 import io.perigee.faultlab.load.QueueReader;
@@ -17,10 +18,12 @@ import java.util.stream.IntStream;
  *
  * @param ends         of the queues.
  * @param damaged      messages that the broker reports as damaged, as {@link QueueReader#damaged()} numbers them.
+ * @param batched      messages that were read from batch records.
  * @param topics       in the order of their creation.
  * @param groupOffsets that the group has committed, by queue; -1 for none.
  */
-record Contents(List<QueueOffsets> ends, BitSet damaged, List<TopicInfo> topics, List<Long> groupOffsets)
+record Contents(
+    List<QueueOffsets> ends, BitSet damaged, BatchedMessages batched, List<TopicInfo> topics, List<Long> groupOffsets)
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -43,6 +46,7 @@ record Contents(List<QueueOffsets> ends, BitSet damaged, List<TopicInfo> topics,
             return new Contents(
                 ends,
                 reader.damaged(),
+                reader.batched(),
                 admin.listTopics(),
                 IntStream.range(0, LoadSetup.QUEUE_COUNT)
                     .mapToObj((queueId) -> admin.committedOffset(Promises.GROUP, LoadSetup.TOPIC, queueId)).toList());

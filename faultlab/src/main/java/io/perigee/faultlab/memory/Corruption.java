@@ -4,6 +4,7 @@ import io.perigee.broker.history.History;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.faultlab.load.BatchedMessages;
 import io.perigee.faultlab.memory.DataDirectoryImages.End;
 import io.perigee.faultlab.memory.DataDirectoryImages.Image;
 import io.perigee.journal.storage.JournalException;
@@ -11,6 +12,7 @@ import io.perigee.journal.storage.SimulatedStorageIo;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -56,9 +58,10 @@ final class Corruption implements Experiment
         try
         {
             final String outcome = isOpen ?
-                read(images.settings(), image, storage, cluster, true, AllowedLoss.NONE) :
+                read(images.settings(), image, storage, cluster, true, AllowedLoss.NONE, damage) :
                 start(images.settings(), end, image, storage, damage);
             run.counts().count(damage.kind() + ": " + outcome);
+            run.counts().add("messages in batch records before the damage", image.contents().batched().count());
         }
         catch (final RuntimeException | AssertionError failure)
         {
@@ -90,8 +93,8 @@ final class Corruption implements Experiment
             return "refused at the start";
         }
 
-        return read(
-            settings, image, storage, cluster, false, AllowedLoss.of(end, image, cluster.appendPosition(), damage));
+        return read(settings, image, storage, cluster, false,
+            AllowedLoss.of(end, image, cluster.appendPosition(), damage), damage);
     }
 
     private static String read(
@@ -100,7 +103,8 @@ final class Corruption implements Experiment
         final SimulatedStorageIo storage,
         final MemoryCluster cluster,
         final boolean isOpen,
-        final AllowedLoss allowed)
+        final AllowedLoss allowed,
+        final FileDamage damage)
     {
         final History history = image.promises().history().copy();
         final Contents contents = Contents.read(cluster, settings.loadSetup(history, new Counts()));
@@ -112,6 +116,11 @@ final class Corruption implements Experiment
         checkMetadata(image.contents(), contents, allowed);
 
         final boolean isReported = !contents.damaged().isEmpty();
+        final boolean isOneRecord = isReported && damage.isBitFlip();
+        if (isOneRecord)
+        {
+            checkOneRecord(image.contents().batched(), contents.damaged());
+        }
         storage.kill();
         try
         {
@@ -129,7 +138,18 @@ final class Corruption implements Experiment
         }
 
         return Long.MAX_VALUE != lostPosition ? "lost in the last batch, which looks like a torn tail" :
+            isOneRecord && contents.damaged().cardinality() > 1 ? "answered CORRUPT for a batch record" :
             isReported ? "answered CORRUPT" : "not harmed, or repaired";
+    }
+
+    /** One bit takes all messages of one record, and no others. */
+    private static void checkOneRecord(final BatchedMessages batched, final BitSet damaged)
+    {
+        final BitSet ofRecord = batched.recordOf(damaged.nextSetBit(0));
+        if (!ofRecord.equals(damaged))
+        {
+            throw new AssertionError("the messages " + damaged + " are damaged, and their record has " + ofRecord);
+        }
     }
 
     /** Position of the first message that is neither readable nor reported; {@link Long#MAX_VALUE} if there is none. */

@@ -5,6 +5,7 @@ import io.perigee.client.QueueOffsets;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.faultlab.load.BatchedMessages;
 import io.perigee.journal.storage.SimulatedStorageIo;
 
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,6 +56,7 @@ final class CrashImages implements Experiment
         promises.history().onBrokerDied(!isKept, 0);
         final Contents contents = recover(image, settings, cut.nowNs() + RESTART_NS, promises, run.counts());
         promises.check(contents, isKept);
+        run.counts().add(BatchedMessages.COUNT, contents.batched().count());
 
         // Recovered contents were forced, in any flush mode.
         end(image, random, random.nextBoolean(), run.counts());

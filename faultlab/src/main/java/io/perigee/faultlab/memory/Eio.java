@@ -4,6 +4,7 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.faultlab.load.BatchedMessages;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
@@ -55,6 +56,7 @@ final class Eio implements Experiment
 
         final Contents contents = recover(storage, settings, nowNs + RESTART_NS, promises);
         promises.check(contents, true);
+        run.counts().add(BatchedMessages.COUNT, contents.batched().count());
         storage.crash(random);
         contents.checkSame(recover(storage, settings, nowNs + 2 * RESTART_NS, promises));
     }

@@ -1,6 +1,7 @@
 package io.perigee.faultlab.memory;
 
 import io.perigee.client.QueueOffsets;
+import io.perigee.faultlab.load.BatchedMessages;
 import org.junit.jupiter.api.Test;
 
 import java.util.BitSet;
@@ -28,6 +29,7 @@ class ContentsTest
         {
             damaged.set(message);
         }
-        return new Contents(List.of(new QueueOffsets("demo", 0, 0, maxOffset)), damaged, List.of(), List.of());
+        return new Contents(
+            List.of(new QueueOffsets("demo", 0, 0, maxOffset)), damaged, new BatchedMessages(), List.of(), List.of());
     }
 }
