@@ -81,8 +81,8 @@ class BatchRecordTest extends RetryFixture
     @Test
     void shouldPrefetchWholeRecordForOneOfItsMessages()
     {
-        final int count = 12;
-        final int bodyLength = 1200;
+        final int count = 8;
+        final int bodyLength = 1250;
         sendRun(count, "x".repeat(bodyLength));
         restart();
         final TestClient consumer = TestClient.connected(fixture, Lane.DELIVERY);
