@@ -35,7 +35,8 @@ public final class Dispatcher implements Duty
     private final PlainMessages plainMessages;
     private final LatencyTracer tracer;
     private final ArrayList<TopicQueue> passedQueues = new ArrayList<>();
-    private long batch = 1;
+    /** Rises when the passed queues are woken. */
+    private long round = 1;
     private boolean isRecordPending;
     private long plainPosition;
     private long lastPosition;
@@ -175,9 +176,9 @@ public final class Dispatcher implements Duty
         }
 
         final TopicQueue queue = topic.queue(queueId);
-        if (batch != queue.dispatchBatch)
+        if (round != queue.dispatchBatch)
         {
-            queue.dispatchBatch = batch;
+            queue.dispatchBatch = round;
             passedQueues.add(queue);
         }
         return queue.consumeQueue();
@@ -185,7 +186,7 @@ public final class Dispatcher implements Duty
 
     private void wakePassedQueues()
     {
-        batch++;
+        round++;
         wakeQueue.beforeWake();
         for (int i = passedQueues.size() - 1; i >= 0; i--)
         {

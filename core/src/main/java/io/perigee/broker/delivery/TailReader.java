@@ -51,7 +51,7 @@ final class TailReader implements PullReader
         while (offset < maxOffset && publisher.hasRoom())
         {
             final int result = queue.read(offset, entry);
-            if (ConsumeQueue.FOUND != result || entry.isLost() || entry.position() < hotPosition)
+            if (ConsumeQueue.FOUND != result || entry.isLost() || entry.recordPosition() < hotPosition)
             {
                 if (publisher.isEmpty())
                 {

@@ -141,12 +141,6 @@ public final class ConsumeQueueEntry
     }
 
     static void write(
-        final MutableDirectBuffer buffer, final int offset, final long position, final int length, final long tagHash)
-    {
-        write(buffer, offset, position, length, tagHash, 0);
-    }
-
-    static void write(
         final MutableDirectBuffer buffer,
         final int offset,
         final long position,
@@ -157,6 +151,7 @@ public final class ConsumeQueueEntry
         final byte[] base = buffer.byteArray();
         final long address = Words.address(buffer, offset, LENGTH);
         Words.putLong(base, address + POSITION_OFFSET, position);
+        // Three words for twenty bytes: the last two both hold the tag hash.
         Words.putLong(base, address + LENGTH_OFFSET, Words.pair(length, (int)tagHash));
         Words.putLong(
             base, address + TAG_HASH_OFFSET, 0 == distance ? (int)tagHash : Words.pair((int)tagHash, distance));
