@@ -137,6 +137,7 @@ final class ProductionCode
             "log.LogRetention",
             "log.LogScrub",
             "log.LogIdentity",
+            "log.MessageReader",
             "log.RemovalListener",
             "log.ReplayStart",
             "queue.ConsumeQueue",
