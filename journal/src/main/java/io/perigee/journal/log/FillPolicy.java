@@ -8,7 +8,7 @@ package io.perigee.journal.log;
 final class FillPolicy
 {
     /** Mean length of forces from which on their zeros take longer than their metadata. */
-    static final int LONG_FORCE_LENGTH = 96 * 1024;
+    static final int LONG_FORCE_LENGTH = 32 * 1024;
 
     private final int sliceLength;
     private long lastNs;

@@ -19,8 +19,8 @@ class FillPolicyTest
     {
         assertFalse(isReservingAfterASecond(0, 0));
         assertTrue(isReservingAfterASecond(1000, 256 * KIB));
-        assertFalse(isReservingAfterASecond(5000, 32 * KIB));
-        assertTrue(isReservingAfterASecond(1000, FillPolicy.LONG_FORCE_LENGTH));
+        assertFalse(isReservingAfterASecond(5000, 16 * KIB));
+        assertTrue(isReservingAfterASecond(3000, FillPolicy.LONG_FORCE_LENGTH));
         assertFalse(isReservingAfterASecond(100, 256 * KIB));
     }
 
