@@ -16,8 +16,11 @@ import java.nio.ByteBuffer;
  */
 public final class LogFlusher implements AutoCloseable
 {
-    /** Up to this length all is written at once, with the zeros that complete the last page. */
-    private static final int COPY_LENGTH = 64 * 1024;
+    /**
+     * Up to this length all is written at once, with the zeros that complete the last page: the copy takes less time
+     * than a second write.
+     */
+    static final int COPY_LENGTH = 256 * 1024;
     /** Longest write. */
     private static final int SLICE_LENGTH = 4 * 1024 * 1024;
 
@@ -25,8 +28,8 @@ public final class LogFlusher implements AutoCloseable
     private final SegmentTable segments;
     private final TailWindow window;
     private final ByteBuffer pages;
-    private final ByteBuffer copy = StoragePages.allocate(COPY_LENGTH);
-    private final UnsafeBuffer copyBuffer = new UnsafeBuffer(copy);
+    private final ByteBuffer copy;
+    private final UnsafeBuffer copyBuffer;
     private LogSegment segment;
     private StorageFile file;
     /** The same segment through the page cache; null until a reader is behind. */
@@ -42,6 +45,8 @@ public final class LogFlusher implements AutoCloseable
         this.window = window;
         this.forcedPosition = forcedPosition;
         pages = window.newView();
+        copy = StoragePages.allocate(Math.min(COPY_LENGTH, segments.segmentLength()));
+        copyBuffer = new UnsafeBuffer(copy);
     }
 
     /**

@@ -80,6 +80,32 @@ class LogFlusherTest
         assertTrue(recovered.log.recoveredPosition() > 0);
     }
 
+    @Test
+    void shouldWriteShortRangesOnceAndLongOnesWithoutACopy()
+    {
+        final JournalContext context = LogFixture.context(storageIo, 4 * LogFlusher.COPY_LENGTH);
+        final LogFixture fixture = new LogFixture(context);
+        final int count = LogFlusher.COPY_LENGTH / LogFixture.MAX_PAYLOAD;
+        fixture.appendMany(0, count - 10, LogFixture.MAX_PAYLOAD);
+        assertEquals(1, writesOfAForce(fixture));
+        fixture.appendMany(count - 10, count + 10, LogFixture.MAX_PAYLOAD);
+        assertEquals(2, writesOfAForce(fixture));
+
+        LogFixture.loseWindow(storageIo);
+        storageIo.crash(new SplittableRandom(1));
+        try (LogFixture recovered = new LogFixture(context))
+        {
+            assertEquals(2 * count, recovered.recovered.size());
+        }
+    }
+
+    private long writesOfAForce(final LogFixture fixture)
+    {
+        final long before = storageIo.writeCount();
+        fixture.log.flusher().force(fixture.appender.appendPosition());
+        return storageIo.writeCount() - before;
+    }
+
     private LogFixture open()
     {
         return new LogFixture(LogFixture.context(storageIo, 4096));
