@@ -11,7 +11,6 @@ import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordVerifier;
-import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.OpenFiles;
@@ -429,8 +428,7 @@ public final class KeyIndex implements AutoCloseable
             {
                 topicId = message.topicId();
                 segmentOffset = (int)(message.position() - segment.startPosition());
-                final RecordView view = message.view();
-                MessageKeys.visit(view.buffer(), view.offset(), visitor);
+                MessageKeys.visit(buffer, offset, message.distance(), visitor);
             }
         }
     }

@@ -65,15 +65,14 @@ public final class KeyIndexBlock
         return buffer.getLong(ENTRIES_OFFSET + index * KeyIndexEntry.LENGTH, LITTLE_ENDIAN);
     }
 
-    /** Write the added entries as a block of a file. */
-    void write(final StorageFile file, final long beginPosition, final long block)
+    /** Append the added entries to a buffer, as a block of a file. */
+    void write(final ByteBuffer target, final long beginPosition, final long block)
     {
         final int end = ENTRIES_OFFSET + count * KeyIndexEntry.LENGTH;
         buffer.setMemory(end, LENGTH - end, (byte)0);
         buffer.putInt(COUNT_OFFSET, count, LITTLE_ENDIAN);
         buffer.putInt(0, checksum(beginPosition, block), LITTLE_ENDIAN);
-        bytes.clear();
-        file.write(position(block), bytes);
+        target.put(bytes.clear());
     }
 
     /**

@@ -5,12 +5,13 @@ import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
  * Moves a run from memory to a file, a bounded part in each duty cycle: sorts its entries by their hashes, writes them
- * block by block, and adds the header when the blocks are durable. Owned by the housekeeping agent.
+ * in blocks, and adds the header when the blocks are durable. Owned by the housekeeping agent.
  */
 final class KeyIndexWriter
 {
@@ -31,6 +32,7 @@ final class KeyIndexWriter
     private final int segmentLength;
     private final KeyIndexBlock readBlock;
     private final KeyIndexBlock block = new KeyIndexBlock();
+    private final ByteBuffer slice = ByteBuffer.allocateDirect(BLOCKS_PER_CYCLE * KeyIndexBlock.LENGTH);
     private final int[] targets = new int[1 << DIGIT_BITS];
     private MemoryRun run;
     private long[] sorted = new long[0];
@@ -76,10 +78,7 @@ final class KeyIndexWriter
             storageIo.delete(path);
             file = storageIo.create(path);
         }
-        for (int i = 0; i < BLOCKS_PER_CYCLE && nextEntry < run.entryCount; i++)
-        {
-            writeBlock();
-        }
+        writeBlocks();
         final boolean isDone = nextEntry == run.entryCount;
         final long blocks = blocks();
         if (blocks > forcedBlocks && (isDone || blocks - forcedBlocks >= FORCE_BLOCKS))
@@ -155,16 +154,27 @@ final class KeyIndexWriter
         return (int)(entry >>> shift) & (1 << DIGIT_BITS) - 1;
     }
 
-    private void writeBlock()
+    /** With one system call. If it finds no room, the next one starts with the same block. */
+    private void writeBlocks()
     {
-        final int end = (int)Math.min(run.entryCount, nextEntry + KeyIndexBlock.ENTRIES);
-        block.clear();
-        for (int i = nextEntry; i < end; i++)
+        final long firstBlock = blocks();
+        final int end = (int)Math.min(run.entryCount, nextEntry + BLOCKS_PER_CYCLE * KeyIndexBlock.ENTRIES);
+        slice.clear();
+        for (int from = nextEntry; from < end; from += KeyIndexBlock.ENTRIES)
         {
-            block.add(sorted[i]);
+            final int to = Math.min(end, from + KeyIndexBlock.ENTRIES);
+            block.clear();
+            for (int i = from; i < to; i++)
+            {
+                block.add(sorted[i]);
+            }
+            block.write(slice, run.beginPosition, from / KeyIndexBlock.ENTRIES);
         }
-        block.write(file, run.beginPosition, blocks());
-        nextEntry = end;
+        if (nextEntry < end)
+        {
+            file.write(KeyIndexBlock.position(firstBlock), slice.flip());
+            nextEntry = end;
+        }
     }
 
     private long blocks()

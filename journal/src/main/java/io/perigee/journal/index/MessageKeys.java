@@ -1,5 +1,6 @@
 package io.perigee.journal.index;
 
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
 import org.agrona.DirectBuffer;
@@ -64,7 +65,8 @@ public final class MessageKeys
     {
         if (KIND_UNIQUE_ID == kind)
         {
-            final int valueOffset = uniqueId(record, offset);
+            final int valueOffset = uniqueId(record, keysOffset(record, offset) +
+                RecordLayout.keysLength(record, offset), RecordLayout.propertiesLength(record, offset));
             return valueOffset >= 0 && isEqual(
                 record, valueOffset, PropertiesCodec.valueLength(record, valueOffset), key, keyOffset, keyLength);
         }
@@ -87,15 +89,34 @@ public final class MessageKeys
     /**
      * Show every text of a message that is indexed.
      *
-     * @param record  buffer that holds the record of the message.
-     * @param visitor to show them to.
+     * @param record   buffer that holds the record of the message.
+     * @param distance of its entry from the start of a batch record, or 0 if the record is the message.
+     * @param visitor  to show them to.
      */
-    static void visit(final DirectBuffer record, final int offset, final Visitor visitor)
+    static void visit(final DirectBuffer record, final int offset, final int distance, final Visitor visitor)
     {
-        final int keysLength = RecordLayout.keysLength(record, offset);
+        final int entry = offset + distance;
+        if (0 == distance)
+        {
+            visit(record, keysOffset(record, offset),
+                RecordLayout.keysLength(record, offset), RecordLayout.propertiesLength(record, offset), visitor);
+        }
+        else
+        {
+            visit(record, BatchLayout.payloadOffset(record, entry),
+                BatchLayout.keysLength(record, entry), BatchLayout.propertiesLength(record, entry), visitor);
+        }
+    }
+
+    private static void visit(
+        final DirectBuffer record,
+        final int begin,
+        final int keysLength,
+        final int propertiesLength,
+        final Visitor visitor)
+    {
         if (keysLength > 0)
         {
-            final int begin = keysOffset(record, offset);
             final int end = begin + keysLength;
             int count = 0;
             int from = nextKey(record, begin, end);
@@ -111,7 +132,7 @@ public final class MessageKeys
             }
         }
 
-        final int valueOffset = uniqueId(record, offset);
+        final int valueOffset = uniqueId(record, begin + keysLength, propertiesLength);
         final int valueLength = valueOffset < 0 ? 0 : PropertiesCodec.valueLength(record, valueOffset);
         if (valueLength > 0 && valueLength <= MAX_KEY_LENGTH)
         {
@@ -124,11 +145,10 @@ public final class MessageKeys
         return offset + RecordLayout.headerLength(record, offset);
     }
 
-    private static int uniqueId(final DirectBuffer record, final int offset)
+    private static int uniqueId(final DirectBuffer record, final int propertiesOffset, final int propertiesLength)
     {
-        final int propertiesLength = RecordLayout.propertiesLength(record, offset);
-        return 0 == propertiesLength ? NONE : PropertiesCodec.find(
-            record, keysOffset(record, offset) + RecordLayout.keysLength(record, offset), propertiesLength, UNIQUE_ID);
+        return 0 == propertiesLength ?
+            NONE : PropertiesCodec.find(record, propertiesOffset, propertiesLength, UNIQUE_ID);
     }
 
     private static int nextKey(final DirectBuffer record, final int from, final int end)
