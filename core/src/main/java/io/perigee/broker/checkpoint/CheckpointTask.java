@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 /**
  * Makes a checkpoint in small steps, one in each duty cycle: write the metadata as of the follower's position, force
  * the consume queues, give the snapshot its name, and enter its position in the checkpoint file. The follower waits
- * until all is done. A crash between two steps leaves the previous checkpoint and its snapshot, so the newest two
- * snapshots are kept. Part of housekeeping.
+ * until the metadata is written. A crash between two steps leaves the previous checkpoint and its snapshot, so the
+ * newest two snapshots are kept. Part of housekeeping.
  */
 public final class CheckpointTask
 {
@@ -28,6 +28,11 @@ public final class CheckpointTask
     private SnapshotWriter writer;
     private boolean hasOffsets;
     private boolean isContentWritten;
+    /** Of the follower when the checkpoint began. */
+    private long position;
+    private int crc;
+    private long term;
+    private long storeTimestampMs;
     private long snapshotPosition;
     private long removablePosition;
 
@@ -56,10 +61,22 @@ public final class CheckpointTask
         this.checkpoints = checkpoints;
         this.snapshotPosition = snapshotPosition;
         // The previous start allowed the same, and on a full disk the next checkpoint needs the space that this frees.
-        for (final long position : snapshots.positions())
+        for (final long stored : snapshots.positions())
         {
-            removablePosition = position < snapshotPosition ? position : removablePosition;
+            removablePosition = stored < snapshotPosition ? stored : removablePosition;
         }
+    }
+
+    /** Whether the checkpoint that is being made still needs the metadata as of its position. */
+    boolean needsMetadata()
+    {
+        return !isContentWritten;
+    }
+
+    /** Position of the checkpoint that was begun last. */
+    long position()
+    {
+        return position;
     }
 
     /** Whether a checkpoint is being made. */
@@ -82,8 +99,11 @@ public final class CheckpointTask
     /** Begin a checkpoint. */
     void begin()
     {
-        writer = snapshots.begin(
-            follower.position(), follower.crc(), follower.term(), follower.storeTimestampMs());
+        position = follower.position();
+        crc = follower.crc();
+        term = follower.term();
+        storeTimestampMs = follower.storeTimestampMs();
+        writer = snapshots.begin(position, crc, term, storeTimestampMs);
         hasOffsets = false;
         isContentWritten = false;
         encoder.begin(metadata);
@@ -98,7 +118,7 @@ public final class CheckpointTask
     {
         if (!hasOffsets)
         {
-            hasOffsets = consumeQueues.findOffsets(metadata.topics(), follower.position());
+            hasOffsets = consumeQueues.findOffsets(metadata.topics(), position);
             return false;
         }
         if (!isContentWritten)
@@ -110,19 +130,17 @@ public final class CheckpointTask
             isContentWritten = 0 == length;
             return false;
         }
-        if (!consumeQueues.force(follower.position()))
+        if (!consumeQueues.force(position))
         {
             return false;
         }
 
         writer.complete();
         writer = null;
-        checkpoints.checkpoint(
-            follower.position(), follower.crc(), follower.term(), follower.storeTimestampMs());
+        checkpoints.checkpoint(position, crc, term, storeTimestampMs);
         removablePosition = Math.max(removablePosition, snapshotPosition);
-        final long olderPosition =
-            BrokerRecovery.NO_SNAPSHOT == snapshotPosition ? follower.position() : snapshotPosition;
-        snapshotPosition = follower.position();
+        final long olderPosition = BrokerRecovery.NO_SNAPSHOT == snapshotPosition ? position : snapshotPosition;
+        snapshotPosition = position;
         snapshots.keepOnly(snapshotPosition, olderPosition);
 
         return true;

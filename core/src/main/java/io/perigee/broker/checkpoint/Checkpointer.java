@@ -23,6 +23,8 @@ public final class Checkpointer implements Duty
     private static final long FOLLOW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Least time between two checkpoints, however fast the log grows. */
     private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Slices of the log that are followed between two forces of a checkpoint. */
+    private static final int SLICES_PER_STEP = 64;
 
     private final LogFollower follower;
     private final CheckpointTask task;
@@ -125,10 +127,18 @@ public final class Checkpointer implements Duty
 
     private int step(final long nowNs)
     {
+        // Forces take long on a busy disk: records that leave the tail window meanwhile would have to be read from it.
+        final long limit = follower.limit();
+        int slices = task.needsMetadata() ? 0 : SLICES_PER_STEP;
+        while (slices > 0 && follower.follow(limit))
+        {
+            slices--;
+        }
+
         if (task.step())
         {
             isRunning.setRelease(0);
-            checkpointPosition.setRelease(follower.position());
+            checkpointPosition.setRelease(task.position());
             nextCheckpointNs = nowNs + intervalNs;
         }
 

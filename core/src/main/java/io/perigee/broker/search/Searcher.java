@@ -35,6 +35,11 @@ public final class Searcher implements Duty
     private static final long CATCH_UP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** How long a search waits for the index to catch up. */
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * Slices of new records that the index takes in one cycle. Other duties may wait for the disk in each cycle, and
+     * records that have left the tail window meanwhile must be read from the disk.
+     */
+    private static final int SLICES_PER_CYCLE = 64;
     private static final int PROBES_PER_SLICE = 4;
     /** Messages whose lengths are added up; those of more messages are estimated from as many. */
     private static final int MAX_SAMPLES = 256;
@@ -146,7 +151,7 @@ public final class Searcher implements Duty
         {
             // In this order: what follows the start of the plain messages must be so up to the limit.
             final long limit = dispatch.get();
-            final int workCount = index.doWork(limit, plainMessages.startPosition(), durable.get());
+            final int workCount = followUpTo(limit, plainMessages.startPosition());
             if (index.indexedPosition() >= limit)
             {
                 nextFollowNs = nowNs + FOLLOW_INTERVAL_NS;
@@ -168,6 +173,21 @@ public final class Searcher implements Duty
             fullUntilNs = nowNs + FULL_DISK_PAUSE_NS;
             return 0;
         }
+    }
+
+    private int followUpTo(final long limit, final long plainPosition)
+    {
+        int workCount = 0;
+        for (int i = 0; i < SLICES_PER_CYCLE; i++)
+        {
+            final int sliceCount = index.doWork(limit, plainPosition, durable.get());
+            workCount += sliceCount;
+            if (0 == sliceCount || index.indexedPosition() >= limit || index.indexedPosition() < startPosition)
+            {
+                break;
+            }
+        }
+        return workCount;
     }
 
     private void begin(final long nowNs)
