@@ -133,12 +133,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public FrameAction onFrame(final Link link, final DirectBuffer buffer, final int offset, final int length)
     {
         final ClientSession session = runs.session();
-        if (null != session && link == session.link() && !isSampleDue && session.inFlight() < session.maxInFlight &&
+        if (null != session && link == session.link() && session.inFlight() < session.maxInFlight && !isNextSampled() &&
             runs.join(buffer, offset, length))
         {
             session.nextReceiveSequence++;
             session.claimed++;
-            isSampleDue = sampler.isSampled(traceInterval, nowNs());
             return FrameAction.CONTINUE;
         }
 
@@ -203,7 +202,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         {
             if (event.isSend() && !event.isRepeated)
             {
-                event.isSampled = sampler.isSampled(traceInterval, nowNs()) || isSampleDue;
+                event.isSampled = isNextSampled();
                 event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
                 isSampleDue = false;
             }
@@ -223,6 +222,12 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.closeStatus = status;
         sendAdapter.abandon(session);
         closing.add(session);
+    }
+
+    private boolean isNextSampled()
+    {
+        isSampleDue = isSampleDue || sampler.isSampled(traceInterval, nowNs());
+        return isSampleDue;
     }
 
     private void endRun()

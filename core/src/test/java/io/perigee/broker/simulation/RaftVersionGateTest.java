@@ -69,7 +69,11 @@ class RaftVersionGateTest extends RaftFixture
     @Test
     void shouldGoBackAfterARaiseWasCutOff()
     {
-        startGroup(true);
+        create(3, AckLevel.DURABLE);
+        // A sampled message starts a run, so no batch record raises the version.
+        set.settings = versions.andThen((ctx) -> ctx.set(BrokerContext.TRACE_INTERVAL, 1));
+        set.members.forEach(versions::upgrade);
+        settle();
         final SimulatedReplica deposed = leader;
         set.isolate(deposed, 2 * SECOND_NS);
         assertEquals(NOT_READY, append(deposed));
