@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.history.DeliveredRecords;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ConnectDecoder;
@@ -92,7 +93,7 @@ final class BrokerRules implements FrameTap
         switch (headerDecoder.templateId())
         {
             case RecordsDecoder.TEMPLATE_ID:
-                onRecords(buffer, offset);
+                onRecords(actorId, buffer, offset);
                 break;
 
             case RecordPartDecoder.TEMPLATE_ID:
@@ -194,8 +195,12 @@ final class BrokerRules implements FrameTap
         }
     }
 
-    private void onRecords(final DirectBuffer buffer, final int offset)
+    private void onRecords(final int actorId, final DirectBuffer buffer, final int offset)
     {
+        if (DeliveredRecords.startsWithBatchRecord(buffer, offset))
+        {
+            trace.record(TraceKind.BATCH_RECORD_DELIVERED, actorId, 0);
+        }
         recordsDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         int record = recordsDecoder.limit() + RecordsDecoder.recordsHeaderLength();
         final int end = record + recordsDecoder.recordsLength();

@@ -26,7 +26,7 @@ class ClusterSimulationTest
         TraceKind.ACKNOWLEDGED, TraceKind.OUTCOME_UNKNOWN, TraceKind.REFUSED, TraceKind.REPEATED,
         TraceKind.DUPLICATE_SUPPRESSED, TraceKind.SEND_MOVED, TraceKind.ROUTE_CHANGED, TraceKind.READ,
         TraceKind.QUEUE_RELEASED, TraceKind.QUEUE_TAKEN_OVER, TraceKind.MESSAGE_FAILED, TraceKind.MESSAGE_RETRIED,
-        TraceKind.DEAD_LETTER, TraceKind.KEY_SHARED, TraceKind.GROUP_STARTED);
+        TraceKind.DEAD_LETTER, TraceKind.KEY_SHARED, TraceKind.GROUP_STARTED, TraceKind.BATCH_RECORD_DELIVERED);
 
     @Test
     void shouldKeepItsPromisesUnderFaults()

@@ -1,6 +1,7 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.history.DeliveredRecords;
 import io.perigee.broker.history.History;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
@@ -248,6 +249,10 @@ final class RaftSet
         else if (RecordsDecoder.TEMPLATE_ID == templateId && sender.context().positions().term().isFollowing())
         {
             sender.record(null == leader() ? TraceKind.READ_WITHOUT_MASTER : TraceKind.READ_BESIDE_MASTER);
+        }
+        if (DeliveredRecords.startsWithBatchRecord(buffer, offset))
+        {
+            sender.record(TraceKind.BATCH_RECORD_DELIVERED);
         }
         tap.onFrame(senderId, receiverId, buffer, offset, length);
     }

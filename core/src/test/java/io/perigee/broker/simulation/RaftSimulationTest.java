@@ -37,6 +37,7 @@ class RaftSimulationTest
             kinds.addAll(EnumSet.range(TraceKind.SLAVE_COPYING, TraceKind.SLAVE_REPAIRED));
             kinds.addAll(EnumSet.range(TraceKind.BROKER_STARTED, TraceKind.BROKER_DIED_IN_STORAGE));
             kinds.addAll(EnumSet.of(TraceKind.SEGMENT_ROLLED, TraceKind.MESSAGE_RETRIED, TraceKind.DEAD_LETTER));
+            kinds.add(TraceKind.BATCH_RECORD_DELIVERED);
             assertEquals(List.of(), occurrences.missing(kinds), "these kinds of events never occurred");
         }
     }

@@ -1,6 +1,7 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.history.DeliveredRecords;
 import io.perigee.broker.history.History;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.ErrorCode;
@@ -161,6 +162,10 @@ final class ReplicaSet
     {
         for (final SimulatedReplica replica : replicas)
         {
+            if (senderId == replica.actor().id() && DeliveredRecords.startsWithBatchRecord(buffer, offset))
+            {
+                replica.record(TraceKind.BATCH_RECORD_DELIVERED);
+            }
             if (senderId == replica.actor().id() && !replica.isMaster() &&
                 RecordsDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
             {

@@ -27,6 +27,7 @@ class ReplicationSimulationTest
         {
             final Set<TraceKind> kinds = EnumSet.range(TraceKind.SLAVE_COPYING, TraceKind.DISK_REPLACED);
             kinds.addAll(EnumSet.range(TraceKind.BROKER_STARTED, TraceKind.BROKER_DIED_IN_STORAGE));
+            kinds.add(TraceKind.BATCH_RECORD_DELIVERED);
             assertEquals(List.of(), occurrences.missing(kinds), "these kinds of events never occurred");
         }
     }
