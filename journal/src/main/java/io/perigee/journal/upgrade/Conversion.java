@@ -95,6 +95,14 @@ final class Conversion implements AutoCloseable
     /** Write and force what follows the last segment. */
     void complete()
     {
+        if (log.minPosition() > 0 && segments.endPosition() == log.minPosition())
+        {
+            // All records are lost, but a log that does not start at 0 needs a segment.
+            try (StorageFile segment = segments.writeEmptySegment())
+            {
+                segment.force(0, segment.lengthBytes());
+            }
+        }
         while (queueStore.doWork() > 0 || !queueStore.writeOpenPages(Integer.MAX_VALUE >> 1))
         {
             // Until all entries are in files.

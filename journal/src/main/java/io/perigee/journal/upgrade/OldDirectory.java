@@ -66,14 +66,20 @@ public final class OldDirectory
      * Recognise the directory of a context by its identity or, if that is lost, by its records.
      *
      * @return null if it is empty, has another format, or an upgrade has only to move its files.
+     * @throws JournalException of kind INVALID if the files that an upgrade has to move are missing.
      */
     public static OldDirectory find(final JournalContext context)
     {
         final StorageIo storageIo = context.storageIo();
         final Path directory = context.get(JournalContext.DIRECTORY);
         final int format = formatOf(storageIo, directory);
-        if (format >= LogIdentity.FORMAT_VERSION || new UpgradeDirectory(storageIo, directory).isCommitted())
+        if (format > LogIdentity.FORMAT_VERSION || new UpgradeDirectory(storageIo, directory).isCommitted())
         {
+            return null;
+        }
+        if (LogIdentity.FORMAT_VERSION == format)
+        {
+            checkNoOldRecords(context, directory);
             return null;
         }
         if (0 == format)
@@ -222,6 +228,28 @@ public final class OldDirectory
     {
         return TwoSlotFile.openForReading(
             storageIo, directory.resolve(DirectoryLayout.IDENTITY_FILE), LogIdentity.MAGIC);
+    }
+
+    /** The old versions reject the directory of an upgrade, and advise to move it elsewhere. */
+    private static void checkNoOldRecords(final JournalContext context, final Path directory)
+    {
+        final OldDirectory old;
+        try
+        {
+            old = findByRecords(context, directory.resolve(DirectoryLayout.COMMIT_LOG));
+        }
+        catch (final JournalException ignore)
+        {
+            // A running broker has deleted the segment, or it is damaged, which the reader of the log reports.
+            return;
+        }
+        if (null != old)
+        {
+            throw new JournalException(JournalException.Kind.INVALID, directory + " has old records, and the new " +
+                "files of its interrupted upgrade are missing: put " + DirectoryLayout.UNFINISHED_UPGRADE + " back " +
+                "into it or, if that is lost, delete " + directory.resolve(DirectoryLayout.IDENTITY_FILE) +
+                " to repeat the upgrade");
+        }
     }
 
     private static OldDirectory findByRecords(final JournalContext context, final Path segments)

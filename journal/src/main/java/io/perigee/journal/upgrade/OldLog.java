@@ -34,6 +34,7 @@ final class OldLog implements AutoCloseable
     private long cursor;
     private boolean isChainKnown;
     private int lastCrc;
+    private boolean isCut;
 
     OldLog(final StorageIo storageIo, final Path dataDirectory, final int segmentLength)
     {
@@ -81,6 +82,12 @@ final class OldLog implements AutoCloseable
     long endPosition()
     {
         return endPosition;
+    }
+
+    /** Whether the log ends at damage, so that durable records after it are lost. */
+    boolean isCut()
+    {
+        return isCut;
     }
 
     /** Start of the next record. */
@@ -187,6 +194,7 @@ final class OldLog implements AutoCloseable
             throw new JournalException(JournalException.Kind.INVALID, directory + " is not damaged at position " +
                 acceptLossFrom + ", its log is intact up to " + position() + ": leave out --accept-loss-from");
         }
+        isCut = mark > position();
     }
 
     /** The first evidence that the log was durable past a position, or else the highest mark. */

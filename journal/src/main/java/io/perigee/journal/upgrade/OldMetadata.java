@@ -20,7 +20,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Topics, queues, groups and offsets of an old directory: those of a snapshot if retention has deleted records, and
- * those of the records. Safe for arbitrary input.
+ * those of the records. The snapshot of a log that is cut may lie past its end: the old formats never delete a topic
+ * or group, and each queue then ends after its last remaining message. Safe for arbitrary input.
  */
 final class OldMetadata
 {
@@ -107,6 +108,13 @@ final class OldMetadata
         return groups;
     }
 
+    /** Where a group continues, after the last record. It must not skip messages that replace lost ones. */
+    long queueOffsetOf(final Offset offset)
+    {
+        final long nextOffset = topics.get(offset.topicId - 1).nextOffsets[offset.queueId];
+        return log.isCut() ? Math.min(offset.queueOffset, nextOffset) : offset.queueOffset;
+    }
+
     /**
      * Apply the next record of the log.
      *
@@ -135,8 +143,8 @@ final class OldMetadata
         final long[] positions = snapshots.positions();
         for (int i = positions.length - 1; i >= 0; i--)
         {
-            final Snapshot snapshot = positions[i] >= log.minPosition() && positions[i] <= log.endPosition() ?
-                snapshots.tryRead(positions[i]) : null;
+            final Snapshot snapshot = positions[i] >= log.minPosition() &&
+                (positions[i] <= log.endPosition() || log.isCut()) ? snapshots.tryRead(positions[i]) : null;
             if (null != snapshot)
             {
                 return snapshot;

@@ -137,6 +137,14 @@ final class SegmentConverter implements AutoCloseable
         return written;
     }
 
+    /** Write a last segment with only a filler. Returns its file, for the caller to force and close. */
+    StorageFile writeEmptySegment()
+    {
+        beginSegment();
+        appendEmpty(RecordType.TERM, RecordLayout.HEADER_LENGTH, RecordLayout.HEADER_LENGTH);
+        return endSegment(true);
+    }
+
     long endPosition()
     {
         return endPosition;

@@ -31,7 +31,7 @@ final class SnapshotConverter
         }
         for (int i = 0; i < metadata.groups().size(); i++)
         {
-            writeGroup(i + 1, metadata.groups().get(i));
+            writeGroup(i + 1, metadata.groups().get(i), metadata);
         }
         writer.complete();
     }
@@ -52,7 +52,7 @@ final class SnapshotConverter
         endRow();
     }
 
-    private void writeGroup(final int groupId, final OldMetadata.Group group)
+    private void writeGroup(final int groupId, final OldMetadata.Group group, final OldMetadata metadata)
     {
         beginRow(OldMetadata.GROUP_ROW, groupId).put(group.name().getBytes(StandardCharsets.UTF_8));
         int count = 0;
@@ -64,7 +64,7 @@ final class SnapshotConverter
                 beginRow(OldMetadata.OFFSETS_ROW, groupId);
             }
             row.putInt(offset.topicId()).putInt(offset.queueId()).putInt(offset.resetEpoch())
-                .putLong(offset.queueOffset());
+                .putLong(metadata.queueOffsetOf(offset));
         }
         endRow();
     }
