@@ -178,6 +178,7 @@ public final class PerigeeCommand implements Runnable
             last = last.subcommand();
         }
 
+        errors.options(last.commandSpec().optionsMap().keySet());
         if (!last.isUsageHelpRequested() && !last.isVersionHelpRequested() && !ModuleFlags.isOpen())
         {
             return errors.onFailure(new CommandException(

@@ -2,12 +2,17 @@ package io.perigee.server.terminal;
 
 import io.perigee.protocol.ErrorCode;
 
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A failure for the user: a code, one sentence, and a hint. The stack trace is not printed.
  */
 public final class CommandException extends RuntimeException
 {
     private static final long serialVersionUID = 1L;
+    private static final Pattern OPTION = Pattern.compile("--[a-z-]+");
 
     private final ErrorCode code;
     private final String hint;
@@ -49,6 +54,14 @@ public final class CommandException extends RuntimeException
     {
         return new JsonText().beginObject().field("code", code.label()).field("message", getMessage())
             .field("hint", hint).endObject().toString();
+    }
+
+    /** This failure, with the general hint of its code if the usual one names an option that a verb lacks. */
+    CommandException forOptions(final Set<String> options)
+    {
+        final Matcher option = OPTION.matcher(hint(code));
+        return hint(code).equals(hint) && option.find() && !options.contains(option.group()) ?
+            new CommandException(code, getMessage(), code.hint(), getCause()) : this;
     }
 
     /** Hints for the command line name its options. */

@@ -41,7 +41,10 @@ public final class Failures
 
         if (failure instanceof JournalException)
         {
-            return of(FailureCode.of(failure), failure);
+            // The hint of a full disk is for clients of a broker that keeps running.
+            final ErrorCode code = FailureCode.of(failure);
+            return ErrorCode.STORAGE_FULL != code ? of(code, failure) : new CommandException(
+                code, sentence(failure.getMessage()), "Free some space, and run the command again.", failure);
         }
 
         if (failure instanceof IllegalArgumentException && null != failure.getMessage())

@@ -6,6 +6,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +21,7 @@ public final class UserErrors
 
     private final Terminal terminal;
     private final boolean isJson;
+    private Set<String> options = Set.of();
 
     public UserErrors(final Terminal terminal, final String... args)
     {
@@ -27,9 +29,15 @@ public final class UserErrors
         this.isJson = wantsJson(args);
     }
 
+    /** Set the options of the verb that runs; hints name no others. */
+    public void options(final Set<String> names)
+    {
+        options = names;
+    }
+
     public int onFailure(final Throwable failure)
     {
-        final CommandException translated = Failures.translate(failure);
+        final CommandException translated = Failures.translate(failure).forOptions(options);
         terminal.report(translated, isJson);
         return translated.exitCode();
     }

@@ -5,11 +5,14 @@ import io.perigee.common.message.MessageDecoder;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.StorageLock;
 import io.perigee.journal.storage.TwoSlotFile;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.machine.DiskChecks;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Failures;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,6 +102,18 @@ class OldFormatCommandTest
         assertSays(Commands.run("journal", "upgrade", data), false, "PG-3006", "--accept-loss-from " + position);
         assertEquals(before, contents());
         assertSays(Commands.run("journal", "upgrade", data, "--accept-loss-from", position), true, ": 0 messages");
+    }
+
+    @Test
+    void shouldGiveHintsThatFitTheVerb()
+    {
+        final StorageLock lock = new FileStorageIo().lock(Path.of(data, "perigee.lock"));
+        try (lock)
+        {
+            assertSays(Commands.run("journal", "upgrade", data), false, "PG-3001", "choose another directory.");
+        }
+        assertEquals("Free some space, and run the command again.",
+            Failures.translate(new JournalException(JournalException.Kind.FULL, "no space")).hint());
     }
 
     @Test
