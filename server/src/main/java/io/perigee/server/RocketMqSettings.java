@@ -1,11 +1,11 @@
 package io.perigee.server;
 
+import com.typesafe.config.ConfigUtil;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.settings.Setting;
-import io.perigee.settings.TypedText;
 import io.perigee.transport.aeron.AeronServerContext;
 
 import java.util.Locale;
@@ -43,9 +43,9 @@ final class RocketMqSettings
         add("storePathRootDir", JournalContext.DIRECTORY, UnaryOperator.identity(), "RocketMQ's data is not read");
         add("mappedFileSizeCommitLog", JournalContext.SEGMENT_LENGTH, UnaryOperator.identity(),
             "as much stays in memory");
-        add("mapedFileSizeCommitLog", JournalContext.SEGMENT_LENGTH, "");
+        add("mapedFileSizeCommitLog", JournalContext.SEGMENT_LENGTH, UnaryOperator.identity(),
+            "as much stays in memory");
         add("fileReservedTime", JournalContext.RETENTION_TIME, "h");
-        add("cleanResourceInterval", JournalContext.RETENTION_INTERVAL, "ms");
         add("diskMaxUsedSpaceRatio", JournalContext.DISK_HURRY_PERCENT, "");
         add("diskSpaceCleanForciblyRatio", JournalContext.DISK_DELETE_PERCENT, "");
         add("diskSpaceWarningLevelRatio", JournalContext.DISK_REFUSE_PERCENT, "");
@@ -53,8 +53,7 @@ final class RocketMqSettings
         add("flushDiskType", BrokerContext.FLUSH_MODE, (value) -> lower(value).replace("_flush", ""), "");
         add("flushIntervalCommitLog", BrokerContext.FLUSH_INTERVAL, "ms");
         add("messageDelayLevel", BrokerContext.DELAY_LEVELS, "");
-        add("brokerRole", BrokerContext.ROLE, (value) -> lower(value).replaceFirst("^a?sync_", ""),
-            "SYNC_MASTER also needs " + BrokerContext.REQUIRED_SLAVES + " = 1");
+        add("brokerRole", BrokerContext.ROLE, (value) -> lower(value).replaceFirst("^a?sync_", ""), "");
         add("inSyncReplicas", BrokerContext.REQUIRED_SLAVES, (value) -> "" + (Integer.parseInt(value) - 1), "");
         add("slaveTimeout", BrokerContext.SLAVE_TIMEOUT, "ms");
         add("maxHaTransferByteInSecond", BrokerContext.SLAVE_COPY_RATE, "");
@@ -66,12 +65,14 @@ final class RocketMqSettings
         add("registerNameServerPeriod", RegistrationContext.BEAT_INTERVAL, "ms");
         add("scanNotActiveBrokerInterval", NameServerContext.SCAN_INTERVAL, "ms");
         add("metricsPromExporterPort", PerigeeServerContext.HTTP_ADDRESS, (value) -> ":" + value, "");
-        add("metricsPromExporterHost", PerigeeServerContext.HTTP_ADDRESS, (value) -> null, "as HOST:PORT");
+        add("metricsPromExporterHost", PerigeeServerContext.HTTP_ADDRESS, "");
         add("dLegerPeers", BrokerContext.MEMBERS, (value) -> null, "as 1=HOST:PORT,2=HOST:PORT with brokers' ports");
         add("dLegerSelfId", BrokerContext.MEMBER_ID, (value) -> null, "a number from 1 on");
-        none("enableDLegerCommitLog enableControllerMode controllerAddr", "see " + BrokerContext.MEMBERS);
+        none("enableDLegerCommitLog enableControllerMode controllerAddr",
+            "this broker is in no Raft group until you set " + BrokerContext.MEMBERS);
         none("dLegerGroup", "the members of a group share " + BrokerContext.NAME);
         none("brokerId", BrokerContext.ROLE + " makes a slave, which gets its id from the master");
+        none("cleanResourceInterval", "see " + JournalContext.RETENTION_INTERVAL + ", the time for one segment");
         none("deleteWhen", "expired segments are deleted at any hour");
         none("storePathCommitLog storePathConsumeQueue storePathIndex storeCheckpoint abortFile",
             "all data is in " + JournalContext.DIRECTORY);
@@ -94,22 +95,28 @@ final class RocketMqSettings
     /** A line of HOCON for each key: the setting with its value, or a comment. */
     static String translate(final Map<String, String> values)
     {
-        return values.entrySet().stream().map((entry) -> line(entry.getKey(), TypedText.unquote(entry.getValue())))
+        return new RocketMqValues(values).entries().stream().map(RocketMqSettings::line)
             .collect(Collectors.joining("\n"));
     }
 
-    private static String line(final String key, final String value)
+    private static String line(final RocketMqValues.Entry entry)
     {
+        final String key = entry.key();
+        if (null == entry.value())
+        {
+            return "# " + key + " is left out: " + entry.remark();
+        }
         final Counterpart counterpart = COUNTERPARTS.getOrDefault(key, new Counterpart(null, null, ""));
-        final String remark = counterpart.remark.isEmpty() ? "" : ": " + counterpart.remark;
+        final String text = entry.remark().isEmpty() ? counterpart.remark : entry.remark();
+        final String remark = text.isEmpty() ? "" : ": " + text;
         if (null == counterpart.setting)
         {
             return "# " + key + " " + NONE + remark;
         }
-        final String converted = convert(counterpart, value.replaceFirst("\\s+#.*", ""));
+        final String converted = convert(counterpart, entry.value());
         return null == converted ? "# " + key + " is " + counterpart.setting + remark :
-            counterpart.setting + " = " + (converted.matches("[\\w.-]+") ? converted : '"' + converted + '"') +
-            "  # " + key + remark;
+            counterpart.setting + " = " +
+            (converted.matches("[\\w.-]+") ? converted : ConfigUtil.quoteString(converted)) + "  # " + key + remark;
     }
 
     private static String convert(final Counterpart counterpart, final String value)
