@@ -12,8 +12,33 @@ import java.util.Map;
  * @param properties with the tag.
  * @param broker     that it was read from; null if that is not known.
  * @param queueId    that it was read from; -1 if that is not known.
+ * @param exact      attributes that the properties do not show.
  */
 public record InputMessage(
-    long line, byte[] key, byte[] bytes, int bodyOffset, Map<String, String> properties, String broker, int queueId)
+    long line,
+    byte[] key,
+    byte[] bytes,
+    int bodyOffset,
+    Map<String, String> properties,
+    String broker,
+    int queueId,
+    Exact exact)
 {
+    /**
+     * Attributes as they were stored.
+     *
+     * @param tagHash    null for that of the tag.
+     * @param userFlag   0 for none.
+     * @param properties that replace those in text; null for none.
+     */
+    record Exact(Integer tagHash, int userFlag, byte[] properties)
+    {
+        static final Exact NONE = new Exact(null, 0, null);
+    }
+
+    /** A message with only key and body. */
+    InputMessage(final long line, final byte[] key, final byte[] bytes, final int bodyOffset)
+    {
+        this(line, key, bytes, bodyOffset, Map.of(), null, -1, Exact.NONE);
+    }
 }

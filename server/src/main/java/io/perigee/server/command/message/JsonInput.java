@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,7 +33,8 @@ public final class JsonInput implements MessageInput
 {
     private static final ConfigParseOptions OPTIONS = ConfigParseOptions.defaults().setSyntax(ConfigSyntax.JSON);
     private static final Set<String> FIELDS = Set.of("key", "tag", "properties", "body", "bodyBase64", "broker",
-        "queue", "topic", "offset", "bornTimestampMs", "storeTimestampMs", "position", "id");
+        "queue", "topic", "offset", "bornTimestampMs", "storeTimestampMs", "position", "id", "keyBase64", "tagHash",
+        "userFlag", "propertiesBase64");
     /** What may stand between objects; the last three are the bytes of a byte order mark. */
     private static final String GAP = " \t\r\n,[]\u00ef\u00bb\u00bf";
     private static final int CHUNK_LENGTH = 64 * 1024;
@@ -145,31 +147,57 @@ public final class JsonInput implements MessageInput
             properties.remove(MessageConst.PROPERTY_COMPRESSED);
         }
 
-        final String key = text(fields, "key");
         final String queue = text(fields, "queue");
         if (null != queue && !queue.matches("\\d{1,9}(\\.0+)?"))
         {
             throw invalid("has the queue " + queue + ", which is not a whole number from 0 on");
         }
-        return new InputMessage(objectLine, null == key ? null : key.getBytes(StandardCharsets.UTF_8), body, 0,
-            properties, text(fields, "broker"), null == queue ? -1 : (int)Double.parseDouble(queue));
+        final InputMessage.Exact exact = new InputMessage.Exact(integer(fields, "tagHash"),
+            Objects.requireNonNullElse(integer(fields, "userFlag"), 0), base64(fields, "propertiesBase64"));
+        return new InputMessage(objectLine, key(fields), body, 0, properties, text(fields, "broker"),
+            null == queue ? -1 : (int)Double.parseDouble(queue), exact);
+    }
+
+    private byte[] key(final ConfigObject fields) throws IOException
+    {
+        final String text = text(fields, "key");
+        final byte[] bytes = base64(fields, "keyBase64");
+        return null != bytes || null == text ? bytes : text.getBytes(StandardCharsets.UTF_8);
     }
 
     private byte[] body(final ConfigObject fields) throws IOException
     {
         final String text = text(fields, "body");
-        final String base64 = text(fields, "bodyBase64");
-        if (null == text == (null == base64))
+        if (null == text == isAbsent(fields.get("bodyBase64")))
         {
             throw invalid("must have either the field 'body' or 'bodyBase64'");
         }
+        return null == text ? base64(fields, "bodyBase64") : text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private byte[] base64(final ConfigObject fields, final String name) throws IOException
+    {
+        final String text = text(fields, name);
         try
         {
-            return null == text ? Base64.getDecoder().decode(base64) : text.getBytes(StandardCharsets.UTF_8);
+            return null == text ? null : Base64.getDecoder().decode(text);
         }
         catch (final IllegalArgumentException ex)
         {
-            throw invalid("has a field 'bodyBase64' that is not Base64");
+            throw invalid("has a field '" + name + "' that is not Base64");
+        }
+    }
+
+    private Integer integer(final ConfigObject fields, final String name) throws IOException
+    {
+        final String text = text(fields, name);
+        try
+        {
+            return null == text ? null : Integer.valueOf(text.replaceFirst("\\.0+$", ""));
+        }
+        catch (final NumberFormatException ex)
+        {
+            throw invalid("has a field '" + name + "' that is not a whole number of 32 bits");
         }
     }
 

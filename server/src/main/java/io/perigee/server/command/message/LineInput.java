@@ -6,12 +6,12 @@ import io.perigee.settings.TypedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -53,7 +53,7 @@ public final class LineInput implements MessageInput
     @Override
     public InputMessage next() throws IOException
     {
-        final byte[] line = reader.next();
+        final byte[] line = nextLine();
         if (null == line)
         {
             warnAtEnd();
@@ -75,7 +75,20 @@ public final class LineInput implements MessageInput
         {
             check(line, key);
         }
-        return new InputMessage(lineCount, key, line, keyEnd < 0 ? 0 : keyEnd + separator.length, Map.of(), null, -1);
+        return new InputMessage(lineCount, key, line, keyEnd < 0 ? 0 : keyEnd + separator.length);
+    }
+
+    private byte[] nextLine() throws IOException
+    {
+        try
+        {
+            return reader.next();
+        }
+        catch (final IOException ex)
+        {
+            throw ex.getCause() instanceof CharacterCodingException ?
+                new IOException(ex.getMessage() + ", or publish its lines byte for byte with --raw", ex) : ex;
+        }
     }
 
     /** Offset of the first separator; -1 if there is none. */

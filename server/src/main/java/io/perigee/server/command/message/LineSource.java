@@ -5,7 +5,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 
 import java.io.IOException;
-import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Semaphore;
 
@@ -17,7 +16,7 @@ public final class LineSource implements MessageSource, AutoCloseable
 {
     private static final int MAX_LINES = 4096;
     private static final int MAX_BYTES = 16 * 1024 * 1024;
-    private static final InputMessage END = new InputMessage(0, null, null, 0, Map.of(), null, -1);
+    private static final InputMessage END = new InputMessage(0, null, null, 0);
 
     private final ArrayBlockingQueue<InputMessage> lines = new ArrayBlockingQueue<>(MAX_LINES);
     private final Semaphore bytes = new Semaphore(MAX_BYTES);
@@ -124,6 +123,7 @@ public final class LineSource implements MessageSource, AutoCloseable
     private static int weight(final InputMessage line)
     {
         int length = line.bytes().length + (null == line.key() ? 0 : line.key().length);
+        length += null == line.exact().properties() ? 0 : line.exact().properties().length;
         for (final String value : line.properties().values())
         {
             length += value.length();

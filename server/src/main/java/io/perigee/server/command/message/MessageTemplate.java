@@ -1,6 +1,7 @@
 package io.perigee.server.command.message;
 
 import io.perigee.client.OutgoingMessage;
+import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.server.command.print.MessageText;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -40,7 +41,8 @@ public final class MessageTemplate
             properties.put(MessageText.TAGS_PROPERTY, tag);
         }
         properties.putAll(headers);
-        fill(plain, properties);
+        properties.forEach(plain::property);
+        plain.tagHash(tagHash(properties));
     }
 
     /**
@@ -49,8 +51,9 @@ public final class MessageTemplate
     OutgoingMessage with(final InputMessage input, final TargetQueues queues)
     {
         final byte[] keys = null != key ? key : null != input.key() ? input.key() : NO_KEY;
+        final boolean isPlain = input.properties().isEmpty() && InputMessage.Exact.NONE.equals(input.exact());
 
-        return (input.properties().isEmpty() ? plain : withProperties(input)).queueId(queue(input, keys, queues))
+        return (isPlain ? plain : withAttributes(input)).queueId(queue(input, keys, queues))
             .keys(new UnsafeBuffer(keys), 0, keys.length)
             .body(new UnsafeBuffer(input.bytes()), input.bodyOffset(), input.bytes().length - input.bodyOffset());
     }
@@ -69,16 +72,32 @@ public final class MessageTemplate
             0 == keys.length ? turn++ : new String(keys, StandardCharsets.UTF_8).hashCode(), queues.count());
     }
 
-    private OutgoingMessage withProperties(final InputMessage input)
+    private OutgoingMessage withAttributes(final InputMessage input)
     {
+        final InputMessage.Exact exact = input.exact();
         final Map<String, String> all = new LinkedHashMap<>(input.properties());
         all.putAll(properties);
-        return fill(own.clear(), all);
+        own.clear().userFlag(exact.userFlag());
+        if (null == exact.properties())
+        {
+            all.forEach(own::property);
+        }
+        else
+        {
+            final UnsafeBuffer stored = new UnsafeBuffer(exact.properties());
+            if (!properties.isEmpty() && !PropertiesCodec.isValid(stored, 0, stored.capacity()))
+            {
+                throw new IllegalArgumentException("no tag or header can be added to its 'propertiesBase64'");
+            }
+            own.properties(stored, 0, stored.capacity());
+            properties.forEach(own::property);
+        }
+        return own.tagHash(null == exact.tagHash() || properties.containsKey(MessageText.TAGS_PROPERTY) ?
+            tagHash(all) : exact.tagHash());
     }
 
-    private static OutgoingMessage fill(final OutgoingMessage message, final Map<String, String> properties)
+    private static int tagHash(final Map<String, String> properties)
     {
-        properties.forEach(message::property);
-        return message.tagHash(properties.getOrDefault(MessageText.TAGS_PROPERTY, "").hashCode());
+        return properties.getOrDefault(MessageText.TAGS_PROPERTY, "").hashCode();
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.server.command.print;
 
 import io.perigee.common.compression.BodyCompression;
 import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.DirectBuffer;
@@ -13,6 +14,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
@@ -32,6 +34,7 @@ public final class MessageText
     private static final int FIRST_PRINTABLE = 0x20;
     private static final int DELETE = 0x7F;
     private static final int LAST_CONTROL = 0x9F;
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     private static final AtomicBoolean IS_WARNED = new AtomicBoolean();
 
@@ -152,7 +155,40 @@ public final class MessageText
     static JsonText addTo(
         final JsonText json, final String topic, final String broker, final RecordView message)
     {
-        return addBody(addAttributes(addOrigin(json, topic, broker, message), message), message);
+        addAttributes(addOrigin(json, topic, broker, message), message);
+        return addBody(addExactAttributes(json, message), message);
+    }
+
+    /** Appends the fields that a copy of the message needs where key, tag and properties do not show all. */
+    private static JsonText addExactAttributes(final JsonText json, final RecordView message)
+    {
+        final byte[] keys = keyBytes(message);
+        if (!Arrays.equals(keys, keys(message).getBytes(StandardCharsets.UTF_8)))
+        {
+            json.field("keyBase64", Base64.getEncoder().encodeToString(keys));
+        }
+        final Map<String, String> properties = properties(message);
+        if (message.tagHash() != properties.getOrDefault(TAGS_PROPERTY, "").hashCode())
+        {
+            json.field("tagHash", message.tagHash());
+        }
+        if (0 != message.userFlag())
+        {
+            json.field("userFlag", message.userFlag());
+        }
+        // The mark of a compressed body must not reach a copy of the restored one.
+        if (!properties.containsKey(MessageConst.PROPERTY_COMPRESSED) && !areText(message, properties))
+        {
+            json.field("propertiesBase64", Base64.getEncoder().encodeToString(
+                copy(message.buffer(), message.propertiesOffset(), message.propertiesLength())));
+        }
+        return json;
+    }
+
+    private static boolean areText(final RecordView message, final Map<String, String> properties)
+    {
+        return PropertiesCodec.isValid(message.buffer(), message.propertiesOffset(), message.propertiesLength()) &&
+            properties.toString().indexOf(REPLACEMENT_CHARACTER) < 0;
     }
 
     /** Appends where and when a message was stored. */
@@ -171,8 +207,12 @@ public final class MessageText
     public static JsonText addAttributes(final JsonText json, final RecordView message)
     {
         final Map<String, String> properties = properties(message);
-        final String tag = properties.remove(TAGS_PROPERTY);
-        json.field("key", keys(message)).field("tag", null == tag ? "" : tag);
+        final String tag = properties.getOrDefault(TAGS_PROPERTY, "");
+        if (!tag.isEmpty())
+        {
+            properties.remove(TAGS_PROPERTY);
+        }
+        json.field("key", keys(message)).field("tag", tag);
         if (!properties.isEmpty())
         {
             json.field("properties", properties);

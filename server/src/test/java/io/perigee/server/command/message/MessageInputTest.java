@@ -106,6 +106,15 @@ class MessageInputTest
     }
 
     @Test
+    void shouldNameTheOptionForBinaryLinesThatStartLikeUtf16()
+    {
+        final InputStream in = new ByteArrayInputStream(new byte[] {'A', 0, 'B', 0, '\n'});
+        final String message = assertThrows(IOException.class, () -> read(lines(in, null))).getMessage();
+
+        assertTrue(message.endsWith("with --raw"), message);
+    }
+
+    @Test
     void shouldKeepTheMarkOnlyOfABodyThatIsStillCompressed() throws IOException
     {
         assertEquals(List.of("|abc|{}", "|abc|{__COMPRESSED=ZSTD:9}"), read(json("""
