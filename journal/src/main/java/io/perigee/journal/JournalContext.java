@@ -29,7 +29,7 @@ import static io.perigee.settings.Setting.powerOfTwo;
 public final class JournalContext extends Settings<JournalContext> implements FormerJournalAccessors
 {
     public static final Setting<Path> DIRECTORY = path("perigee.journal.directory", "data/dev",
-        "Where the data lies. Without it, commands use ~/.local/share/perigee.");
+        "Where the data lies. The default is for embedded servers; commands use ~/.local/share/perigee.");
     public static final Setting<Integer> SEGMENT_LENGTH = powerOfTwo(
         "perigee.journal.segment.length", "64m", "4k", "1g",
         "Length of a CommitLog segment, a power of two. It cannot be changed once there is a log.");

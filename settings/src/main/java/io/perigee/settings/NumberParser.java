@@ -1,5 +1,6 @@
 package io.perigee.settings;
 
+import java.math.BigDecimal;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -14,7 +15,7 @@ import java.util.regex.Pattern;
  */
 record NumberParser(String name, Unit unit, long defaultValue, long lowest, long highest)
 {
-    private static final Pattern DIGITS = Pattern.compile("\\d*[1-9]\\d*");
+    private static final Pattern PLAIN = Pattern.compile("\\+?(?=[\\d.]*[1-9])\\d+(\\.\\d*)?([eE][+-]?\\d{1,2})?");
     private static final Pattern GROUP_OR_FRACTION = Pattern.compile("[1-9]\\d{0,2}\\.\\d{3}");
     private static final long MIN_PLAIN_NS = 100_000;
     private static final long MAX_BELOW_DEFAULT = 1_000;
@@ -22,7 +23,7 @@ record NumberParser(String name, Unit unit, long defaultValue, long lowest, long
     long parse(final String typed, final Consumer<String> warnings)
     {
         final String text = TypedText.unquote(typed);
-        final boolean isPlainTime = Unit.NANOSECOND == unit && DIGITS.matcher(text).matches();
+        final boolean isPlainTime = Unit.NANOSECOND == unit && PLAIN.matcher(text).matches();
         final long value = isPlainTime ? plainTime(text, warnings) : unit.parse(text);
         if (GROUP_OR_FRACTION.matcher(text).matches())
         {
@@ -41,10 +42,11 @@ record NumberParser(String name, Unit unit, long defaultValue, long lowest, long
     /** Version 0.1 read nanoseconds. A number far below the default was meant in another unit, and is refused. */
     private long plainTime(final String text, final Consumer<String> warnings)
     {
-        final long valueNs = Long.parseLong(text);
+        final long valueNs = new BigDecimal(text).toBigInteger().longValueExact();
         if (valueNs < Math.max(MIN_PLAIN_NS, defaultValue / MAX_BELOW_DEFAULT))
         {
-            throw new NumberFormatException(text);
+            throw new Setting.Flaw("has no unit: " + (valueNs < Math.max(1, lowest) ? "add one" :
+                "write " + unit.format(valueNs) + " if it means nanoseconds") + ".  The units are " + unit.suffixes());
         }
         warnings.accept("has no unit, and is read as nanoseconds: write " + unit.format(valueNs));
         return valueNs;

@@ -122,7 +122,8 @@ public final class Setting<T>
     {
         final Setting<Long> one = duration(name, min, min, max, meaning);
         final Function<String, List<Long>> parser = (text) ->
-            Arrays.stream(TypedText.unquote(text).split("[\\s\\h,;]+(?=\\d|$)")).map(Unit.NANOSECOND::parse).toList();
+            Arrays.stream(TypedText.unquote(text).split("[\\s\\h,;]+(?=[+.\\d]|$)"))
+                .map(Unit.NANOSECOND::parse).toList();
         return new Setting<>(name, parser.apply(defaultText), meaning,
             "durations from " + min + " to " + max + ", separated by blanks",
             (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid),
@@ -338,8 +339,9 @@ public final class Setting<T>
 
     private String objection(final String text)
     {
+        // Commands have their own default directories.
         return name + " is " + (text.isEmpty() ? "empty" : text) + ", but must be " + expected +
-            "; the default is " + defaultText();
+            (defaultValue instanceof Path ? "" : "; the default is " + defaultText());
     }
 
     @Override

@@ -21,6 +21,7 @@ public final class TypedText
     private static final char REPLACEMENT = '\ufffd';
     private static final String NOT_UTF_8 = "has bytes that are not UTF-8: save the file as UTF-8";
     private static final Pattern UNEXPANDED = Pattern.compile("^~|(^|/)\\$[{A-Za-z_]|^%\\w+%");
+    private static final Pattern IPV6_ADDRESS = Pattern.compile("\\[(\\p{XDigit}*:){2}[^\\s,;]*]");
 
     private TypedText()
     {
@@ -72,7 +73,8 @@ public final class TypedText
     /** Blanks beside {@code =} or {@code :} are within an element. */
     static String list(final String text)
     {
-        final String elements = text.replaceFirst("^\\[([^\\[\\]]*[.,][^\\[\\]]*)]$", "$1");
+        final String elements =
+            IPV6_ADDRESS.matcher(text).matches() ? text : text.replaceFirst("^\\[([^\\[\\]]*[.,][^\\[\\]]*)]$", "$1");
         return Arrays.stream(elements.replaceAll("\\h*([=:])\\h*", "$1").split("[\\s\\h,;]+")).map(TypedText::unquote)
             .filter((element) -> !element.isEmpty()).collect(Collectors.joining(","));
     }
