@@ -37,11 +37,12 @@ class SubscriberRefusalsTest extends SubscriberFixture
         fixture.context.maxMessageLengthBytes(1024);
         broker.maxAttributesLength(1024);
         connect(new Subscription().topic("orders").queue(0).queue(1));
-        broker.delivery().store(TOPIC, 0, "x".repeat(4 * 1024));
+        broker.delivery().store(TOPIC, 0, "x".repeat(160 * 1024));
         broker.delivery().store(TOPIC, 1, "b");
         broker.delivery().pump(1);
 
-        assertEquals(ErrorCode.MESSAGE_TOO_LARGE, assertThrows(PerigeeException.class, this::poll).code());
+        assertEquals(ErrorCode.MESSAGE_TOO_LARGE,
+            assertThrows(PerigeeException.class, () -> subscriber.poll(collect, 1000)).code());
         assertEquals(List.of("1:b"), messages);
     }
 

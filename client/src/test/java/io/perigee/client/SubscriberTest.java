@@ -118,10 +118,10 @@ class SubscriberTest extends SubscriberFixture
         fixture.context.maxMessageLengthBytes(1024);
         broker.maxAttributesLength(1024);
         connect(new Subscription().topic("orders").queue(0));
-        broker.delivery().store(TOPIC, 0, "a", "x".repeat(16 * 1024), "c");
+        broker.delivery().store(TOPIC, 0, "a", "x".repeat(160 * 1024), "c");
         broker.delivery().pump(1);
 
-        final PerigeeException failure = assertThrows(PerigeeException.class, () -> subscriber.poll(collect, 10));
+        final PerigeeException failure = assertThrows(PerigeeException.class, () -> subscriber.poll(collect, 1000));
         assertEquals(ErrorCode.MESSAGE_TOO_LARGE, failure.code());
         assertTrue(failure.getMessage().contains("message 1 of queue 0 of 'orders'"), failure.getMessage());
         assertThrows(PerigeeException.class, () -> subscriber.poll(collect, 10));
