@@ -52,6 +52,7 @@ public final class JsonInput implements MessageInput
     private int limit;
     private long line = 1;
     private long objectLine;
+    private long openArrays;
 
     public JsonInput(final InputStream in, final int maxBodyLength, final Consumer<String> warnings)
     {
@@ -66,13 +67,18 @@ public final class JsonInput implements MessageInput
         int first = read();
         while (first >= 0 && GAP.indexOf(first) >= 0)
         {
+            openArrays += '[' == first ? 1 : ']' == first ? -1 : 0;
             first = read();
+        }
+        objectLine = line;
+        if (first < 0 && openArrays > 0)
+        {
+            throw invalid("ends in a JSON array that is cut off");
         }
         if (first < 0)
         {
             return null;
         }
-        objectLine = line;
         if ('{' != first)
         {
             throw invalid("is not a JSON object such as {\"key\":\"K\",\"body\":\"text\"}");

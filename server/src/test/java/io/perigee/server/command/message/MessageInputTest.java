@@ -115,6 +115,13 @@ class MessageInputTest
     }
 
     @Test
+    void shouldReportAnArrayThatIsCutOffAfterAnElement()
+    {
+        assertEquals("line 1 ends in a JSON array that is cut off",
+            assertThrows(IOException.class, () -> read(json("[{\"body\":\"a\"},"))).getMessage());
+    }
+
+    @Test
     void shouldKeepTheMarkOnlyOfABodyThatIsStillCompressed() throws IOException
     {
         assertEquals(List.of("|abc|{}", "|abc|{__COMPRESSED=ZSTD:9}"), read(json("""
