@@ -93,8 +93,7 @@ public final class BrokerLimits
 
     public BrokerLimits maxAttributesLengthBytes(final int value)
     {
-        // The length field of a record holds one byte less than the former default.
-        context.set(BrokerContext.MAX_ATTRIBUTES_LENGTH, MAX_ATTRIBUTES_LENGTH_DEFAULT == value ? value - 1 : value);
+        FormerSettings.setNearest(context, BrokerContext.MAX_ATTRIBUTES_LENGTH, value);
         return this;
     }
 
@@ -160,7 +159,7 @@ public final class BrokerLimits
 
     public BrokerLimits maxQueuesPerTopic(final int value)
     {
-        context.set(BrokerContext.MAX_QUEUES_PER_TOPIC, value);
+        FormerSettings.setNearest(context, BrokerContext.MAX_QUEUES_PER_TOPIC, value);
         return this;
     }
 

@@ -93,7 +93,7 @@ public sealed interface FormerJournalAccessors permits JournalContext
 
     default JournalContext scrubIntervalNs(final long value)
     {
-        return context().set(JournalContext.SCRUB_INTERVAL, value);
+        return FormerSettings.setNearest(context(), JournalContext.SCRUB_INTERVAL, value);
     }
 
     default long acceptLossFrom()

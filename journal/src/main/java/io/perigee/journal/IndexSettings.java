@@ -15,6 +15,9 @@ public final class IndexSettings
     public static final String KEY_INDEX_MEMORY_PROP_NAME = "perigee.journal.key.index.memory";
     public static final long KEY_INDEX_MEMORY_DEFAULT = 64 * 1024 * 1024;
 
+    private static final int PAGE_ENTRIES = 200;
+    private static final int MAX_FILE_ENTRIES = 107_374_000;
+
     private final JournalContext context;
 
     IndexSettings(final JournalContext context)
@@ -40,6 +43,11 @@ public final class IndexSettings
 
     public IndexSettings consumeQueueFileEntries(final int value)
     {
+        if (value <= 0 || value > MAX_FILE_ENTRIES || 0 != value % PAGE_ENTRIES)
+        {
+            throw new IllegalArgumentException(CONSUME_QUEUE_FILE_ENTRIES_PROP_NAME + " is " + value +
+                ", but must be a multiple of " + PAGE_ENTRIES + " up to " + MAX_FILE_ENTRIES);
+        }
         context.set(JournalContext.QUEUE_FILE_ENTRIES, value);
         return this;
     }

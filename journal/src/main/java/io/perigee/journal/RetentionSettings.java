@@ -1,5 +1,7 @@
 package io.perigee.journal;
 
+import io.perigee.settings.FormerSettings;
+
 /**
  * A view of the settings of retention and full disks, as version 0.1 grouped them.
  *
@@ -39,7 +41,7 @@ public final class RetentionSettings
 
     public RetentionSettings timeNs(final long value)
     {
-        context.set(JournalContext.RETENTION_TIME, value);
+        FormerSettings.setNearest(context, JournalContext.RETENTION_TIME, value);
         return this;
     }
 
@@ -61,7 +63,7 @@ public final class RetentionSettings
 
     public RetentionSettings intervalNs(final long value)
     {
-        context.set(JournalContext.RETENTION_INTERVAL, value);
+        FormerSettings.setNearest(context, JournalContext.RETENTION_INTERVAL, value);
         return this;
     }
 

@@ -104,6 +104,14 @@ public final class FormerSettings
         SettingWarnings.log(warning(name));
     }
 
+    /** Set a number as if it was read from a text, so that one that only version 0.1 allowed becomes the nearest. */
+    public static <C extends Settings<C>, N extends Number> C setNearest(
+        final C context, final Setting<N> setting, final N value)
+    {
+        return context.set(
+            setting, wasValid(setting.name(), value.longValue()) ? setting.parse(setting.format(value)) : value);
+    }
+
     static void warnOfIgnoredProperties()
     {
         for (final String name : IGNORED)
