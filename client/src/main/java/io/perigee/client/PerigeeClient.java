@@ -138,7 +138,7 @@ public final class PerigeeClient implements AutoCloseable
     /**
      * Read topics. Returns at once; {@link Subscriber#poll(MessageHandler, int)} connects.
      *
-     * * @return the subscriber, owned by the thread that uses it.
+     * @return the subscriber, owned by the thread that uses it.
      */
     public Subscriber addSubscriber(final Subscription subscription)
     {
