@@ -19,7 +19,8 @@ import io.perigee.transport.thread.ThreadPlacement;
  * }
  * }</pre>
  * A placed thread may share its core with the broker, so it must yield instead of spinning. It needs Linux and the
- * program {@code taskset}. When the last placed thread has ended or was closed, all threads get their cores back.
+ * program {@code taskset}, and must not be a virtual thread. When the last placed thread has ended or was closed, all
+ * threads get the cores of the process back.
  */
 public final class HotThread implements AutoCloseable
 {

@@ -95,7 +95,7 @@ public final class ThreadPlacement implements AutoCloseable
         }
     }
 
-    /** From now on the calling thread runs on the clients' cores whenever a thread is placed there. Does not wait. */
+    /** From the watcher's next visit on, the calling thread runs on the clients' cores if a thread is placed there. */
     public static void follow()
     {
         final String id = Affinity.currentThreadId();
@@ -104,7 +104,15 @@ public final class ThreadPlacement implements AutoCloseable
             FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
             FOLLOWERS.put(Thread.currentThread(), id);
         }
-        LockSupport.unpark(watcher);
+    }
+
+    /** Undo the {@link #follow()} of a thread, which may be null. */
+    public static void unfollow(final Thread follower)
+    {
+        synchronized (FOLLOWERS)
+        {
+            FOLLOWERS.remove(follower);
+        }
     }
 
     public Cores cores()
@@ -188,16 +196,15 @@ public final class ThreadPlacement implements AutoCloseable
 
     private static void restore()
     {
-        final Cores cores = allowed;
+        SETTLED.clear();
+        Affinity.moveAll(allowed);
+        Affinity.threadIds().forEach((id) -> tryPut(id, allowed));
+
+        // Only now, so that the watcher tries again if taskset could not be started.
         final Thread thread = watcher;
         allowed = null;
         watcher = null;
-        SETTLED.clear();
         LockSupport.unpark(thread);
-        Affinity.moveAll(cores);
-        Affinity.threadIds().stream()
-            .filter((id) -> !cores.equals(Affinity.coresOf(id)))
-            .forEach((id) -> Affinity.tryMove(id, cores));
     }
 
     /** Moves each thread once, so an application may then give one of its threads other cores. */
@@ -210,16 +217,17 @@ public final class ThreadPlacement implements AutoCloseable
         for (final String id : ids)
         {
             final Cores wanted = hot.getOrDefault(id, others);
-            if (!wanted.equals(SETTLED.get(id)))
+            if (!wanted.equals(SETTLED.get(id)) && tryPut(id, wanted))
             {
-                final Cores actual = Affinity.coresOf(id);
-                if (null != actual && !wanted.equals(actual))
-                {
-                    Affinity.tryMove(id, wanted);
-                }
                 SETTLED.put(id, wanted);
             }
         }
+    }
+
+    private static boolean tryPut(final String id, final Cores cores)
+    {
+        final Cores actual = Affinity.coresOf(id);
+        return null != actual && (cores.equals(actual) || Affinity.tryMove(id, cores));
     }
 
     private static Map<String, Cores> hotThreads()

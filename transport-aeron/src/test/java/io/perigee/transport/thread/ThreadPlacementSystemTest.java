@@ -71,6 +71,10 @@ class ThreadPlacementSystemTest
         try (ThreadPlacement placement = ThreadPlacement.place(layout, layout.clientCores()))
         {
             assertEquals(placement.cores(), Affinity.coresOf(follower));
+
+            ThreadPlacement.unfollow(call(Thread::currentThread));
+
+            await(() -> layout.others().equals(Affinity.coresOf(follower)));
         }
     }
 
