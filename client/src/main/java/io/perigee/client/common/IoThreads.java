@@ -227,11 +227,13 @@ final class IoThreads
             turn = 0;
             boolean isActive = false;
             boolean isExpecting = false;
+            boolean isPolledInTurn = false;
             final SharedAgent[] all = agents;
             for (int i = 0; i < all.length; i++)
             {
                 index = (firstIndex + i) % all.length;
                 final SharedAgent agent = all[index];
+                isPolledInTurn |= agent.isPolledInTurn();
                 if (agent.isDue(nowNs))
                 {
                     turn = nowNs + 2L * i | 1;
@@ -251,7 +253,7 @@ final class IoThreads
                 }
             }
             isAnyExpecting = isExpecting;
-            checkQuiet(isActive || isExpecting, nowNs);
+            checkQuiet(isActive || isExpecting || isPolledInTurn, nowNs);
             if (isActive)
             {
                 idleStrategy.reset();

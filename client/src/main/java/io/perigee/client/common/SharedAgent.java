@@ -212,6 +212,11 @@ public final class SharedAgent implements Agent
         return Math.max(load, lastLoad);
     }
 
+    boolean isPolledInTurn()
+    {
+        return pollingTurn.isTaken();
+    }
+
     boolean isExpecting()
     {
         return !pollingTurn.isTaken() && isExpecting.getAsBoolean();
