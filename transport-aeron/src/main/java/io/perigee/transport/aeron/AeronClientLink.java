@@ -130,7 +130,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
     /** Whether a frame or room for one can come without a ring. */
     boolean needsPolling()
     {
-        return !isClosed() && (isWaiting() || !hasOpenWire());
+        return !isClosed() && (takeRefusal() || null == publication() || !hasOpenWire());
     }
 
     /** Frames received so far; wraps around. */

@@ -210,16 +210,16 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         this.wire = wire;
     }
 
-    /** Whether the link is connecting, or a write was refused since the last call. For the thread of the doorbell. */
-    final boolean isWaiting()
+    /** Whether a write was refused since the last call. For the thread of the doorbell. */
+    final boolean takeRefusal()
     {
-        final boolean isWaiting = wasRefused;
-        if (isWaiting)
+        final boolean isRefusal = wasRefused;
+        if (isRefusal)
         {
             wasRefused = false;
         }
 
-        return isWaiting || null == publication;
+        return isRefusal;
     }
 
     final boolean hasOpenWire()

@@ -134,7 +134,7 @@ final class AeronServerLink extends AeronLink
     /** Whether a frame or room for one can come without a ring. Over UDP, the embedded media driver rings. */
     boolean needsPolling()
     {
-        return isWaiting() || (Media.IPC == media ? !hasOpenWire() : !streams.isInUse());
+        return takeRefusal() || null == publication() || (Media.IPC == media ? !hasOpenWire() : !streams.isInUse());
     }
 
     long publicationId()

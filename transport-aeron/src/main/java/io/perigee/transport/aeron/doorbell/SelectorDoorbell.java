@@ -24,6 +24,7 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
 {
     /** Rings are read before the next sleep, when no message waits. */
     private static final Consumer<SelectionKey> ON_RING = (key) -> ((Wire)key.attachment()).hasUnreadRings = true;
+    private static final int ATTEMPTS_PER_OPEN = 8192;
 
     private final BooleanSupplier needsPolling;
     private volatile Wire[] wires = {};
@@ -31,6 +32,7 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
     private volatile Thread parked;
     private volatile boolean isArmed;
     private volatile boolean isClosed;
+    private int openAttempts;
 
     /**
      * @param needsPolling whether some link would not ring now; called by the polling thread.
@@ -71,7 +73,7 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
             if (wire.isOpen())
             {
                 register(wire);
-                wire.isAsleep(true);
+                wire.announceSleep(true);
             }
         }
         VarHandle.fullFence();
@@ -102,7 +104,7 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
             {
                 if (wire.isOpen())
                 {
-                    wire.isAsleep(false);
+                    wire.announceSleep(false);
                 }
             }
         }
@@ -143,11 +145,11 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
     {
         try
         {
-            selector = isClosed ? null : Selector.open();
+            selector = isClosed || 0 != openAttempts++ % ATTEMPTS_PER_OPEN ? null : Selector.open();
         }
         catch (final IOException ignore)
         {
-            isClosed = true; // The process has no more files: it polls.
+            // The process has no more files: it polls, and tries again later.
         }
         return null != selector;
     }

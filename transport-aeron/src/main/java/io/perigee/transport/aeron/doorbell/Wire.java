@@ -167,7 +167,7 @@ public final class Wire implements AutoCloseable
         return channel;
     }
 
-    void isAsleep(final boolean isAsleep)
+    void announceSleep(final boolean isAsleep)
     {
         flags.putIntRelease(slotOffset + ownFlag, isAsleep ? 1 : 0);
     }

@@ -50,12 +50,12 @@ class WireTest
         assertTrue(client.tryComplete());
         for (int i = 0; i < 5_000; i++)
         {
-            client.isAsleep(true);
+            client.announceSleep(true);
             broker.ring();
         }
         assertTrue(broker.isOpen());
 
-        client.isAsleep(true);
+        client.announceSleep(true);
         client.close();
         broker.ring();
 
