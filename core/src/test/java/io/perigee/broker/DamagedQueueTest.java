@@ -44,6 +44,8 @@ class DamagedQueueTest
             producer.send(1, 0, "message " + i);
             producer.reply();
         }
+        // Until the full blocks are written.
+        fixture.pass(TimeUnit.MILLISECONDS.toNanos(30));
         consumer = TestClient.connected(fixture, Lane.DELIVERY);
     }
 
