@@ -145,16 +145,16 @@ public final class ConsumeQueueFile
     /** Write full blocks from the pages of a queue, with one system call. */
     void appendBlocks(final ConsumeQueue queue, final long fromBlock, final int count)
     {
-        final ByteBuffer run = storage.run();
+        final ByteBuffer bytes = storage.blocks();
         for (int i = 0; i < count; i++)
         {
-            run.put(queue.pageOf((fromBlock + i) * ConsumeQueuePage.ENTRIES).content(0, ConsumeQueuePage.ENTRIES));
+            bytes.put(queue.pageOf((fromBlock + i) * ConsumeQueuePage.ENTRIES).content(0, ConsumeQueuePage.ENTRIES));
         }
-        file.write(position(fromBlock), run.flip());
+        file.write(position(fromBlock), bytes.flip());
         for (int i = 0; i < count; i++)
         {
-            run.limit((i + 1) * ConsumeQueuePage.LENGTH).position(i * ConsumeQueuePage.LENGTH);
-            check(fromBlock + i, check(fromBlock + i, run));
+            bytes.limit((i + 1) * ConsumeQueuePage.LENGTH).position(i * ConsumeQueuePage.LENGTH);
+            check(fromBlock + i, check(fromBlock + i, bytes));
         }
     }
 

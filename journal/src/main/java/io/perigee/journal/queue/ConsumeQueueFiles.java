@@ -107,7 +107,7 @@ final class ConsumeQueueFiles
     void appendBlocks(final ConsumeQueue queue)
     {
         final long entries = Math.min(queue.maxOffset(), endOfLastFile()) - endOffset;
-        final int count = (int)Math.min(ConsumeQueueStorage.RUN_BLOCKS, entries / ConsumeQueuePage.ENTRIES);
+        final int count = (int)Math.min(ConsumeQueueStorage.BLOCKS_PER_WRITE, entries / ConsumeQueuePage.ENTRIES);
         if (count > 1 && isWritable(queue.minOffset()))
         {
             openOrCreate(endOffset).appendBlocks(queue, endOffset / ConsumeQueuePage.ENTRIES, count);

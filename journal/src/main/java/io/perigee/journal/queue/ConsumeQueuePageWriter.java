@@ -15,6 +15,9 @@ final class ConsumeQueuePageWriter
     private final ConsumeQueuePagePool pool;
     /** The next page to write. */
     private ConsumeQueuePage closedPage;
+    private long writtenCount;
+    /** Pages that had been closed when the interval started. */
+    private long intervalStartCount;
     private long intervalStartNs;
     private boolean hasInterval;
 
@@ -31,7 +34,9 @@ final class ConsumeQueuePageWriter
         {
             return null != closedPage || pool.isShort();
         }
-        pool.keepFree(hasInterval ? (int)(pool.closedCount() * STALL_NS / elapsedNs) : 0);
+        final long closedCount = writtenCount + pool.closedCount();
+        pool.keepFree(hasInterval ? (int)((closedCount - intervalStartCount) * STALL_NS / elapsedNs) : 0);
+        intervalStartCount = closedCount;
         intervalStartNs = nowNs;
         hasInterval = true;
         return true;
@@ -47,6 +52,7 @@ final class ConsumeQueuePageWriter
             closedPage.queue().write(closedPage);
             pool.release(closedPage);
             closedPage = pool.pollClosed();
+            writtenCount++;
             count++;
         }
         return count;

@@ -24,7 +24,7 @@ final class ConsumeQueueStorage
     /** Files that are open at once, however many queues there are. */
     static final int MAX_OPEN_FILES = 512;
     /** Most blocks of one write. */
-    static final int RUN_BLOCKS = 64;
+    static final int BLOCKS_PER_WRITE = 64;
     /** Open files take at most this part of the files that the process may open. */
     private static final int LIMIT_DIVISOR = 4;
 
@@ -39,7 +39,7 @@ final class ConsumeQueueStorage
     private final Set<Path> knownDirectories = new HashSet<>();
     private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
-    private ByteBuffer run;
+    private ByteBuffer blocks;
     private int filesToForce = -1;
 
     ConsumeQueueStorage(final StorageIo storageIo, final Path root, final int fileEntries)
@@ -76,11 +76,11 @@ final class ConsumeQueueStorage
         return block.clear();
     }
 
-    /** Scratch memory for {@link #RUN_BLOCKS}. */
-    ByteBuffer run()
+    /** Scratch memory for {@link #BLOCKS_PER_WRITE}. */
+    ByteBuffer blocks()
     {
-        run = null == run ? ByteBuffer.allocateDirect(RUN_BLOCKS * ConsumeQueuePage.LENGTH) : run;
-        return run.clear();
+        blocks = null == blocks ? ByteBuffer.allocateDirect(BLOCKS_PER_WRITE * ConsumeQueuePage.LENGTH) : blocks;
+        return blocks.clear();
     }
 
     /** Open a file, which may close the one that was not used for the longest time. */

@@ -1,6 +1,7 @@
 package io.perigee.journal.queue;
 
 import io.perigee.journal.log.LogFixture;
+import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ import static io.perigee.journal.queue.ConsumeQueuePageWriter.INTERVAL_NS;
 import static io.perigee.journal.queue.ConsumeQueuePageWriter.STALL_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ConsumeQueuePageWriterTest
@@ -84,7 +86,31 @@ class ConsumeQueuePageWriterTest
     }
 
     @Test
-    void shouldReadAllEntriesFromFilesWhereverRunsEnd()
+    void shouldNotTakeTheBacklogOfAFullDiskForARate()
+    {
+        final int backlog = 200;
+        open(4096, 1000 * ENTRIES);
+        work();
+        storageIo.capacityBytes(storageIo.usedSpaceBytes(LogFixture.DIRECTORY));
+        append(queues[0], backlog * ENTRIES);
+        nowNs += STALL_NS;
+        for (int i = 0; i < 30; i++)
+        {
+            nowNs += INTERVAL_NS;
+            assertThrows(JournalException.class, this::work);
+        }
+
+        long offset = 0;
+        while (queues[1].append(offset, offset * 64, 64, 0))
+        {
+            offset++;
+        }
+        assertTrue(offset < 2200 * ENTRIES, "free entries: " + offset);
+        storageIo.capacityBytes(Long.MAX_VALUE);
+    }
+
+    @Test
+    void shouldReadAllEntriesFromFilesWhereverWritesEnd()
     {
         for (int seed = 0; seed < 6; seed++)
         {
@@ -92,7 +118,7 @@ class ConsumeQueuePageWriterTest
             storageIo = new SimulatedStorageIo();
             // With fewer pages than queues, blocks are written in parts.
             final int pages = 0 == seed % 2 ? QUEUES - 3 : 200;
-            final int fileEntries = random.nextInt(2, 2 * ConsumeQueueStorage.RUN_BLOCKS) * ENTRIES;
+            final int fileEntries = random.nextInt(2, 2 * ConsumeQueueStorage.BLOCKS_PER_WRITE) * ENTRIES;
             open(pages, fileEntries);
             for (int step = 0; step < 60; step++)
             {
