@@ -266,10 +266,13 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         return faults;
     }
 
-    /** Whether answers are expected soon, so that the thread should poll often. */
+    /**
+     * Whether answers are expected soon, so that the thread should poll often. A command may wait because a sender had
+     * the cycle when the I/O thread was woken for it.
+     */
     boolean isExpecting()
     {
-        return isExpecting;
+        return isExpecting || !commands.isEmpty();
     }
 
     /** Follow a route, or ask for it again. */

@@ -54,6 +54,22 @@ class ProducerAgentTest
     }
 
     @Test
+    void shouldOfferInTheSendersThreadAfterSendsThatWereHandedOver() throws Exception
+    {
+        final SendOperation handedOver = send(route, 1, 1);
+        assertTrue(agent.isExpecting());
+        final SendOperation offered = operation(route, new byte[10], 2, 1);
+        agent.offer(offered);
+        publisher.answer(1, 1, ErrorCode.OK, 17, 4096);
+        assertFalse(handedOver.isDone());
+        publisher.answer(0, 1, ErrorCode.OK, 5, 2048);
+
+        assertEquals(new MessageQueue("TopicTest", FakePublisher.BROKER, 1), handedOver.get().getMessageQueue());
+        assertEquals(5, handedOver.get().getQueueOffset());
+        assertEquals(17, offered.get().getQueueOffset());
+    }
+
+    @Test
     void shouldReturnLocationOfMessage() throws Exception
     {
         final SendOperation send = send(route, 2, 1);
