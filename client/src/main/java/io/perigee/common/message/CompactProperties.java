@@ -37,7 +37,8 @@ final class CompactProperties extends AbstractMap<String, String> implements Ser
         }
         final String[] current = entries;
         final int index = indexOf(name, current);
-        return index < current.length ? current[index + 1] : null;
+        // Threads that send one message put its id while others read: a free entry may have a value already.
+        return index < current.length && name.equals(current[index]) ? current[index + 1] : null;
     }
 
     @Override
