@@ -24,6 +24,7 @@ final class PropertyReader
 
     PropertyReader()
     {
+        // Most regions start with this name, and a look-up finds the constant itself sooner than an equal string.
         Arrays.fill(texts, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
     }
 

@@ -166,7 +166,7 @@ public final class TaskThreads implements Executor
             Runnable task = search();
             while (null != task || null != (task = next()))
             {
-                run(task);
+                runTask(task);
                 task = null;
             }
         }
@@ -177,7 +177,7 @@ public final class TaskThreads implements Executor
         }
     }
 
-    private static void run(final Runnable task)
+    private static void runTask(final Runnable task)
     {
         task.run();
         Thread.interrupted(); // an interrupt of the task must not keep the thread awake
@@ -295,7 +295,7 @@ public final class TaskThreads implements Executor
         Runnable task;
         while (null != (task = tasks.poll()))
         {
-            run(task);
+            runTask(task);
             if (!tasks.isEmpty() && clock.nanoTime() - startNs >= TURN_TASKS_NS)
             {
                 return false;

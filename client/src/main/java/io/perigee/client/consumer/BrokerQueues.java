@@ -226,8 +226,8 @@ final class BrokerQueues implements MessageHandler
         }
         final MessageClientExt message = read(view, intake.window().queue().getTopic());
         running = intake;
-        if (intake.add(new CachedMessage(message, view.queueOffset(), view.length(), whenDone)) >=
-            Math.max(batchMaxSize, settings.getPullBatchSize()))
+        final int runLength = intake.add(new CachedMessage(message, view.queueOffset(), view.length(), whenDone));
+        if (runLength >= settings.getPullBatchSize() && 0 == runLength % batchMaxSize)
         {
             submitRun();
         }

@@ -192,8 +192,8 @@ final class ConsumeThreads implements AutoCloseable
         threads.pollWith(turn);
     }
 
-    /** Called by a task before another call of the listener, which has the whole consume timeout again. */
-    void restartTimeout()
+    /** Called by a task that calls the listener several times, after each call. The next has the whole timeout. */
+    void onCallEnded()
     {
         calls.get(Thread.currentThread()).restart();
         afterCall.run();

@@ -117,8 +117,8 @@ final class OrderlyDispatcher implements MessageDispatcher
             int count = 0;
             do
             {
-                pauseMs = consume(line, batch);
-                threads.restartTimeout();
+                pauseMs = consumeBatch(line, batch);
+                threads.onCallEnded();
                 if (0 != pauseMs || threads.isClosed() || ++count >= CALLS_IN_A_ROW && threads.hasTasks())
                 {
                     break;
@@ -145,7 +145,8 @@ final class OrderlyDispatcher implements MessageDispatcher
         }
     }
 
-    private long consume(final Line line, final List<CachedMessage> batch)
+    /** Returns the pause of the queue in milliseconds, or {@link #ANSWER_DUE}. */
+    private long consumeBatch(final Line line, final List<CachedMessage> batch)
     {
         final ConsumeOrderlyContext context = new ConsumeOrderlyContext(line.window.queue());
         final ConsumeOrderlyStatus status = call(line, batch, context);
