@@ -48,7 +48,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final SessionPublisher publisher;
     private final PullAdapter pullAdapter;
     private final PullScheduler pulls;
-    private final DirectPulls direct;
+    private final WindowPublisher direct;
     private final Prefetcher prefetcher;
     private final LogShipper shipper;
     private final BrokerPositions positions;
@@ -69,7 +69,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         super(ctx, acceptor, Lane.DELIVERY);
         final HotTail hotTail = new HotTail(ctx, log);
         final RecordPublisher records = new RecordPublisher(ctx, log.newReader(), shipper);
-        this.direct = new DirectPulls(ctx, log);
+        this.direct = new WindowPublisher(ctx, log);
         this.pulls = new PullScheduler(
             ctx, new TailReader(hotTail, records),
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records), records,

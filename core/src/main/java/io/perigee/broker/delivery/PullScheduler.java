@@ -33,7 +33,7 @@ final class PullScheduler
     private final TailReader tailReader;
     private final CatchUpReader catchUpReader;
     private final RecordPublisher publisher;
-    private final DirectPulls direct;
+    private final WindowPublisher direct;
     private final WakeQueue wakeQueue;
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue singlePrefetches = new PrefetchQueue();
@@ -60,7 +60,7 @@ final class PullScheduler
         final TailReader tailReader,
         final CatchUpReader catchUpReader,
         final RecordPublisher publisher,
-        final DirectPulls direct,
+        final WindowPublisher direct,
         final WakeQueue wakeQueue,
         final ConsumeQueueStore consumeQueues)
     {
@@ -225,7 +225,7 @@ final class PullScheduler
         int sent = 0;
         final int limit = 0 == frames ?
             0 : frames + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
-        while (sent < limit && !direct.handOver(pull, nowNs) && reader.send(pull, nowNs))
+        while (sent < limit && !direct.tryHandOver(pull, nowNs) && reader.send(pull, nowNs))
         {
             sent++;
         }

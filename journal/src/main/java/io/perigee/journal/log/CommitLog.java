@@ -178,7 +178,8 @@ public final class CommitLog implements AutoCloseable
      */
     public long shareWindow()
     {
-        final long epoch = context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE) | Long.MIN_VALUE;
+        // The id is the time of the start, unless it was set. The shift keeps near ids and positions from cancelling.
+        final long epoch = (context.get(NEW_LOG_ID) + (tail.position() << Short.SIZE)) | Long.MIN_VALUE;
         window.share(epoch);
         return epoch;
     }

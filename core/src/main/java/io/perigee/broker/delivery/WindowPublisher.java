@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  * Hands pulls over to clients that read the tail window themselves, and publishes how far they may read. The broker
  * never waits for such a client. Part of delivery.
  */
-final class DirectPulls
+final class WindowPublisher
 {
     private static final long NO_POSITION = -1;
     private static final byte[] NO_PATH = {};
@@ -38,7 +38,7 @@ final class DirectPulls
     private long epoch;
     private long visiblePosition;
 
-    DirectPulls(final BrokerContext ctx, final CommitLog log)
+    WindowPublisher(final BrokerContext ctx, final CommitLog log)
     {
         this.log = log;
         this.dispatch = ctx.positions().dispatch();
@@ -102,7 +102,7 @@ final class DirectPulls
      *
      * @return whether the client reads on.
      */
-    boolean handOver(final PullSession pull, final long nowNs)
+    boolean tryHandOver(final PullSession pull, final long nowNs)
     {
         final DeliverySession session = pull.session();
         if (!session.hasWindow || pull.isCatchingUp || 0 == pull.sentBytes || 0 != pull.partOffset)
