@@ -104,6 +104,10 @@ final class DeliverySession implements SessionFrameHandler
         resumeOffset = 0;
         pulls.start(new QueueSubscription[0]);
         session.connect(broker.address(), nowNs);
+        if (null != direct)
+        {
+            direct.begin(context.transport().mayShareClock(broker.address()));
+        }
         slave.begin(broker, nowNs);
     }
 

@@ -15,13 +15,24 @@ final class DirectPull
         RETURNING
     }
 
-    State state = State.OFF;
+    private State state = State.OFF;
+
     /** Messages that were handed out since the last report. */
     long messageCount;
     /** Next queue offset at the last periodic report. */
     long reportedOffset;
     /** Whether the queue is in the list of {@link DirectPulls}. */
     boolean isListed;
+
+    State state()
+    {
+        return state;
+    }
+
+    void transition(final State next)
+    {
+        state = next;
+    }
 
     boolean isReading()
     {

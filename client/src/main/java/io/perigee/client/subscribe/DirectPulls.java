@@ -51,7 +51,7 @@ final class DirectPulls
     {
         final DirectPull direct = queue.pull().direct();
         nextReportNs = queues.isEmpty() ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
-        direct.state = DirectPull.State.READING;
+        direct.transition(DirectPull.State.READING);
         direct.reportedOffset = QueuePosition.UNKNOWN;
         if (!direct.isListed)
         {
@@ -71,7 +71,7 @@ final class DirectPulls
     {
         if (queue.pull().direct().isReading())
         {
-            queue.pull().direct().state = DirectPull.State.RETURNING;
+            queue.pull().direct().transition(DirectPull.State.RETURNING);
             isReturnDue = true;
         }
     }
@@ -103,11 +103,11 @@ final class DirectPulls
             {
                 checkProgress(queue);
             }
-            if (DirectPull.State.RETURNING == direct.state)
+            if (DirectPull.State.RETURNING == direct.state())
             {
                 sendReturn(queue);
             }
-            if (DirectPull.State.OFF == direct.state)
+            if (DirectPull.State.OFF == direct.state())
             {
                 direct.isListed = false;
                 ArrayListUtil.fastUnorderedRemove(queues, i);
@@ -118,7 +118,7 @@ final class DirectPulls
     /** Report the messages that were handed out since the last report, if there are any and there is room. */
     void report(final QueueSubscription queue)
     {
-        if (0 != queue.pull().direct().messageCount && DirectPull.State.OFF != queue.pull().direct().state)
+        if (0 != queue.pull().direct().messageCount && DirectPull.State.OFF != queue.pull().direct().state())
         {
             send(queue, READS_ON);
         }
@@ -130,7 +130,7 @@ final class DirectPulls
         for (final QueueSubscription queue : queues)
         {
             report(queue);
-            queue.pull().direct().state = DirectPull.State.OFF;
+            queue.pull().direct().transition(DirectPull.State.OFF);
             queue.pull().direct().isListed = false;
         }
         queues.clear();
@@ -141,7 +141,7 @@ final class DirectPulls
         final DirectPull direct = queue.pull().direct();
         if (direct.reportedOffset == queue.position().nextOffset())
         {
-            direct.state = DirectPull.State.RETURNING;
+            direct.transition(DirectPull.State.RETURNING);
         }
         else
         {

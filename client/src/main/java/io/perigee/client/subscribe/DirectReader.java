@@ -24,6 +24,8 @@ final class DirectReader
 {
     /** Bounds a poll while the log has records of other queues only. */
     private static final int MAX_POLL_LENGTH = 256 * 1024;
+    /** After so many of these polls in a row, a pull is the faster way to the next message. */
+    private static final int MAX_EMPTY_POLLS = 16;
 
     private final DeliverySession delivery;
     private final BrokerSession session;
@@ -43,6 +45,7 @@ final class DirectReader
     private boolean hasPosition;
     /** Whether frames have used up the last poll. */
     private boolean isStarved;
+    private int emptyPolls;
     private long nowNs;
     private long messageCount;
 
@@ -78,6 +81,12 @@ final class DirectReader
     long messageCount()
     {
         return messageCount;
+    }
+
+    /** A session starts. */
+    void begin(final boolean isSameHost)
+    {
+        window.begin(isSameHost);
     }
 
     /** Handle a WindowReply or a DirectStart. */
@@ -144,27 +153,37 @@ final class DirectReader
         {
             return;
         }
-        final WindowReader reader = window.reader();
+        final long countBefore = messageCount;
+        final boolean isBounded = read(window.reader());
+        emptyPolls = isBounded && countBefore == messageCount ? emptyPolls + 1 : 0;
+        if (MAX_EMPTY_POLLS == emptyPolls)
+        {
+            emptyPolls = 0;
+            stop();
+        }
+    }
+
+    /** Returns whether it has passed as much of the log as a poll may. */
+    private boolean read(final WindowReader reader)
+    {
         final long endPosition = reader.position() + MAX_POLL_LENGTH;
         while (reader.position() < endPosition)
         {
             final int record = reader.record();
             if (record < 0)
             {
-                if (WindowReader.LOST == record)
-                {
-                    stop();
-                }
-                return;
+                return WindowReader.LOST == record && stop();
             }
             final int length = RecordLayout.length(reader.buffer(), record);
             if (!onRecord(reader, record, length))
             {
-                return;
+                return false;
             }
             reader.pass(length);
             distance = 0;
         }
+
+        return true;
     }
 
     /** Returns whether the record is done. */
@@ -219,30 +238,57 @@ final class DirectReader
             }
             final QueueSubscription queue = nextReader(BatchLayout.topicId(buffer, record, entry),
                 BatchLayout.queueId(buffer, record, entry), BatchLayout.queueOffset(buffer, record, entry));
-            if (null != queue && !onEntry(queue, buffer, record, entry, reader.position() + distance))
+            if (null == queue)
+            {
+                distance += entryLength;
+            }
+            else if (!onEntries(queue, reader, record, record + length, entryLength))
             {
                 return false;
             }
-            distance += entryLength;
         }
 
         return true;
     }
 
-    private boolean onEntry(
+    /** Hand out the next entry and those like it, which keep most of its header. Returns false to end the poll. */
+    private boolean onEntries(
         final QueueSubscription queue,
-        final UnsafeBuffer buffer,
+        final WindowReader reader,
         final int record,
-        final int entry,
-        final long position)
+        final int end,
+        final int entryLength)
     {
+        final UnsafeBuffer buffer = reader.buffer();
+        int entry = record + distance;
         final int length = BatchLayout.expandedLength(buffer, record, entry);
-        if (!BatchLayout.expand(buffer, record, entry, position, expanded, 0, length))
+        if (!BatchLayout.expand(buffer, record, entry, reader.position() + distance, expanded, 0, length))
         {
             return stop();
         }
+        final int payloadLength = entryLength - BatchLayout.SHORT_HEADER_LENGTH;
+        final boolean hasSequence = 0 != buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
+        long queueOffset = queue.position().nextOffset();
+        while (handOut(queue, expanded, 0, length))
+        {
+            distance += entryLength;
+            if (BatchLayout.countAlike(buffer, entry, Math.min(end, entry + 2 * entryLength)) < 2 ||
+                !isNext(queue, ++queueOffset))
+            {
+                return true;
+            }
+            entry += entryLength;
+            expanded.putLong(RecordLayout.DELIVERED_POSITION_OFFSET, reader.position() + distance, LITTLE_ENDIAN);
+            expanded.putLong(RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset, LITTLE_ENDIAN);
+            if (hasSequence)
+            {
+                expanded.putLong(RecordLayout.PRODUCER_SEQUENCE_OFFSET,
+                    expanded.getLong(RecordLayout.PRODUCER_SEQUENCE_OFFSET, LITTLE_ENDIAN) + 1, LITTLE_ENDIAN);
+            }
+            expanded.putBytes(length - payloadLength, buffer, entry + BatchLayout.SHORT_HEADER_LENGTH, payloadLength);
+        }
 
-        return handOut(queue, expanded, 0, length);
+        return false;
     }
 
     /** The queue whose next message this is, if it is read directly and has credit; otherwise null. */
@@ -254,17 +300,23 @@ final class DirectReader
             topic = topics.topic(messageTopicId);
         }
         final QueueSubscription queue = null == topic ? null : topic.queue(queueId);
-        if (null == queue || !queue.pull().direct().isReading() || queueOffset < queue.position().nextOffset())
+
+        return null != queue && isNext(queue, queueOffset) ? queue : null;
+    }
+
+    private boolean isNext(final QueueSubscription queue, final long queueOffset)
+    {
+        if (!queue.pull().direct().isReading() || queueOffset < queue.position().nextOffset())
         {
-            return null;
+            return false;
         }
         if (queueOffset > queue.position().nextOffset() || !pulls.hasCredit(queue))
         {
             pulls.giveBack(queue);
-            return null;
+            return false;
         }
 
-        return queue;
+        return true;
     }
 
     /** Returns whether the message is done. */

@@ -21,6 +21,7 @@ final class DirectWindow
     private final SubscriberProxy requests;
     private final WindowMapper mapper;
     private DirectReadState state = DirectReadState.CONNECTING;
+    private boolean isSameHost;
     private boolean isRequestDue = true;
     private long epoch;
     private UnsafeBuffer mapping;
@@ -45,6 +46,12 @@ final class DirectWindow
         return reader;
     }
 
+    /** A session starts. A broker of another host must not name a file of this one. */
+    void begin(final boolean isAtSameHost)
+    {
+        isSameHost = isAtSameHost;
+    }
+
     /** Send the request that is due. The session is open. */
     void poll()
     {
@@ -60,7 +67,7 @@ final class DirectWindow
     {
         if (DirectReadState.CONNECTING == state)
         {
-            state = 0 == reply.epoch() ? DirectReadState.OTHER_HOST :
+            state = !isSameHost || 0 == reply.epoch() ? DirectReadState.OTHER_HOST :
                 reply.recordVersion() > RecordFormat.CURRENT.version() ? DirectReadState.NEWER_RECORDS :
                 map(reply.epoch(), reply.lengthBytes(), reply.path());
         }

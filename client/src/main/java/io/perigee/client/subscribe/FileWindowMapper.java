@@ -13,13 +13,18 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
- * Maps a file of the operating system.
+ * Maps a file of the operating system, for one subscriber. A released mapping stays until the next one is made, or
+ * until it is garbage: a thread that closes the subscriber during another thread's poll must not crash the process.
  */
 final class FileWindowMapper implements WindowMapper
 {
+    private ByteBuffer released;
+
     @Override
     public UnsafeBuffer map(final String path, final int lengthBytes)
     {
+        IoUtil.unmap(released);
+        released = null;
         // An interrupt would close the channel.
         final boolean isInterrupted = Thread.interrupted();
         try
@@ -43,9 +48,7 @@ final class FileWindowMapper implements WindowMapper
     @Override
     public void unmap(final UnsafeBuffer mapping)
     {
-        final ByteBuffer bytes = mapping.byteBuffer();
-        mapping.wrap(0, 0);
-        IoUtil.unmap(bytes);
+        released = mapping.byteBuffer();
     }
 
     /** All pages are touched now, so that no message waits for a page fault. */

@@ -31,7 +31,7 @@ final class Pull
         creditLimitBytes = Math.max(isMessageDue ? 1 : 0, creditBytes - keptBytes);
         isCreditDue = false;
         receivedLength = 0;
-        direct.state = DirectPull.State.OFF;
+        direct.transition(DirectPull.State.OFF);
         direct.messageCount = 0;
     }
 
@@ -39,7 +39,7 @@ final class Pull
     {
         id = 0;
         isAtSlave = false;
-        direct.state = DirectPull.State.OFF;
+        direct.transition(DirectPull.State.OFF);
     }
 
     DirectPull direct()

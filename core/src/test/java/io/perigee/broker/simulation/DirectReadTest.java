@@ -16,6 +16,8 @@ import io.perigee.protocol.WindowReplyDecoder;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,12 +39,15 @@ class DirectReadTest extends SubscriberCluster
     private final Node node = new Node("b1");
     private final SimulatedWindowMapper mapper = new SimulatedWindowMapper(() -> node.storage);
     private final List<String> sent = new ArrayList<>();
+    private boolean isIdempotent;
     private Member member;
     private Subscriber subscriber;
 
-    @Test
-    void shouldHandOutTheSameRecordsAsAPullWithoutFrames()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHandOutTheSameBytesAsAPull(final boolean hasProducerId)
     {
+        isIdempotent = hasProducerId;
         final List<String> pulled = new ArrayList<>();
         final List<String> read = new ArrayList<>();
         final Member pulling = new Member(() -> new Subscription().topic(TOPIC).queue(0)).connect(node);
@@ -279,7 +284,8 @@ class DirectReadTest extends SubscriberCluster
     /** Sends without waiting for each answer, so that the broker writes batch records. */
     private void send(final int count, final IntFunction<OutgoingMessage> messages)
     {
-        try (Publisher publisher = node.client.addPublisher(TOPIC, node.name, 0))
+        try (Publisher publisher = isIdempotent ?
+            node.client.addIdempotentPublisher(TOPIC, node.name, 0) : node.client.addPublisher(TOPIC, node.name, 0))
         {
             publisher.awaitConnected(TIMEOUT);
             for (int i = 0; i < count; i++)
