@@ -39,8 +39,8 @@ final class DeliverySession implements SessionFrameHandler
 {
     private static final int MIN_FRAME_LIMIT = 16;
     private static final int MAX_FRAME_LIMIT = 1024;
-    /** A retry carries its origin beyond the limit of attributes. */
-    private static final int ORIGIN_LENGTH = 512;
+    /** The most keys and properties that a record can hold: the broker may have had a higher limit than today. */
+    private static final int MAX_ATTRIBUTES_LENGTH = 2 * RecordLayout.U16_MAX;
 
     private final ClientContext context;
     private final Subscription subscription;
@@ -377,8 +377,7 @@ final class DeliverySession implements SessionFrameHandler
 
     int maxRecordLength()
     {
-        return RecordLayout.maxRecordLength(
-            context.get(MAX_MESSAGE_LENGTH) + session.handshake().maxAttributesLengthBytes() + ORIGIN_LENGTH);
+        return RecordLayout.maxRecordLength(context.get(MAX_MESSAGE_LENGTH) + MAX_ATTRIBUTES_LENGTH);
     }
 
     private void onReadTo(final QueueSubscription queue, final long nextQueueOffset, final long maxQueueOffset)
