@@ -261,6 +261,7 @@ public final class TaskThreads implements Executor
         {
             if (Thread.currentThread() != lastPoller)
             {
+                ThreadPlacement.unfollow(lastPoller);
                 lastPoller = Thread.currentThread();
                 ThreadPlacement.follow();
             }
