@@ -34,7 +34,7 @@ import java.util.stream.Stream;
     name = "compare",
     mixinStandardHelpOptions = true,
     description = "Compare Perigee with Aeron Archive and an earlier version, and print the table as Markdown.",
-    footer = {"", "All rows take about two hours with the defaults. A missed bound does not change the exit code."})
+    footer = {"", "All rows take about two and a half hours with the defaults. A missed bound is no failure."})
 final class CompareCommand implements Callable<Integer>
 {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -54,7 +54,7 @@ final class CompareCommand implements Callable<Integer>
         description = "runs of each side, in turn and in new JVMs (default: ${DEFAULT-VALUE})")
     private int pairs;
 
-    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "20s", converter = Converters.Duration.class,
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "25s", converter = Converters.Duration.class,
         description = "load before the measurements of a run (default: ${DEFAULT-VALUE})")
     private long warmupNs;
 

@@ -52,6 +52,7 @@ final class RigOptions
         description = "subscribers that each receive every message (default: ${DEFAULT-VALUE})")
     private int subscribers;
 
+    @Option(names = "--direct", description = "subscribers of Perigee read the log directly")
     private boolean isDirect;
 
     @Option(names = "--placed",

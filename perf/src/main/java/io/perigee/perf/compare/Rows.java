@@ -72,6 +72,9 @@ public final class Rows
         final LoadSettings ack = sync().workload(Workload.ACK);
         add("ack", "sync, window 1, until the ack", WINDOW_1, P50, perigee(ack), archive(ack), new Bound(1.1, 1));
 
+        final LoadSettings ten = async().subscribers(10);
+        add("subscribers", "ten subscribers, direct read", FULL_LOAD, THROUGHPUT,
+            perigee(ten.copy().with(LoadFlag.DIRECT, true)), archive(ten), new Bound(1.5, 2));
         final LoadSettings mixed = async().with(LoadFlag.MIXED, true);
         add("mixed", "mixed load", FULL_LOAD, THROUGHPUT, perigee(mixed), baseline(mixed), new Bound(2, 4));
     }

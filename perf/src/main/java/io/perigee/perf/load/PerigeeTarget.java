@@ -3,6 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
+import io.perigee.client.DirectReadState;
 import io.perigee.client.MessageClaim;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeClient;
@@ -10,6 +11,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordView;
+import io.perigee.perf.process.Deadline;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
@@ -101,8 +103,12 @@ final class PerigeeTarget implements LoadTarget
         final Subscription subscription = new Subscription().topic(topic);
         (settings.has(LoadFlag.MIXED) ? subscription.allQueues() : subscription.queue(QUEUE_ID)).fromEarliest();
         final boolean isDirect = settings.has(LoadFlag.DIRECT);
-        final Subscriber subscriber = client.addSubscriber(subscription);
+        final Subscriber subscriber = client.addSubscriber(isDirect ? subscription.directRead(true) : subscription);
         subscriber.awaitConnected(CONNECT_TIMEOUT);
+        if (isDirect)
+        {
+            awaitDirectRead(subscriber);
+        }
         return new PerigeeSubscriber(subscriber, newAttributes(), isDirect);
     }
 
@@ -141,6 +147,17 @@ final class PerigeeTarget implements LoadTarget
     public LongSupplier slaveLagNs()
     {
         return AeronCounters.watch(brokerDriverDirectory, BrokerCounters.TYPE_SLAVE_LAG_TIME);
+    }
+
+    /** The topic is still empty. */
+    private static void awaitDirectRead(final Subscriber subscriber)
+    {
+        Deadline.after(CONNECT_TIMEOUT).await(() ->
+            0 == subscriber.poll((message) -> {}, 1) && DirectReadState.CONNECTING != subscriber.directReadState());
+        if (!subscriber.directReadState().isAvailable())
+        {
+            throw new RunException("--direct is not possible: " + subscriber.directReadState().description());
+        }
     }
 
     /** Null for a load without keys and tags. */
@@ -259,6 +276,13 @@ final class PerigeeTarget implements LoadTarget
         {
             handler = loadHandler;
             return subscriber.poll(this, limit);
+        }
+
+        @Override
+        public long directMessages()
+        {
+            // The jars of an older version lack the method.
+            return isDirect ? subscriber.directMessages() : 0;
         }
 
         @Override
