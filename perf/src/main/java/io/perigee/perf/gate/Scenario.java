@@ -132,7 +132,8 @@ public record Scenario(String name, String definition, String build, List<Metric
 
     private static List<String> parts(final String list)
     {
-        return Stream.of(list.split("[\\h,;]+")).map(TypedText::unquote).filter((part) -> !part.isEmpty()).toList();
+        return Stream.of(list.replaceFirst("^\\[(.*)]$", "$1").split("[\\h,;]+")).map(TypedText::unquote)
+            .filter((part) -> !part.isEmpty()).toList();
     }
 
     /** A number alone is milliseconds, as in HOCON. */

@@ -22,7 +22,8 @@ class ScenarioTest
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"[p50, cpu]", "[CPU, P50]", "p50, cpu", "\"p50 cpu\"", "['p50', 'cpu']", "p50;cpu"})
+    @ValueSource(strings = {"[p50, cpu]", "[CPU, P50]", "p50, cpu", "\"p50 cpu\"", "['p50', 'cpu']", "p50;cpu",
+        "\"[p50, cpu]\""})
     void shouldReadMetricsInAnyForm(final String metrics) throws IOException
     {
         assertEquals(List.of(Metric.P50, Metric.CPU), read("rig = ack\rMetrics = " + metrics + "\r").metrics());
