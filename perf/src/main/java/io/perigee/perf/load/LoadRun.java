@@ -210,12 +210,13 @@ final class LoadRun
         {
             result.latency(LatencySummary.of(recorder.total()));
         }
-        if (step.isOpenLoop())
+        // The single message after a silence has no rate.
+        if (step.isOpenLoop() && 0 == step.silenceNs())
         {
             result.rates(step.rate(), publisher.achievedRate())
                 .maxLatenessUs(publisher.maxLatenessNs() / NANOS_PER_MICRO);
         }
-        else
+        else if (!step.isOpenLoop())
         {
             result.throughput((double)received * TimeUnit.SECONDS.toNanos(1) / elapsedNs);
         }
