@@ -47,6 +47,19 @@ class SubscriberRefusalsTest extends SubscriberFixture
     }
 
     @Test
+    void shouldReadKeysThatAnEarlierLimitOfTheBrokerHasAllowed()
+    {
+        fixture.context.maxMessageLengthBytes(1024);
+        broker.maxAttributesLength(1024);
+        connect(new Subscription().topic("orders").queue(0));
+        broker.delivery().storeKeyed(TOPIC, 0, 0, "k".repeat(40_000), "x".repeat(1024));
+        broker.delivery().pump(1);
+        poll();
+
+        assertEquals(List.of("0:" + "x".repeat(1024)), messages);
+    }
+
+    @Test
     void shouldReadOtherQueuesWhileTheStartOfOneIsNotFound()
     {
         broker.search().refusals.add(ErrorCode.CORRUPT);
