@@ -38,7 +38,7 @@ public sealed interface FormerClientAccessors permits AeronClientContext
 
     default AeronClientContext sendTermLengthBytes(final int value)
     {
-        return context().set(AeronClientContext.SEND_TERM_LENGTH, value);
+        return FormerSettings.setNearest(context(), AeronClientContext.SEND_TERM_LENGTH, value);
     }
 
     default int pullTermLengthBytes()

@@ -75,7 +75,7 @@ public sealed interface FormerTransportAccessors permits AeronServerContext
 
     default AeronServerContext ackTermLengthBytes(final int value)
     {
-        return context().set(AeronServerContext.ACK_TERM_LENGTH, value);
+        return FormerSettings.setNearest(context(), AeronServerContext.ACK_TERM_LENGTH, value);
     }
 
     default int deliveryTermLengthBytes()
@@ -85,7 +85,7 @@ public sealed interface FormerTransportAccessors permits AeronServerContext
 
     default AeronServerContext deliveryTermLengthBytes(final int value)
     {
-        return context().set(AeronServerContext.DELIVERY_TERM_LENGTH, value);
+        return FormerSettings.setNearest(context(), AeronServerContext.DELIVERY_TERM_LENGTH, value);
     }
 
     default int ipcMtuLengthBytes()
