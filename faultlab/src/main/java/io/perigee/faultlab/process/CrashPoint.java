@@ -35,7 +35,7 @@ public enum CrashPoint
         in("queue.ConsumeQueue", "append", Where.ANYWHERE),
         in("queue.ConsumeQueueFile", "append", Where.ANYWHERE),
         in("queue.ConsumeQueueFiles", "openOrCreate", Where.ANYWHERE),
-        in("queue.ConsumeQueueStore", "writePages", Where.ANYWHERE)),
+        in("queue.ConsumeQueuePageWriter", "write", Where.ANYWHERE)),
     /** The checkpoint or the durable mark is written: queues, snapshot, slots. */
     IN_CHECKPOINT(4,
         broker("checkpoint.CheckpointTask", "begin", Where.ANYWHERE),
