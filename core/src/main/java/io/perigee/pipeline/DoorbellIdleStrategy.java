@@ -10,13 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The strategy of a thread that runs all hot duties. It yields while messages flow, as {@link ParkingIdleStrategy}
- * does. After a short silence it sleeps until the doorbell rings, and after a longer one it begins a lull.
+ * The strategy of a thread that runs all hot duties. It yields while messages flow and then parks, as
+ * {@link ParkingIdleStrategy} does. If the silence lasts, it sleeps until the doorbell rings, and later begins a lull.
  */
 public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
 {
     /** Timers of the duties, such as retries and leases, are late by up to this time. */
     static final long MAX_WAIT_MS = 20;
+    /** On a virtual machine a ring can take longer than a park, so slow but steady traffic is polled for. */
+    static final long DOORBELL_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     static final long LULL_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Work without a sleep in between that is more than keep-alives, such as a reader that catches up. */
     static final int LULL_ENDING_WORK = 64;
@@ -139,12 +141,13 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
             lull.wakeAll();
         }
 
-        if (wait.tryIdle(doorbell, MAX_WAIT_MS))
+        if (silenceNs >= DOORBELL_SILENCE_NS && wait.tryIdle(doorbell, MAX_WAIT_MS))
         {
             onWake.run();
         }
         else
         {
+            wait.reset();
             lull.end();
             doorbell.park(parkNs);
         }

@@ -28,6 +28,7 @@ class DoorbellIdleStrategyTest implements Doorbell
     @Test
     void shouldPollOnceMoreAfterArmingAndWaitBrieflyAtFirst()
     {
+        nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS;
         idle(YIELDS_AFTER_WORK + 1);
         assertEquals(List.of("arm"), calls);
 
@@ -51,6 +52,18 @@ class DoorbellIdleStrategyTest implements Doorbell
         }
 
         assertEquals(List.of(), calls);
+    }
+
+    @Test
+    void shouldParkInsteadOfArmingBetweenSlowMessages()
+    {
+        message();
+        idle(YIELDS_AFTER_WORK + 1);
+        nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS - 1;
+
+        idle(ParkingIdleStrategy.YIELDS_PER_CLOCK_READING + 1);
+
+        assertEquals(List.of("park " + ParkingIdleStrategy.PARK_NS), calls);
     }
 
     @Test
