@@ -13,6 +13,8 @@ import io.perigee.protocol.WindowReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
+
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
@@ -35,7 +37,7 @@ final class DirectReader
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final WindowReplyDecoder replyDecoder = new WindowReplyDecoder();
     private final DirectStartDecoder startDecoder = new DirectStartDecoder();
-    private final UnsafeBuffer expanded = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
+    private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
     /** Topic of the last message; null if the subscriber does not read it. */
     private TopicSubscription topic;
     private int topicId;

@@ -8,6 +8,7 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 
 /**
  * Walks the visible records of a broker's mapped tail window. The broker may overwrite them at any moment, so the
@@ -26,7 +27,8 @@ final class WindowReader
     private final UnsafeBuffer window;
     private final int length;
     private final long epoch;
-    private final UnsafeBuffer copy = new UnsafeBuffer(new byte[STRETCH_LENGTH]);
+    /** Off the heap, like frames: an accessor that meets both kinds of buffer is compiled to slower code. */
+    private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(STRETCH_LENGTH));
     private long copyPosition;
     private int copyLength;
     private long position;
@@ -103,7 +105,7 @@ final class WindowReader
         }
         if (recordLength > copy.capacity())
         {
-            copy.wrap(new byte[BitUtil.findNextPositivePowerOfTwo(recordLength)]);
+            copy.wrap(ByteBuffer.allocateDirect(BitUtil.findNextPositivePowerOfTwo(recordLength)));
         }
 
         return copy(recordLength) ? 0 : LOST;
