@@ -28,6 +28,8 @@ final class DirectReader
     private static final int MAX_POLL_LENGTH = 256 * 1024;
     /** After so many of these polls in a row, a pull is the faster way to the next message. */
     private static final int MAX_EMPTY_POLLS = 16;
+    /** Entries that are compared at once; a poll may end before it has used them. */
+    private static final int MAX_ALIKE = 32;
 
     private final DeliverySession delivery;
     private final BrokerSession session;
@@ -271,11 +273,11 @@ final class DirectReader
         final int payloadLength = entryLength - BatchLayout.SHORT_HEADER_LENGTH;
         final boolean hasSequence = 0 != buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
         long queueOffset = queue.position().nextOffset();
+        int count = BatchLayout.countAlike(buffer, entry, Math.min(end, entry + MAX_ALIKE * entryLength));
         while (handOut(queue, expanded, 0, length))
         {
             distance += entryLength;
-            if (BatchLayout.countAlike(buffer, entry, Math.min(end, entry + 2 * entryLength)) < 2 ||
-                !isNext(queue, ++queueOffset))
+            if (0 == --count || !isNext(queue, ++queueOffset))
             {
                 return true;
             }
