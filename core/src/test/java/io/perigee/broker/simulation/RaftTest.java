@@ -85,7 +85,7 @@ class RaftTest extends RaftFixture
         {
             send(100);
         }
-        first.rot(true);
+        first.rot(true, 2);
         first.deleteSnapshots();
 
         awaitNotice(first, "is damaged at");

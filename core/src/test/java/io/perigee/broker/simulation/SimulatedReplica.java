@@ -251,10 +251,16 @@ final class SimulatedReplica
     /** Flip a bit that a checksum covers, in a full segment; while it runs, only where it has verified the log. */
     void rot(final boolean isRestarted)
     {
+        rot(isRestarted, random.nextInt(1, 4));
+    }
+
+    /** A start restores the last full segment from the window, as far as that still holds it. */
+    void rot(final boolean isRestarted, final int segmentsBack)
+    {
         final int segmentLength = log().segmentLength();
         final long count = (isRestarted ? durablePosition() : ctx.counters().checkpointPosition().get()) /
             segmentLength;
-        final Path file = log().segment(Math.max(0, count - random.nextInt(1, 4)) * segmentLength);
+        final Path file = log().segment(Math.max(0, count - segmentsBack) * segmentLength);
         if (count > 0 && storage.exists(file))
         {
             if (isRestarted)
