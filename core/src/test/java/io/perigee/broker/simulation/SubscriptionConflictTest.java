@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.Seeds;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ class SubscriptionConflictTest
     private static final long CALM_NS = TimeUnit.SECONDS.toNanos(3);
 
     @Test
+    @Tag("long")
     void shouldGiveAllBrokersToOneService()
     {
         int winsOfFirst = 0;

@@ -90,6 +90,7 @@ class ReplicationSystemTest
     }
 
     @Test
+    @Tag("long")
     void shouldDeliverWaitingMessagesWhenFewerSlavesAreRequired() throws Exception
     {
         startMaster();

@@ -92,6 +92,7 @@ class StopSystemTest
 
     @ParameterizedTest
     @ValueSource(strings = {"ipc", "udp"})
+    @Tag("long")
     void shouldResumeStoppedPublisher(final String transport) throws Exception
     {
         launch();

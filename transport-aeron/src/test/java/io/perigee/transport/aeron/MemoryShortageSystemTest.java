@@ -62,6 +62,7 @@ class MemoryShortageSystemTest
 
     /** A driver and three links take all of it. */
     @Test
+    @Tag("long")
     void shouldRefuseLinksThatItHasNoMemoryForAndServeTheOthers() throws Exception
     {
         mount("40m");

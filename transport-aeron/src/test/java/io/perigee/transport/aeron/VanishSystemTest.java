@@ -181,6 +181,7 @@ class VanishSystemTest
 
     /** With many links, because Aeron closes all that a client has one after another while we look. */
     @Test
+    @Tag("long")
     void shouldTellEveryLinkWhyItEndedWhenTheDriverStops() throws IOException
     {
         pair = new TransportPair(ChannelPreference.UDP);
