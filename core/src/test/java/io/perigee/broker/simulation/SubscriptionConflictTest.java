@@ -9,7 +9,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.Seeds;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -35,7 +34,6 @@ class SubscriptionConflictTest
     private static final long CALM_NS = TimeUnit.SECONDS.toNanos(3);
 
     @Test
-    @Tag("long")
     void shouldGiveAllBrokersToOneService()
     {
         int winsOfFirst = 0;
