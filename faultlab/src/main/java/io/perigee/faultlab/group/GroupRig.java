@@ -80,7 +80,7 @@ final class GroupRig implements AutoCloseable
         {
             settings.put(id, new BrokerSettings(directory.resolve("member-" + id).resolve("data"), port + 2 * id)
                 .registerWith(host + ":" + port, NAME)
-                .distribution(fault.firstDistribution())
+                .upgradeFrom(fault.firstDistribution())
                 .prefix(null == network ? List.of() : network.prefix(id))
                 .option("--id", Integer.toString(id), "--members", list, "--level", options.level())
                 .property("perigee.broker.admin.token", TOKEN)

@@ -37,6 +37,7 @@ public final class BrokerSettings
     private String verb = "dev";
     private String nameServer;
     private String classPath = OWN_CLASS_PATH;
+    private boolean keepsFirstVersion;
 
     /**
      * Settings of a broker on loopback.
@@ -83,6 +84,17 @@ public final class BrokerSettings
     {
         classPath = null == home ? OWN_CLASS_PATH : home.resolve("lib") + "/*";
         return this;
+    }
+
+    /**
+     * Start with an older distribution, and keep the log readable for it while this one runs.
+     *
+     * @param home null to start with this one, and hold nothing back.
+     */
+    public BrokerSettings upgradeFrom(final Path home)
+    {
+        keepsFirstVersion = null != home;
+        return distribution(home);
     }
 
     /** Run a broker without a NameServer in its process, which registers with others. */
@@ -136,6 +148,10 @@ public final class BrokerSettings
             "-XX:ErrorFile=" + errorFile, "-Dperigee.stack.traces=true"));
         flags.addAll(jvmOptions);
         properties.forEach((name, value) -> flags.add("-D" + name + "=" + value));
+        if (keepsFirstVersion && OWN_CLASS_PATH.equals(classPath))
+        {
+            flags.add("-Dperigee.broker.max.record.version=1");
+        }
         final List<String> arguments = new ArrayList<>(
             List.of(verb, "--data", directory.toString(), "--port", Integer.toString(port)));
         arguments.addAll(options);
