@@ -45,7 +45,7 @@ final class DirectReader
     private int topicId;
     /** Distance of the next entry from the start of the current record, if that is a batch record. */
     private int distance;
-    /** False while all pulls are returned: the next one starts anew. */
+    /** False while all pulls are returned: the next one restarts the scan. */
     private boolean hasPosition;
     /** Whether frames have used up the last poll. */
     private boolean isStarved;

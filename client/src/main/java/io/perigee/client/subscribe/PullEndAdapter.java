@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import java.util.Locale;
 
 /**
- * Applies the PullEnd frames of a delivery session: where a queue goes on, and what the listener is told.
+ * Applies the PullEnd frames of a delivery session: the next offset of a queue, and the calls of the listener.
  */
 final class PullEndAdapter
 {
