@@ -17,14 +17,14 @@ import java.util.function.BiConsumer;
 final class CompactProperties extends AbstractMap<String, String> implements Serializable
 {
     private static final long serialVersionUID = 1L;
-    /** Room for the properties of a consumed message with tag and keys. */
-    private static final int INITIAL_LENGTH = 12;
-    private static final int MAX_LENGTH = 2 * INITIAL_LENGTH;
+    private static final CommonProperty[] COMMON = CommonProperty.values();
+    /** Room for eight further properties. */
+    private static final int MAX_LENGTH = COMMON.length + 16;
     private static final AtomicReferenceFieldUpdater<CompactProperties, Object> EXPANDED =
         AtomicReferenceFieldUpdater.newUpdater(CompactProperties.class, Object.class, "expanded");
 
-    /** Names and values in turn, up to the first null name. */
-    private transient String[] entries = new String[INITIAL_LENGTH];
+    /** The value of each {@link CommonProperty}; then other names and values in turn, up to the first null name. */
+    private transient String[] entries = new String[COMMON.length];
     /** The map that has replaced the array; null before. */
     private transient volatile Object expanded;
 
@@ -35,10 +35,9 @@ final class CompactProperties extends AbstractMap<String, String> implements Ser
         {
             return expand().get(name);
         }
-        final String[] current = entries;
-        final int index = indexOf(name, current);
-        // Threads that send one message put its id while others read: a free entry may have a value already.
-        return index < current.length && name.equals(current[index]) ? current[index + 1] : null;
+        final CommonProperty common = CommonProperty.named(name);
+        final int index = null == common ? indexOf(name) + 1 : common.ordinal();
+        return index < entries.length ? entries[index] : null;
     }
 
     @Override
@@ -50,21 +49,12 @@ final class CompactProperties extends AbstractMap<String, String> implements Ser
     @Override
     public String put(final String name, final String value)
     {
-        String[] current = entries;
-        final int index = null != expanded || null == name || null == value ? MAX_LENGTH : indexOf(name, current);
-        if (MAX_LENGTH == index)
+        if (null != expanded || null == name || null == value)
         {
             return expand().put(name, value);
         }
-        if (current.length == index)
-        {
-            current = Arrays.copyOf(current, MAX_LENGTH);
-            entries = current;
-        }
-        final String previous = current[index + 1];
-        current[index + 1] = value;
-        current[index] = name;
-        return previous;
+        final CommonProperty common = CommonProperty.named(name);
+        return null == common ? putOther(name, value) : replace(common.ordinal(), value);
     }
 
     @Override
@@ -92,6 +82,31 @@ final class CompactProperties extends AbstractMap<String, String> implements Ser
         return expand().entrySet();
     }
 
+    String valueOf(final CommonProperty property)
+    {
+        return null == expanded ? entries[property.ordinal()] : expand().get(property.key());
+    }
+
+    /** Returns false if it takes {@link #put}. */
+    boolean trySet(final CommonProperty property, final String value)
+    {
+        if (null != expanded || null == value)
+        {
+            return false;
+        }
+        entries[property.ordinal()] = value;
+        return true;
+    }
+
+    /** See {@link CommonProperty#arePlain}. */
+    boolean arePlain()
+    {
+        final String wait = valueOf(CommonProperty.WAIT);
+        return null == expanded && COMMON.length == entries.length && (null == wait || "true".equals(wait)) &&
+            null == valueOf(CommonProperty.COMPRESSED) && null == valueOf(CommonProperty.MIN_OFFSET) &&
+            null == valueOf(CommonProperty.MAX_OFFSET) && null == valueOf(CommonProperty.CONSUME_START);
+    }
+
     /** The map that holds the properties from now on. */
     @SuppressWarnings("unchecked")
     Map<String, String> expand()
@@ -105,22 +120,51 @@ final class CompactProperties extends AbstractMap<String, String> implements Ser
         return (Map<String, String>)expanded;
     }
 
+    private String putOther(final String name, final String value)
+    {
+        final int index = indexOf(name);
+        if (MAX_LENGTH == index)
+        {
+            return expand().put(name, value);
+        }
+        if (entries.length == index)
+        {
+            entries = Arrays.copyOf(entries, MAX_LENGTH);
+        }
+        final String previous = replace(index + 1, value);
+        entries[index] = name;
+        return previous;
+    }
+
+    private String replace(final int index, final String value)
+    {
+        final String previous = entries[index];
+        entries[index] = value;
+        return previous;
+    }
+
     private void forEachInArray(final BiConsumer<? super String, ? super String> action)
     {
         final String[] current = entries;
-        for (int i = 0; i < current.length && null != current[i]; i += 2)
+        for (int i = 0; i < COMMON.length; i++)
+        {
+            if (null != current[i])
+            {
+                action.accept(COMMON[i].key(), current[i]);
+            }
+        }
+        for (int i = COMMON.length; i < current.length && null != current[i]; i += 2)
         {
             action.accept(current[i], current[i + 1]);
         }
     }
 
-    /** Index of the name; otherwise of the first free entry, or the length of a full array. */
-    private static int indexOf(final Object name, final String[] current)
+    /** Index of a name that is not common; otherwise of the first free entry, or the length of a full array. */
+    private int indexOf(final Object name)
     {
-        final int hash = name.hashCode();
-        int i = 0;
-        while (i < current.length && null != current[i] && name != current[i] &&
-            !(hash == current[i].hashCode() && name.equals(current[i])))
+        final String[] current = entries;
+        int i = COMMON.length;
+        while (i < current.length && null != current[i] && !name.equals(current[i]))
         {
             i += 2;
         }

@@ -82,13 +82,13 @@ public class Message implements Serializable
         this.body = body;
         if (null != tags && !tags.isEmpty())
         {
-            putProperty(MessageConst.PROPERTY_TAGS, tags);
+            CommonProperty.TAGS.put(this, tags);
         }
         if (null != keys && !keys.isEmpty())
         {
-            putProperty(MessageConst.PROPERTY_KEYS, keys);
+            CommonProperty.KEYS.put(this, keys);
         }
-        putProperty(MessageConst.PROPERTY_WAIT_STORE_MSG_OK, Boolean.toString(waitStoreMsgOK));
+        CommonProperty.WAIT.put(this, Boolean.toString(waitStoreMsgOK));
     }
 
     /**
@@ -172,7 +172,7 @@ public class Message implements Serializable
      */
     public String getTags()
     {
-        return getProperty(MessageConst.PROPERTY_TAGS);
+        return CommonProperty.TAGS.of(this);
     }
 
     public void setTags(final String tags)
@@ -187,7 +187,7 @@ public class Message implements Serializable
      */
     public String getKeys()
     {
-        return getProperty(MessageConst.PROPERTY_KEYS);
+        return CommonProperty.KEYS.of(this);
     }
 
     public void setKeys(final String keys)

@@ -45,8 +45,7 @@ public final class MessageAccessor
     @Internal
     public static Map<String, String> properties(final Message msg)
     {
-        return Message.class == msg.getClass() || MessageClientExt.class == msg.getClass() ?
-            msg.properties() : msg.getProperties();
+        return isOwnClass(msg) ? msg.properties() : msg.getProperties();
     }
 
     /**
@@ -58,5 +57,11 @@ public final class MessageAccessor
     public static void setProperties(final Message msg, final Map<String, String> properties)
     {
         msg.setProperties(properties);
+    }
+
+    /** Whether no method of the message is overridden by the application. */
+    static boolean isOwnClass(final Message msg)
+    {
+        return Message.class == msg.getClass() || MessageClientExt.class == msg.getClass();
     }
 }

@@ -61,9 +61,9 @@ public final class MessageClientIDSetter
      */
     public static void setUniqID(final Message msg)
     {
-        if (null == msg.getProperty(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX))
+        if (null == getUniqID(msg))
         {
-            msg.putProperty(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, createUniqID());
+            CommonProperty.UNIQ_KEY.put(msg, createUniqID());
         }
     }
 
@@ -74,7 +74,7 @@ public final class MessageClientIDSetter
      */
     public static String getUniqID(final Message msg)
     {
-        return msg.getProperty(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
+        return CommonProperty.UNIQ_KEY.of(msg);
     }
 
     /**
