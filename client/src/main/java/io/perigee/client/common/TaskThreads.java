@@ -5,7 +5,6 @@ import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +35,7 @@ public final class TaskThreads implements Executor
     /** Sleeping threads of all clients that stay for the whole minute. */
     private static final AtomicInteger KEPT_COUNT = new AtomicInteger();
 
-    private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final TaskQueue tasks = new TaskQueue();
     private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean isSearched = new AtomicBoolean();
     private final AtomicInteger threadCount = new AtomicInteger();
@@ -62,7 +61,17 @@ public final class TaskThreads implements Executor
     @Override
     public void execute(final Runnable task)
     {
-        tasks.add(task);
+        executeAll(new Runnable[]{task});
+    }
+
+    /**
+     * Hand tasks over at once. They start in their order, each in any of the threads.
+     *
+     * @param run which the caller must not use again.
+     */
+    public void executeAll(final Runnable[] run)
+    {
+        tasks.add(run);
         wakeOne();
     }
 
@@ -122,20 +131,30 @@ public final class TaskThreads implements Executor
         while (!isSearched.get() && (!sleeping.isEmpty() || threadCount.get() < maxThreads) && !tasks.isEmpty() &&
             isSearched.compareAndSet(false, true))
         {
-            final Thread thread = sleeping.pollLast();
-            if (null != thread)
+            if (CompileBoundary.call(TaskThreads::wakeOrStart, this) > 0)
             {
-                LockSupport.unpark(thread);
-                return;
-            }
-            final int count = threadCount.get();
-            if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
-            {
-                startThread();
                 return;
             }
             isSearched.set(false);
         }
+    }
+
+    /** Pass the search on to another thread; returns 0 if there is none. */
+    private int wakeOrStart()
+    {
+        final Thread thread = sleeping.pollLast();
+        if (null != thread)
+        {
+            LockSupport.unpark(thread);
+            return 1;
+        }
+        final int count = threadCount.get();
+        if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
+        {
+            startThread();
+            return 1;
+        }
+        return 0;
     }
 
     /** If the system has no more threads, the next task tries again. */
@@ -179,7 +198,11 @@ public final class TaskThreads implements Executor
 
     private static void runTask(final Runnable task)
     {
-        task.run();
+        CompileBoundary.call((next) ->
+        {
+            next.run();
+            return 1;
+        }, task);
         Thread.interrupted(); // an interrupt of the task must not keep the thread awake
     }
 
