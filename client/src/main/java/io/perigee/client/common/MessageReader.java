@@ -3,6 +3,7 @@ package io.perigee.client.common;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.annotation.Internal;
 import io.perigee.common.compression.BodyCompression;
+import io.perigee.common.message.CommonProperty;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageClientIDSetter;
@@ -39,6 +40,19 @@ public final class MessageReader
      */
     public MessageClientExt read(final RecordView view, final String topic, final BrokerInfo broker)
     {
+        final byte[] storedBody = new byte[view.bodyLength()];
+        view.buffer().getBytes(view.bodyOffset(), storedBody);
+        return read(view, storedBody, topic, broker);
+    }
+
+    /**
+     * Make a message whose body is copied already.
+     *
+     * @param view of the record, whose buffer may end before the body.
+     */
+    public MessageClientExt read(
+        final RecordView view, final byte[] storedBody, final String topic, final BrokerInfo broker)
+    {
         if (lastBroker != broker)
         {
             lastBroker = broker;
@@ -59,8 +73,6 @@ public final class MessageReader
         message.setCommitLogOffset(view.position());
         message.setReconsumeTimes(view.reconsumeCount());
 
-        final byte[] storedBody = new byte[view.bodyLength()];
-        view.buffer().getBytes(view.bodyOffset(), storedBody);
         final byte[] body = restore(message, storedBody);
         crc.reset();
         crc.update(body);
@@ -84,7 +96,7 @@ public final class MessageReader
     /** Remove the mark of a compressed body. A body that cannot be restored stays as it is, and so does its mark. */
     private byte[] restore(final MessageClientExt message, final byte[] storedBody)
     {
-        final String mark = message.getProperty(MessageConst.PROPERTY_COMPRESSED);
+        final String mark = CommonProperty.COMPRESSED.of(message);
         if (null == mark)
         {
             return storedBody;

@@ -72,7 +72,7 @@ final class BrokerConsumer implements SubscriptionListener
         this.dispatcher = dispatcher;
         this.clock = clock;
         this.log = new ConsumerLog(settings.getConsumerGroup());
-        this.pollLimit = settings.getPullBatchSize();
+        this.pollLimit = Math.max(BrokerQueues.RUN_LIMIT, settings.getPullBatchSize());
         this.commitBatch = (intake) -> commit(intake, commitBatchSize);
         this.commitIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.getPersistConsumerOffsetInterval());
         this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
@@ -108,7 +108,8 @@ final class BrokerConsumer implements SubscriptionListener
 
     private int serveQueues(final boolean isReady, final long nowNs)
     {
-        final int workCount = failedMessages.send(subscriber) + queues.returnRoom(isReady, commitBatch);
+        final int workCount = (isReady ? queues.handOver() : 0) +
+            failedMessages.send(subscriber) + queues.returnRoom(commitBatch);
         if (nowNs - nextCommitNs >= 0)
         {
             nextCommitNs = nowNs + commitIntervalNs;

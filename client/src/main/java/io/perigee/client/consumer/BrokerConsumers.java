@@ -1,6 +1,7 @@
 package io.perigee.client.consumer;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.client.common.CompileBoundary;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
@@ -251,7 +252,7 @@ final class BrokerConsumers
         try
         {
             broker.suspend(isSuspended);
-            return broker.doWork();
+            return CompileBoundary.call(BrokerConsumer::doWork, broker);
         }
         catch (final RuntimeException ex)
         {

@@ -2,21 +2,18 @@ package io.perigee.client.consumer;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
-import io.perigee.client.Subscription;
-import io.perigee.client.common.MessageReader;
-import io.perigee.common.message.MessageAccessor;
-import io.perigee.common.message.MessageClientExt;
-import io.perigee.common.message.MessageConst;
+import io.perigee.client.common.CompileBoundary;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.record.RecordView;
 import org.agrona.collections.ArrayListUtil;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * The queues that a consumer reads at one broker: copies their messages for the dispatcher within the limits, and
@@ -24,24 +21,25 @@ import java.util.function.Predicate;
  */
 final class BrokerQueues implements MessageHandler
 {
+    /** Records that a cycle takes from the subscriber, and hands over for each queue. */
+    static final int RUN_LIMIT = 256;
+
     private final ConsumerSettings settings;
     private final Subscriber subscriber;
     private final MessageDispatcher dispatcher;
     private final CacheLimits limits;
     private final Consumer<FailedMessage> failedMessages;
     private final int batchMaxSize;
-    private final MessageReader reader = new MessageReader();
-    private final DecimalText minOffsetText = new DecimalText();
-    private final DecimalText maxOffsetText = new DecimalText();
-    private final UnsafeBuffer heldBuffer = new UnsafeBuffer(0, 0);
-    private final RecordView heldView = new RecordView();
+    private final int runLimit;
+    private final ToIntFunction<QueueIntake> handOver = this::handOver;
+    private final QueueReader reader = new QueueReader();
+    private final List<CachedMessage> run = new ArrayList<>();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
     /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
     private final ArrayList<QueueIntake> active = new ArrayList<>();
-    /** The queue of the last message, until its run is submitted. */
-    private QueueIntake running;
-    private long minOffset;
-    private long maxOffset;
+    /** The queue of the last record of this poll; null if it has to be looked up. */
+    private QueueIntake arriving;
+    private int pollLimit;
     private long nowNs;
 
     BrokerQueues(
@@ -57,40 +55,46 @@ final class BrokerQueues implements MessageHandler
         this.limits = limits;
         this.failedMessages = failedMessages;
         this.batchMaxSize = settings.dispatchLimit();
+        this.runLimit = Math.max(1, RUN_LIMIT / batchMaxSize) * batchMaxSize;
     }
 
     /**
-     * Poll the subscriber.
+     * Poll the subscriber. Its records wait for {@link #handOver()}.
      *
      * @param limit of the records to take from it.
      */
     int poll(final int limit, final long newNowNs)
     {
         nowNs = newNowNs;
-        try
+        arriving = null;
+        pollLimit = limit;
+        return CompileBoundary.call((queues) -> queues.subscriber.poll(queues, queues.pollLimit), this);
+    }
+
+    /** Give the dispatcher a run of each queue, as far as the limits allow; returns the number of messages. */
+    int handOver()
+    {
+        int count = 0;
+        for (int i = 0; i < active.size(); i++)
         {
-            return subscriber.poll(this, limit);
+            final QueueIntake intake = active.get(i);
+            count += intake.isHolding() && !intake.window().isDropped() ? CompileBoundary.call(handOver, intake) : 0;
         }
-        finally
-        {
-            submitRun();
-        }
+        return count;
     }
 
     /**
-     * Return the credit of messages that are done, and use their room.
+     * Return the credit of messages that are done.
      *
-     * @param isReleasing whether records that wait may become messages.
-     * @param onProgress  called for each queue with messages that are done since the last call.
+     * @param onProgress called for each queue with messages that are done since the last call.
      */
-    int returnRoom(final boolean isReleasing, final Consumer<QueueIntake> onProgress)
+    int returnRoom(final Consumer<QueueIntake> onProgress)
     {
         int workCount = 0;
         for (int i = active.size() - 1; i >= 0; i--)
         {
             final QueueIntake intake = active.get(i);
             final QueueWindow window = intake.window();
-            workCount += isReleasing ? release(intake) : 0;
             // Counted first: the last message may end at any time, and its credit must not be left.
             final boolean isEmpty = 0 == window.cachedCount() && !intake.isHolding();
             final int room = window.takeRoom();
@@ -118,27 +122,19 @@ final class BrokerQueues implements MessageHandler
     @Override
     public void onMessage(final RecordView view)
     {
-        final boolean isInRun = null != running && running.window().topicId() == view.topicId() &&
-            running.window().queue().getQueueId() == view.queueId();
-        if (!isInRun)
+        final int topicId = view.topicId();
+        final int queueId = view.queueId();
+        if (null == arriving || arriving.window().topicId() != topicId ||
+            arriving.window().queue().getQueueId() != queueId)
         {
-            submitRun();
+            arriving = open(subscriber.topic(topicId), topicId, queueId);
+            if (!arriving.isActive())
+            {
+                arriving.isActive(true);
+                active.add(arriving);
+            }
         }
-        final QueueIntake intake =
-            isInRun ? running : open(subscriber.topic(view.topicId()), view.topicId(), view.queueId());
-        if (!intake.isActive())
-        {
-            intake.isActive(true);
-            active.add(intake);
-        }
-        if (intake.tryAdmit(view, nowNs))
-        {
-            admit(intake, view, subscriber.deferHandled(view.position()));
-        }
-        else
-        {
-            intake.hold(view, subscriber.deferHandled(view.position()));
-        }
+        arriving.hold(view, subscriber.deferHandled(view.position()));
     }
 
     /** Whether messages are cached, or wait for room. */
@@ -177,7 +173,7 @@ final class BrokerQueues implements MessageHandler
     /** Drop the messages of these queues that are not consumed yet. */
     void drop(final Predicate<QueueWindow> isOver)
     {
-        submitRun();
+        arriving = null;
         for (final QueueIntake intake : intakes.values().stream().filter((it) -> isOver.test(it.window())).toList())
         {
             final QueueWindow window = intake.window();
@@ -202,60 +198,32 @@ final class BrokerQueues implements MessageHandler
         return intake.position(subscriber.nextOffset(window.topicId(), window.queue().getQueueId()));
     }
 
-    private int release(final QueueIntake intake)
+    private int handOver(final QueueIntake intake)
     {
-        int count = 0;
-        QueueIntake.HeldRecord record;
-        while (null != (record = intake.release(nowNs)))
+        try
         {
-            heldBuffer.wrap(record.bytes());
-            admit(intake, heldView.wrap(heldBuffer, 0), record.whenDone());
-            count++;
+            reader.begin(subscriber, intake.window());
+            intake.admit(reader, run, runLimit, nowNs);
+            return run.size();
         }
-        submitRun();
-        return count;
-    }
-
-    private void admit(final QueueIntake intake, final RecordView view, final Runnable whenDone)
-    {
-        if (running != intake)
+        finally
         {
-            submitRun();
-            minOffset = Math.max(0, subscriber.minOffset(view.topicId(), view.queueId()));
-            maxOffset = subscriber.maxOffset(view.topicId(), view.queueId());
-        }
-        final MessageClientExt message = read(view, intake.window().queue().getTopic());
-        running = intake;
-        final int runLength = intake.add(new CachedMessage(message, view.queueOffset(), view.length(), whenDone));
-        if (runLength >= settings.getPullBatchSize() && 0 == runLength % batchMaxSize)
-        {
-            submitRun();
+            submitRun(intake.window());
         }
     }
 
-    private MessageClientExt read(final RecordView view, final String topic)
+    private void submitRun(final QueueWindow window)
     {
-        final MessageClientExt message = reader.read(view, topic, subscriber.broker());
-        final long queueOffset = view.queueOffset();
-        MessageAccessor.putProperty(
-            message, MessageConst.PROPERTY_MIN_OFFSET, minOffsetText.of(Math.min(minOffset, queueOffset)));
-        MessageAccessor.putProperty(
-            message, MessageConst.PROPERTY_MAX_OFFSET, maxOffsetText.of(Math.max(maxOffset, queueOffset + 1)));
-        final String originalTopic = message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC);
-        if (null != originalTopic && topic.startsWith(Subscription.RETRY_TOPIC_PREFIX))
+        try
         {
-            message.setTopic(originalTopic);
+            if (!run.isEmpty())
+            {
+                dispatcher.submitRun(window, run, batchMaxSize);
+            }
         }
-        return message;
-    }
-
-    private void submitRun()
-    {
-        final QueueIntake intake = running;
-        if (null != intake)
+        finally
         {
-            running = null;
-            intake.submitRun(dispatcher, batchMaxSize);
+            run.clear();
         }
     }
 

@@ -48,6 +48,12 @@ final class CacheLimits
             add(0, count - ofQueue.count, lengthBytes - ofQueue.lengthBytes);
         }
 
+        /** A record that has waited is a message now, which is longer by so many bytes. */
+        void onAdmitted(final int addedBytes)
+        {
+            add(0, 1, addedBytes);
+        }
+
         /** The queue is not read any more: the others share its room. Idempotent. */
         void leave()
         {

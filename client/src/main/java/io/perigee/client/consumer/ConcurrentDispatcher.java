@@ -3,8 +3,7 @@ package io.perigee.client.consumer;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyContext;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
-import io.perigee.common.message.MessageAccessor;
-import io.perigee.common.message.MessageConst;
+import io.perigee.common.message.CommonProperty;
 import io.perigee.common.message.MessageExt;
 
 import java.util.ArrayList;
@@ -36,7 +35,19 @@ final class ConcurrentDispatcher implements MessageDispatcher
     @Override
     public void submit(final QueueWindow window, final List<CachedMessage> messages)
     {
-        threads.execute(() -> consume(window, messages), () -> sendBack(window, messages, 0));
+        submitRun(window, messages, messages.size());
+    }
+
+    @Override
+    public void submitRun(final QueueWindow window, final List<CachedMessage> run, final int batchMaxSize)
+    {
+        final Runnable[] tasks = new Runnable[(run.size() + batchMaxSize - 1) / batchMaxSize];
+        for (int i = 0; i < tasks.length; i++)
+        {
+            final List<CachedMessage> batch = MessageDispatcher.batchOf(run, i * batchMaxSize, batchMaxSize);
+            tasks[i] = threads.newTask(() -> consume(window, batch), () -> sendBack(window, batch, 0));
+        }
+        threads.executeAll(tasks);
     }
 
     @Override
@@ -76,7 +87,7 @@ final class ConcurrentDispatcher implements MessageDispatcher
 
     private static MessageExt stamped(final CachedMessage message, final String startTimestampMs)
     {
-        MessageAccessor.putProperty(message.message(), MessageConst.PROPERTY_CONSUME_START_TIMESTAMP, startTimestampMs);
+        CommonProperty.CONSUME_START.put(message.message(), startTimestampMs);
         return message.message();
     }
 

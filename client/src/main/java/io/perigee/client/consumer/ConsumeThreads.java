@@ -109,17 +109,25 @@ final class ConsumeThreads implements AutoCloseable
      */
     void execute(final Runnable task)
     {
-        execute(task, NOTHING);
+        threads.execute(newTask(task, NOTHING));
     }
 
     /**
-     * Run a task in one of the threads. Has no effect after the end.
+     * A task for {@link #executeAll}.
      *
      * @param whenSlow called, once, if the task takes longer than the consume timeout. Then it is interrupted.
      */
-    void execute(final Runnable task, final Runnable whenSlow)
+    Runnable newTask(final Runnable task, final Runnable whenSlow)
     {
-        threads.execute(() -> run(task, whenSlow));
+        return () -> run(task, whenSlow);
+    }
+
+    /**
+     * Run tasks of {@link #newTask}, each in any of the threads. Has no effect after the end.
+     */
+    void executeAll(final Runnable[] tasks)
+    {
+        threads.executeAll(tasks);
     }
 
     /**

@@ -27,9 +27,15 @@ interface MessageDispatcher
     {
         for (int from = 0; from < run.size(); from += batchMaxSize)
         {
-            submit(window, 1 == batchMaxSize ?
-                List.of(run.get(from)) : List.copyOf(run.subList(from, Math.min(run.size(), from + batchMaxSize))));
+            submit(window, batchOf(run, from, batchMaxSize));
         }
+    }
+
+    /** A copy of the batch that starts at an index of a run. */
+    static List<CachedMessage> batchOf(final List<CachedMessage> run, final int from, final int batchMaxSize)
+    {
+        return 1 == batchMaxSize ?
+            List.of(run.get(from)) : List.copyOf(run.subList(from, Math.min(run.size(), from + batchMaxSize)));
     }
 
     /**

@@ -3,25 +3,26 @@ package io.perigee.client.consumer;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when the records of a queue become messages of its window. A record that a limit or the pull interval holds
- * back waits as it was stored, so the credit of the queue bounds these, and other queues go on. Belongs to the I/O
- * thread.
+ * Decides when the records of a queue become messages of its window, a run at a time. Until then a record waits as it
+ * was stored, so the credit of the queue bounds those that a limit or the pull interval holds back, and other queues go
+ * on. Belongs to the I/O thread.
  */
 final class QueueIntake
 {
     /**
      * A copy of a record that waits.
      *
-     * @param bytes       of the record.
+     * @param head        of the record, up to its body.
+     * @param body        which the message will have, unless it is compressed.
      * @param queueOffset of its message.
+     * @param lengthBytes of the record.
      * @param whenDone    null for nothing.
      */
-    record HeldRecord(byte[] bytes, long queueOffset, Runnable whenDone)
+    record HeldRecord(byte[] head, byte[] body, long queueOffset, int lengthBytes, Runnable whenDone)
     {
     }
 
@@ -29,9 +30,6 @@ final class QueueIntake
     private final ConsumerSettings settings;
     private final CacheLimits.Share share;
     private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
-    /** Messages that have arrived in a row, and are not in the window yet. */
-    private final List<CachedMessage> run = new ArrayList<>();
-    private long runBytes;
     private long heldBytes;
     private long pullStartNs;
     private int pullCount;
@@ -66,53 +64,50 @@ final class QueueIntake
         return !held.isEmpty();
     }
 
-    /** Returns whether a record that has just arrived may become a message now. */
-    boolean tryAdmit(final RecordView view, final long nowNs)
-    {
-        return held.isEmpty() && tryAdmit(view.queueOffset(), view.length(), nowNs);
-    }
-
     void hold(final RecordView view, final Runnable whenDone)
     {
-        final byte[] bytes = new byte[view.length()];
-        view.buffer().getBytes(view.offset(), bytes);
-        held.addLast(new HeldRecord(bytes, view.queueOffset(), whenDone));
-        heldBytes += bytes.length;
+        final int bodyOffset = view.bodyOffset();
+        final byte[] head = new byte[bodyOffset - view.offset()];
+        final byte[] body = new byte[view.bodyLength()];
+        final HeldRecord record = new HeldRecord(head, body, view.queueOffset(), view.length(), whenDone);
+        view.buffer().getBytes(view.offset(), head);
+        view.buffer().getBytes(bodyOffset, body);
+        held.addLast(record);
+        heldBytes += record.lengthBytes;
     }
 
-    /** Returns the number of messages that wait for {@link #submitRun}. */
-    int add(final CachedMessage message)
+    /**
+     * Put the records that the limits let pass into the window. Only while it {@link #isHolding()}.
+     *
+     * @param run empty; gets their messages.
+     */
+    void admit(final QueueReader reader, final List<CachedMessage> run, final int limit, final long nowNs)
     {
-        run.add(message);
-        runBytes += message.heapBytes();
-        return run.size();
-    }
-
-    /** Put the added messages into the window, and hand them to the dispatcher. */
-    void submitRun(final MessageDispatcher dispatcher, final int batchMaxSize)
-    {
+        updateShare();
+        final CachedMessage oldest = window.first();
+        final long spanEnd = settings.maxSpan() + (null == oldest ? held.getFirst().queueOffset : oldest.queueOffset());
+        // The span lets one batch pass: the messages of a rare tag lie far apart.
+        final long minCount = settings.getPullBatchSize() - (null == oldest ? 0 : window.countFrom(oldest));
         try
         {
-            window.add(run);
-            dispatcher.submitRun(window, run, batchMaxSize);
+            HeldRecord record;
+            while (run.size() < limit && null != (record = held.peekFirst()) && share.hasRoom() &&
+                (record.queueOffset <= spanEnd || run.size() < minCount) && tryPull(record.lengthBytes, nowNs))
+            {
+                final CachedMessage message = reader.read(record);
+                run.add(message);
+                held.removeFirst();
+                heldBytes -= record.lengthBytes;
+                share.onAdmitted(message.heapBytes() - record.lengthBytes);
+            }
         }
         finally
         {
-            run.clear();
-            runBytes = 0;
+            if (!run.isEmpty())
+            {
+                window.add(run);
+            }
         }
-    }
-
-    /** The first record that waits, if it may become a message now; otherwise null. */
-    HeldRecord release(final long nowNs)
-    {
-        final HeldRecord first = held.peekFirst();
-        if (null == first || window.isDropped() || !tryAdmit(first.queueOffset, first.bytes.length, nowNs))
-        {
-            return null;
-        }
-        heldBytes -= first.bytes.length;
-        return held.removeFirst();
     }
 
     /**
@@ -122,14 +117,13 @@ final class QueueIntake
      */
     long position(final long nextOffset)
     {
-        return window.commitOffset(!run.isEmpty() ? run.get(0).queueOffset() :
-            held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
+        return window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
     }
 
     /** Report the cached messages to the limits. */
     void updateShare()
     {
-        share.update(window.cachedCount() + run.size(), window.cachedBytes() + runBytes + heldBytes);
+        share.update(window.cachedCount(), window.cachedBytes() + heldBytes);
     }
 
     /** The queue is not read any more. The credit of the records that wait is due at once. */
@@ -146,14 +140,6 @@ final class QueueIntake
     void close()
     {
         share.update(0, 0);
-    }
-
-    private boolean tryAdmit(final long queueOffset, final int lengthBytes, final long nowNs)
-    {
-        updateShare();
-        return share.hasRoom() &&
-            !window.exceedsSpan(queueOffset, settings.maxSpan(), settings.getPullBatchSize() - run.size()) &&
-            tryPull(lengthBytes, nowNs);
     }
 
     /** With a pull interval a queue passes one batch in each interval, as if it were pulled. */

@@ -289,16 +289,16 @@ final class QueueWindow
         return cachedBytes.get();
     }
 
-    /**
-     * Whether the next message would be too far from the first one that is not done. The I/O thread only.
-     *
-     * @param minCount messages that are never too far: those of a rare tag lie far apart.
-     */
-    boolean exceedsSpan(final long queueOffset, final int maxSpan, final int minCount)
+    /** The first message that is not done; null for none. */
+    CachedMessage first()
     {
-        final CachedMessage oldest = first.get();
-        return null != oldest && queueOffset - oldest.queueOffset() > maxSpan &&
-            addedCount - oldest.sequence >= minCount;
+        return first.get();
+    }
+
+    /** Number of the messages that were added from this one on. The I/O thread only. */
+    long countFrom(final CachedMessage message)
+    {
+        return addedCount - message.sequence;
     }
 
     /**

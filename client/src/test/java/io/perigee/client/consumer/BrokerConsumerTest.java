@@ -74,6 +74,20 @@ class BrokerConsumerTest
     }
 
     @Test
+    void shouldFillBatchesFromQueuesThatArriveInTurn() throws Exception
+    {
+        settings.setConsumeMessageBatchMaxSize(3);
+        final BrokerConsumer agent = agent();
+        for (int i = 0; i < 8; i++)
+        {
+            subscriber.records.add(TestRecords.record(i % 2, i / 2, "x"));
+        }
+        agent.doWork();
+
+        assertEquals(List.of(3, 1, 3, 1), dispatched.batches.stream().map(List::size).toList());
+    }
+
+    @Test
     void shouldCommitFirstUnfinishedOffset() throws Exception
     {
         final BrokerConsumer agent = agent();

@@ -60,7 +60,7 @@ class ConsumeThreadsTest
         final AtomicLong nowNs = new AtomicLong();
         final AtomicInteger reports = new AtomicInteger();
         final ConsumeThreads threads = new ConsumeThreads(settings, SystemEpochClock.INSTANCE, nowNs::get);
-        threads.execute(this::call, reports::incrementAndGet);
+        threads.executeAll(new Runnable[]{threads.newTask(this::call, reports::incrementAndGet)});
         isRunning.await();
         threads.reportSlowCalls();
         assertEquals(0, reports.get());
