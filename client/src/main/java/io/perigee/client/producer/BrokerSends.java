@@ -3,12 +3,14 @@ package io.perigee.client.producer;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.client.common.CompileBoundary;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
 
 /**
  * The sends of all producers to one broker: those that wait for the transport, and those that wait for an answer. The
@@ -30,12 +32,16 @@ final class BrokerSends implements AckHandler
     /** In the order of their sequences, which is almost always that of the answers. */
     private final ArrayDeque<SendOperation> inFlight = new ArrayDeque<>();
     private final OutgoingMessage outgoing = new OutgoingMessage();
+    private final UnsafeBuffer attributes = new UnsafeBuffer();
     private final UnsafeBuffer body = new UnsafeBuffer();
+    private final ToIntFunction<SendOperation> offerNew = this::offerNew;
     private final long openedNs;
     private long avoidedUntilNs;
     private boolean isAnswerDue;
     /** When the last answer came; the first send after it if none was due. */
     private long lastAnswerNs;
+    /** The producer of the sends that this poll has last reported as stored; null for none. */
+    private ProducerSends storing;
 
     BrokerSends(final String name, final Publisher publisher, final ProducerAgent agent)
     {
@@ -69,6 +75,7 @@ final class BrokerSends implements AckHandler
             final boolean lacksSlaves = ErrorCode.SLAVE_NOT_AVAILABLE.status() == status;
             if (ErrorCode.OK.status() == status || lacksSlaves)
             {
+                storing(send.producer());
                 if (!send.onStored(lacksSlaves ? SendStatus.SLAVE_NOT_AVAILABLE : SendStatus.SEND_OK,
                     name, queueId, queueOffset + i, position + (long)i * recordLengthBytes, agent.nowNs()))
                 {
@@ -77,10 +84,25 @@ final class BrokerSends implements AckHandler
             }
             else
             {
+                storing(null);
                 agent.onRefused(send, ErrorCode.of(status));
             }
         }
         isAnswerDue = !inFlight.isEmpty();
+    }
+
+    /** End the run of stored sends, unless it is of this producer. */
+    private void storing(final ProducerSends producer)
+    {
+        final ProducerSends last = storing;
+        if (last != producer)
+        {
+            storing = producer;
+            if (null != last)
+            {
+                last.onRunStored();
+            }
+        }
     }
 
     /** Remove a send from those in flight; null if it is not among them. */
@@ -167,12 +189,62 @@ final class BrokerSends implements AckHandler
         }
     }
 
+    /** Offer a new send to the transport at once, unless others wait for their turn. Not during a poll. */
+    void offerOrAdd(final SendOperation send)
+    {
+        if (!waiting.isEmpty() || 0 == CompileBoundary.call(offerNew, send))
+        {
+            add(send);
+        }
+    }
+
+    /** Returns 0 if the send has to wait. */
+    private int offerNew(final SendOperation send)
+    {
+        final long result;
+        try
+        {
+            result = offer(send);
+        }
+        catch (final RuntimeException ex)
+        {
+            add(send); // it must still end by its timeout
+            throw ex;
+        }
+        if (Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result)
+        {
+            return 0;
+        }
+        onOffered(send, result);
+        return 1;
+    }
+
+    private long offer(final SendOperation send)
+    {
+        outgoing.topic(send.target().topic()).queueId(send.queueId());
+        return send.message().offerTo(publisher, outgoing, attributes, body);
+    }
+
     int poll()
     {
-        return publisher.poll() + offerWaiting();
+        final int workCount;
+        try
+        {
+            workCount = CompileBoundary.call(Publisher::poll, publisher);
+        }
+        finally
+        {
+            storing(null);
+        }
+        return workCount + offerWaiting();
     }
 
     int offerWaiting()
+    {
+        return waiting.isEmpty() ? 0 : CompileBoundary.call(BrokerSends::offerInTurns, this);
+    }
+
+    private int offerInTurns()
     {
         int count = 0;
         int notReady = 0;
@@ -180,8 +252,7 @@ final class BrokerSends implements AckHandler
         {
             final WaitingSends sends = waiting.peek();
             final SendOperation send = sends.first();
-            final long result =
-                send.message().offerTo(publisher, outgoing.topic(send.target().topic()).queueId(send.queueId()), body);
+            final long result = offer(send);
             if (Publisher.BACK_PRESSURED == result)
             {
                 break; // it is still the turn of this list

@@ -1,6 +1,7 @@
 package io.perigee.client.producer;
 
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.common.CompileBoundary;
 import io.perigee.client.common.PollingTurn;
 import io.perigee.client.common.SharedAgent;
 import io.perigee.client.exception.MQClientException;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.ToIntFunction;
 
 /**
  * What the producers of a process share if they have equal settings for connections: an agent, and a low-latency client
@@ -27,6 +29,7 @@ final class ClientInstance
     private final PerigeeClient client;
     private final ProducerAgent agent;
     private final SharedAgent runner;
+    private final ToIntFunction<SendOperation> offer;
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
     private int producerCount = 1;
@@ -41,6 +44,7 @@ final class ClientInstance
     {
         this.client = client;
         this.agent = agent;
+        this.offer = agent::offer;
         this.runner = new SharedAgent(agent, client, agent::isExpecting);
         runner.start();
     }
@@ -132,7 +136,7 @@ final class ClientInstance
     {
         try
         {
-            agent.offer(send);
+            CompileBoundary.call(offer, send);
         }
         catch (final RuntimeException ex)
         {

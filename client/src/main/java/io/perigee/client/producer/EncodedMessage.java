@@ -80,19 +80,25 @@ final class EncodedMessage
     /**
      * Returns the sequence of the send, or a negative result of {@link Publisher}.
      *
-     * @param outgoing   to be overwritten, with its topic and queue.
-     * @param bodyBuffer to be wrapped around the body.
+     * @param outgoing         to be overwritten, with its topic and queue.
+     * @param attributesBuffer to be wrapped around keys and properties.
+     * @param bodyBuffer       to be wrapped around the body.
      */
-    long offerTo(final Publisher publisher, final OutgoingMessage outgoing, final UnsafeBuffer bodyBuffer)
+    long offerTo(
+        final Publisher publisher,
+        final OutgoingMessage outgoing,
+        final UnsafeBuffer attributesBuffer,
+        final UnsafeBuffer bodyBuffer)
     {
-        return null == batch ? publisher.offer(applyTo(outgoing, bodyBuffer)) :
+        return null == batch ? publisher.offer(applyTo(outgoing, attributesBuffer, bodyBuffer)) :
             publisher.offerBatch(outgoing.topic(), outgoing.queueId(), batch);
     }
 
-    private OutgoingMessage applyTo(final OutgoingMessage outgoing, final UnsafeBuffer bodyBuffer)
+    private OutgoingMessage applyTo(
+        final OutgoingMessage outgoing, final UnsafeBuffer attributesBuffer, final UnsafeBuffer bodyBuffer)
     {
         bodyBuffer.wrap(body);
-        return attributes.applyTo(outgoing).body(bodyBuffer, 0, body.length);
+        return attributes.applyTo(outgoing, attributesBuffer).body(bodyBuffer, 0, body.length);
     }
 
     private static EncodedMessage ofBatch(final List<Message> messages, final int maxLengthBytes)
@@ -106,7 +112,7 @@ final class EncodedMessage
         {
             Validators.checkMessage(message, maxLengthBytes);
             final EncodedMessage next = encode(message, message.getBody(), null);
-            encoded.add(next.applyTo(new OutgoingMessage(), new UnsafeBuffer()));
+            encoded.add(next.applyTo(new OutgoingMessage(), new UnsafeBuffer(), new UnsafeBuffer()));
             msgIds.add(next.msgId);
             batchLength += BatchEntry.entryLength(next.lengthBytes);
             lengthBytes += next.lengthBytes;
@@ -148,6 +154,6 @@ final class EncodedMessage
     {
         MessageClientIDSetter.setUniqID(message);
         return new EncodedMessage(
-            MessageClientIDSetter.getUniqID(message), MessageAttributes.of(message, compression), body);
+            MessageClientIDSetter.getUniqID(message), new MessageAttributes(message, compression), body);
     }
 }

@@ -2,133 +2,104 @@ package io.perigee.client.producer;
 
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.CommonProperty;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
-import io.perigee.common.message.MessageDecoder;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
  * All of a message but its topic and body, as it is sent: flag, tag, keys and properties.
  */
-final class MessageAttributes implements BiConsumer<String, String>
+final class MessageAttributes
 {
-    private static final int ID_LENGTH = MessageDecoder.MSG_ID_LENGTH_IPV4;
-    /** The encoded property of a unique id, up to its digits. */
-    private static final byte[] ID_START = idStart();
-    private static final byte[] NO_KEYS = {};
-    private static final int ROOM_FOR_TAG = 32;
+    private static final byte[] NONE = {};
+    private static final byte[] TAG_NAME = utf8(MessageConst.PROPERTY_TAGS);
+    private static final byte[] ID_NAME = utf8(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
 
     /** Keys, then properties. */
-    private final ExpandableArrayBuffer buffer;
+    private final byte[] bytes;
     private final int flag;
     private final int tagHash;
     private final int keysLength;
-    private int propertiesLength;
-    /** Name of a property that cannot be sent; null for none. */
-    private String heldBack;
 
-    private MessageAttributes(final Message message)
+    /**
+     * @param message     with its unique id.
+     * @param compression mark of a compressed body; null if it is not compressed.
+     */
+    MessageAttributes(final Message message, final String compression) throws MQClientException
     {
         final String tag = message.getTags();
-        final String keyText = message.getKeys();
-        final byte[] keys = null == keyText ? NO_KEYS : keyText.getBytes(StandardCharsets.UTF_8);
+        final byte[] keys = utf8(message.getKeys());
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
-        buffer = new ExpandableArrayBuffer(keysLength + ID_START.length + ID_LENGTH + (null == tag ? 0 : ROOM_FOR_TAG));
-        if (keysLength > 0)
-        {
-            buffer.putBytes(0, keys);
-        }
-    }
-
-    /**
-     * @param compression mark of a compressed body; null if it is not compressed.
-     */
-    static MessageAttributes of(final Message message, final String compression) throws MQClientException
-    {
-        final MessageAttributes attributes = new MessageAttributes(message);
-        try
-        {
-            MessageAccessor.properties(message).forEach(attributes);
-            if (null != compression)
-            {
-                attributes.accept(MessageConst.PROPERTY_COMPRESSED, compression);
-            }
-        }
-        catch (final IllegalArgumentException ex)
+        bytes = null == compression && CommonProperty.arePlain(message) ?
+            encodePlain(keys, tag, CommonProperty.UNIQ_KEY.of(message)) :
+            new Encoder(keys).encode(MessageAccessor.properties(message), compression);
+        if (bytes.length > PropertiesCodec.MAX_LENGTH)
         {
             throw tooLong();
         }
-        if (null != attributes.heldBack)
-        {
-            throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " +
-                attributes.heldBack + ", but delayed, timed and transactional messages are not supported. Remove it, " +
-                "and send the message when it is due. (" + ErrorCode.REQUEST_INVALID.label() + ")");
-        }
-        if (attributes.lengthBytes() > PropertiesCodec.MAX_LENGTH)
-        {
-            throw tooLong();
-        }
-        return attributes;
-    }
-
-    /** Add a property. */
-    @Override
-    public void accept(final String name, final String value)
-    {
-        if (!isStored(name, value) ||
-            MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX.equals(name) && tryAddId(value))
-        {
-            return;
-        }
-        if (isHeldBack(name, value))
-        {
-            heldBack = name;
-        }
-        propertiesLength = PropertiesCodec.append(buffer, keysLength, propertiesLength, name, value);
     }
 
     int lengthBytes()
     {
-        return keysLength + propertiesLength;
+        return bytes.length;
     }
 
-    OutgoingMessage applyTo(final OutgoingMessage message)
+    /**
+     * @param buffer to be wrapped around keys and properties.
+     */
+    OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
+        buffer.wrap(bytes);
         return message.userFlag(flag).tagHash(tagHash)
             .keys(buffer, 0, keysLength)
-            .properties(buffer, keysLength, propertiesLength);
+            .properties(buffer, keysLength, bytes.length - keysLength);
     }
 
-    /** Each message has one, so it is copied as a whole. An application may have put an id of another length. */
-    private boolean tryAddId(final String id)
+    /** As {@link PropertiesCodec} does it, for the properties that most messages have. */
+    private static byte[] encodePlain(final byte[] keys, final String tag, final String id)
     {
-        final byte[] digits = id.getBytes(StandardCharsets.UTF_8);
-        if (ID_LENGTH != digits.length)
+        final byte[] tagValue = utf8(tag);
+        final byte[] idValue = utf8(id);
+        final int tagOffset = keys.length + entryLength(ID_NAME, idValue);
+        final byte[] encoded = Arrays.copyOf(keys, tagOffset + (null == tag ? 0 : entryLength(TAG_NAME, tagValue)));
+        put(encoded, put(encoded, keys.length, ID_NAME), idValue);
+        if (null != tag)
         {
-            return false;
+            put(encoded, put(encoded, tagOffset, TAG_NAME), tagValue);
         }
-        buffer.putBytes(lengthBytes(), ID_START);
-        buffer.putBytes(lengthBytes() + ID_START.length, digits);
-        propertiesLength += ID_START.length + ID_LENGTH;
-        return true;
+        return encoded;
     }
 
-    private static byte[] idStart()
+    private static int entryLength(final byte[] name, final byte[] value)
     {
-        final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
-        final int length = PropertiesCodec.append(
-            entry, 0, 0, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX, "0".repeat(ID_LENGTH));
-        return Arrays.copyOf(entry.byteArray(), length - ID_LENGTH);
+        return 2 * Short.BYTES + name.length + value.length;
+    }
+
+    /** Returns the offset after the text. */
+    private static int put(final byte[] encoded, final int offset, final byte[] text)
+    {
+        encoded[offset] = (byte)text.length;
+        encoded[offset + 1] = (byte)(text.length >>> Byte.SIZE);
+        System.arraycopy(text, 0, encoded, offset + Short.BYTES, text.length);
+        return offset + Short.BYTES + text.length;
+    }
+
+    private static byte[] utf8(final String text)
+    {
+        return null == text ? NONE : text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** A RocketMQ broker holds a message with one of these properties back; Perigee would deliver it at once. */
@@ -153,5 +124,51 @@ final class MessageAttributes implements BiConsumer<String, String>
     {
         return new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
             "the keys and properties of the message take more than " + PropertiesCodec.MAX_LENGTH + " bytes");
+    }
+
+    /** Encodes any properties, after the keys. */
+    private static final class Encoder implements BiConsumer<String, String>
+    {
+        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        private final int keysLength;
+        private int propertiesLength;
+        /** Name of a property that cannot be sent; null for none. */
+        private String heldBack;
+
+        Encoder(final byte[] keys)
+        {
+            keysLength = keys.length;
+            buffer.putBytes(0, keys);
+        }
+
+        byte[] encode(final Map<String, String> properties, final String compression) throws MQClientException
+        {
+            try
+            {
+                properties.forEach(this);
+                accept(MessageConst.PROPERTY_COMPRESSED, compression);
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw tooLong();
+            }
+            if (null != heldBack)
+            {
+                throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " + heldBack +
+                    ", but delayed, timed and transactional messages are not supported. Remove it, " +
+                    "and send the message when it is due. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+            }
+            return Arrays.copyOf(buffer.byteArray(), keysLength + propertiesLength);
+        }
+
+        @Override
+        public void accept(final String name, final String value)
+        {
+            if (isStored(name, value))
+            {
+                heldBack = isHeldBack(name, value) ? name : heldBack;
+                propertiesLength = PropertiesCodec.append(buffer, keysLength, propertiesLength, name, value);
+            }
+        }
     }
 }

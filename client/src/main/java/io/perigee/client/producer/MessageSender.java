@@ -14,6 +14,7 @@ import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -42,6 +43,8 @@ final class MessageSender implements AutoCloseable
     private final InFlightLimit limit;
     private final ProducerSends sends;
     private final TaskThreads callbackThreads;
+    /** Callbacks of a run of stored sends, until they are handed over together. The I/O thread only. */
+    private final List<Runnable> stored = new ArrayList<>();
     private volatile Executor callbackExecutor;
 
     /**
@@ -60,7 +63,7 @@ final class MessageSender implements AutoCloseable
         selectorThread.close(); // it is rarely needed, so it ends with its last task
         this.sends = new ProducerSends(
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
-            settings.getRetryResponseCodes(), selectorThread);
+            settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
@@ -228,6 +231,42 @@ final class MessageSender implements AutoCloseable
         return known;
     }
 
+    private void callBackStored()
+    {
+        if (!stored.isEmpty())
+        {
+            final Runnable[] run = stored.toArray(new Runnable[stored.size()]);
+            stored.clear();
+            start(run);
+        }
+    }
+
+    /** Throws nothing: the thread that has ended these sends has other sends to end. */
+    private void start(final Runnable[] callbacks)
+    {
+        if (callbackThreads == callbackExecutor)
+        {
+            logged(() -> callbackThreads.executeAll(callbacks));
+            return;
+        }
+        for (final Runnable callback : callbacks)
+        {
+            logged(() -> execute(callback));
+        }
+    }
+
+    private static void logged(final Runnable start)
+    {
+        try
+        {
+            start.run();
+        }
+        catch (final RuntimeException | OutOfMemoryError ex)
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "a SendCallback could not be started", ex);
+        }
+    }
+
     private void execute(final Runnable callback)
     {
         final Executor executor = callbackExecutor;
@@ -323,14 +362,13 @@ final class MessageSender implements AutoCloseable
         {
             result = sendResult;
             failure = sendFailure;
-            try
+            if (null == sendFailure)
             {
-                execute(this);
+                stored.add(this);
             }
-            catch (final RuntimeException | OutOfMemoryError ex)
+            else
             {
-                // The thread that has ended this send has other sends to end.
-                LOGGER.log(System.Logger.Level.WARNING, "a SendCallback could not be started", ex);
+                start(new Runnable[]{this});
             }
         }
 

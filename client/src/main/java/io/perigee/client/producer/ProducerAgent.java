@@ -3,6 +3,7 @@ package io.perigee.client.producer;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
 import io.perigee.client.TopicRoutes;
+import io.perigee.client.common.CompileBoundary;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -128,13 +129,15 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /**
      * Give a new send to the transport in the thread of its sender, or hand it over if another thread has the cycle.
      * Answers are read only from time to time, so that many come at once.
+     *
+     * @return how much was done.
      */
-    void offer(final SendOperation send)
+    int offer(final SendOperation send)
     {
         if (!isRunning.compareAndSet(false, true))
         {
             submit(send);
-            return;
+            return 0;
         }
         try
         {
@@ -146,20 +149,17 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
             else
             {
                 submit(send);
-                executeSends();
+                CompileBoundary.call(ProducerAgent::executeSends, this);
             }
             if (nowNs - polledNs >= SENDER_POLL_INTERVAL_NS)
             {
-                pollBrokers(true);
+                return pollBrokers(true);
             }
-            else if (null != send.target())
+            if (!isExpecting)
             {
-                send.target().broker().offerWaiting();
-                if (!isExpecting)
-                {
-                    isExpecting = true;
-                }
+                isExpecting = true;
             }
+            return null == send.target() ? 0 : send.target().broker().offerWaiting();
         }
         finally
         {
@@ -167,12 +167,14 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
     }
 
-    private void executeSends()
+    private int executeSends()
     {
-        for (int i = 0; i < COMMAND_LIMIT && commands.peek() instanceof SendOperation; i++)
+        int count = 0;
+        for (; count < COMMAND_LIMIT && commands.peek() instanceof SendOperation; count++)
         {
             commands.remove().execute(this);
         }
+        return count;
     }
 
     private int pollBrokers(final boolean areConnectedOnly)
@@ -290,7 +292,10 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         HeldSends sends = heldByRoute.isEmpty() ? null : heldByRoute.get(send.route());
         if (null == sends && null == send.undecided())
         {
-            dispatch(send);
+            if (choose(send))
+            {
+                send.target().broker().offerOrAdd(send);
+            }
             return;
         }
         if (null == sends)
@@ -316,17 +321,23 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     /** Give a send to a broker, for its first or a further attempt. */
     void dispatch(final SendOperation send)
     {
-        final BrokerTopic target = send.choose(nowNs);
-        if (null == target)
+        if (choose(send))
+        {
+            send.target().broker().add(send);
+        }
+    }
+
+    /** Returns false if there is no broker for the send, which has failed then. */
+    private boolean choose(final SendOperation send)
+    {
+        final boolean isChosen = null != send.choose(nowNs);
+        if (!isChosen)
         {
             send.completeExceptionally(SendFailure.refused(
                 send.route().isEmpty() ? ErrorCode.TOPIC_NOT_FOUND : ErrorCode.QUEUE_NOT_FOUND,
                 send.route().topic(), ""));
         }
-        else
-        {
-            target.broker().add(send);
-        }
+        return isChosen;
     }
 
     /** The message is not stored, or that is not known. */

@@ -18,25 +18,32 @@ final class ProducerSends
     private final long attemptTimeoutNs;
     private final Set<Integer> retryResponseCodes;
     private final Executor selectors;
+    private final Runnable whenRunStored;
     private BrokerTopic lastTarget;
     private WaitingSends lastWaiting;
 
     /** For a producer without threads. */
     ProducerSends(final long attemptTimeoutNs)
     {
-        this(attemptTimeoutNs, Set.of(), Runnable::run);
+        this(attemptTimeoutNs, Set.of(), Runnable::run, () -> {});
     }
 
     /**
      * @param attemptTimeoutNs   after which a message that was not sent yet goes to another broker.
      * @param retryResponseCodes of further refusals that are tried again; thread-safe.
      * @param selectors          runs the selectors of sends that had to wait for their route.
+     * @param whenRunStored      runs in the I/O thread after sends were completed with a result, in the same cycle.
      */
-    ProducerSends(final long attemptTimeoutNs, final Set<Integer> retryResponseCodes, final Executor selectors)
+    ProducerSends(
+        final long attemptTimeoutNs,
+        final Set<Integer> retryResponseCodes,
+        final Executor selectors,
+        final Runnable whenRunStored)
     {
         this.attemptTimeoutNs = attemptTimeoutNs;
         this.retryResponseCodes = retryResponseCodes;
         this.selectors = selectors;
+        this.whenRunStored = whenRunStored;
     }
 
     long attemptTimeoutNs()
@@ -47,6 +54,11 @@ final class ProducerSends
     Executor selectors()
     {
         return selectors;
+    }
+
+    void onRunStored()
+    {
+        whenRunStored.run();
     }
 
     /** A message that may be stored is never sent elsewhere. */

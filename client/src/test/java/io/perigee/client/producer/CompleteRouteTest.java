@@ -34,7 +34,7 @@ class CompleteRouteTest
     private final ArrayDeque<Runnable> selectors = new ArrayDeque<>();
     private final Fixture fixture = new Fixture();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
-    private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE, Set.of(), selectors::add);
+    private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE, Set.of(), selectors::add, () -> {});
     private final TopicRoute route = new TopicRoute(TOPIC);
     private int sends;
     private ProducerAgent agent;

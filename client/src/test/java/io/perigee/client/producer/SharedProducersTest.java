@@ -5,9 +5,13 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.session.RouteQueries;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,7 +29,8 @@ class SharedProducersTest
     private final FakePublisher publisher = new FakePublisher();
     private final Fixture fixture = new Fixture();
     private final DefaultMQProducer settings = new DefaultMQProducer();
-    private final ProducerSends[] producers = {new ProducerSends(Long.MAX_VALUE), new ProducerSends(Long.MAX_VALUE)};
+    private final List<String> events = new ArrayList<>();
+    private final ProducerSends[] producers = {producer(FIRST), producer(SECOND)};
     private final TopicRoute route = new TopicRoute("TopicTest");
     private final TopicRoute otherRoute = new TopicRoute("Other");
     private long nowNs;
@@ -92,6 +97,34 @@ class SharedProducersTest
         assertEquals(1, taken(SECOND));
     }
 
+    @Test
+    void shouldEndARunOfStoredSendsOnceForEachProducer() throws Exception
+    {
+        publisher.room = Integer.MAX_VALUE;
+        send(FIRST, route, 3);
+        send(SECOND, route, 2);
+        publisher.isAnsweringAtOnce = true;
+        agent.doWork();
+
+        assertEquals(List.of("ended 0", "ended 0", "ended 0", "run 0", "ended 1", "ended 1", "run 1"), events);
+    }
+
+    @Test
+    void shouldEndARunOfStoredSendsBeforeAFailure() throws Exception
+    {
+        publisher.room = Integer.MAX_VALUE;
+        send(FIRST, route, 2);
+        publisher.answer(0, 1, ErrorCode.OK, 0, 0);
+        publisher.answer(1, 1, ErrorCode.OUTCOME_UNKNOWN, 0, 0);
+
+        assertEquals(List.of("ended 0", "run 0", "ended 0"), events);
+    }
+
+    private ProducerSends producer(final int index)
+    {
+        return new ProducerSends(Long.MAX_VALUE, Set.of(), Runnable::run, () -> events.add("run " + index));
+    }
+
     private long taken(final int producer)
     {
         return publisher.taken.stream().filter((taken) -> producer == taken.queueId()).count();
@@ -103,8 +136,10 @@ class SharedProducersTest
         final MessageQueue queue = new MessageQueue(topic.topic(), FakePublisher.BROKER, producer);
         for (int i = 0; i < count; i++)
         {
-            agent.submit(new SendOperation(
-                producers[producer], topic, message, queue, i, 1, nowNs, nowNs + TimeUnit.SECONDS.toNanos(3)));
+            final SendOperation send = new SendOperation(
+                producers[producer], topic, message, queue, i, 1, nowNs, nowNs + TimeUnit.SECONDS.toNanos(3));
+            send.whenEnded((result, failure) -> events.add("ended " + producer));
+            agent.submit(send);
         }
         int workCount = agent.doWork();
         while (workCount > 0)
