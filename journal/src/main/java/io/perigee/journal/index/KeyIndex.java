@@ -6,7 +6,6 @@ import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogSegment;
 import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.log.SegmentTable;
-import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -67,14 +66,13 @@ public final class KeyIndex implements AutoCloseable
     /** In the order of the log. One at most is in memory. */
     private final ArrayList<KeyIndexRun> runs = new ArrayList<>();
     private final MessageKeys.Visitor visitor = this::onKey;
-    private final MessageCursor message = new MessageCursor();
     private MemoryRun memory;
     /** Memory of the run before, for the next one. */
     private long[] spareEntries = new long[INITIAL_CAPACITY];
     private List<String> names;
     private int nextName;
-    private int topicId;
-    private int segmentOffset;
+    /** Start of the record at hand in its segment. */
+    private int recordOffset;
     private long indexedPosition;
     private long damagePosition = -1;
     private long damagedStretches;
@@ -421,20 +419,18 @@ public final class KeyIndex implements AutoCloseable
             return;
         }
         memory.addRecord(position, RecordLayout.crc(buffer, offset), RecordLayout.storeTimestampMs(buffer, offset));
-        message.wrap(buffer, offset, position);
-        while (message.next())
-        {
-            if (message.hasAttributes())
-            {
-                topicId = message.topicId();
-                segmentOffset = (int)(message.position() - segment.startPosition());
-                MessageKeys.visit(buffer, offset, message.distance(), visitor);
-            }
-        }
+        recordOffset = (int)(position - segment.startPosition());
+        MessageKeys.visit(buffer, offset, visitor);
     }
 
-    private void onKey(final int kind, final DirectBuffer buffer, final int offset, final int length)
+    private void onKey(
+        final int kind,
+        final int topicId,
+        final int distance,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
     {
-        memory.addEntry(KeyIndexEntry.of(keyHash.hash(kind, topicId, buffer, offset, length), segmentOffset));
+        memory.addEntry(KeyIndexEntry.of(keyHash.hash(kind, topicId, buffer, offset, length), recordOffset + distance));
     }
 }

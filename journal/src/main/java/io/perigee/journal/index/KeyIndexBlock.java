@@ -5,6 +5,7 @@ import io.perigee.journal.storage.StoragePages;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.util.zip.CRC32C;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -31,6 +32,8 @@ public final class KeyIndexBlock
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
+    private final LongBuffer entries =
+        bytes.slice(ENTRIES_OFFSET, LENGTH - ENTRIES_OFFSET).order(LITTLE_ENDIAN).asLongBuffer();
     private final ByteBuffer identity = ByteBuffer.allocate(2 * Long.BYTES).order(LITTLE_ENDIAN);
     private final CRC32C crc32c = new CRC32C();
     private SortedRun loadedRun;
@@ -49,10 +52,12 @@ public final class KeyIndexBlock
         count = 0;
     }
 
-    void add(final long entry)
+    /** Replace the entries. */
+    void fill(final long[] source, final int from, final int newCount)
     {
-        buffer.putLong(ENTRIES_OFFSET + count * KeyIndexEntry.LENGTH, entry, LITTLE_ENDIAN);
-        count++;
+        loadedRun = null;
+        count = newCount;
+        entries.put(0, source, from, newCount);
     }
 
     int count()
@@ -65,7 +70,7 @@ public final class KeyIndexBlock
         return buffer.getLong(ENTRIES_OFFSET + index * KeyIndexEntry.LENGTH, LITTLE_ENDIAN);
     }
 
-    /** Append the added entries to a buffer, as a block of a file. */
+    /** Append the entries to a buffer, as a block of a file. */
     void write(final ByteBuffer target, final long beginPosition, final long block)
     {
         final int end = ENTRIES_OFFSET + count * KeyIndexEntry.LENGTH;

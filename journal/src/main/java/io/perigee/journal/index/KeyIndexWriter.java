@@ -24,6 +24,7 @@ final class KeyIndexWriter
     private static final int SORTED_PER_CYCLE = 64 * 1024;
     /** A radix sort: it keeps the order of the log among entries with the same hash. */
     private static final int DIGIT_BITS = KeyIndexEntry.HASH_BITS / 3;
+    private static final int DIGIT_MASK = (1 << DIGIT_BITS) - 1;
     private static final int PASSES = 3;
 
     private final StorageIo storageIo;
@@ -33,7 +34,7 @@ final class KeyIndexWriter
     private final KeyIndexBlock readBlock;
     private final KeyIndexBlock block = new KeyIndexBlock();
     private final ByteBuffer slice = ByteBuffer.allocateDirect(BLOCKS_PER_CYCLE * KeyIndexBlock.LENGTH);
-    private final int[] targets = new int[1 << DIGIT_BITS];
+    private final int[] targets = new int[PASSES << DIGIT_BITS];
     private MemoryRun run;
     private long[] sorted = new long[0];
     private long[] spare = new long[0];
@@ -109,36 +110,43 @@ final class KeyIndexWriter
         final int count = (int)run.entryCount;
         sorted = sorted.length < count ? new long[count] : sorted;
         spare = spare.length < count ? new long[count] : spare;
+        findTargets(run.entries(), count);
         passes = 0;
         nextEntry = 0;
         forcedBlocks = 0;
+    }
+
+    /** Find where the entries with each value of each digit start, in one pass for all digits. */
+    private void findTargets(final long[] entries, final int count)
+    {
+        Arrays.fill(targets, 0);
+        for (int i = 0; i < count; i++)
+        {
+            for (int pass = 0; pass < PASSES; pass++)
+            {
+                targets[slot(entries[i], pass)]++;
+            }
+        }
+        int target = 0;
+        for (int i = 0; i < targets.length; i++)
+        {
+            target = 0 == (i & DIGIT_MASK) ? 0 : target;
+            final int next = target + targets[i];
+            targets[i] = target;
+            target = next;
+        }
     }
 
     /** Move some entries to where the next digit of their hashes belongs. */
     private void sort(final long[] source)
     {
         final int count = (int)run.entryCount;
-        final int shift = KeyIndexEntry.OFFSET_BITS + passes * DIGIT_BITS;
-        if (0 == nextEntry)
-        {
-            Arrays.fill(targets, 0);
-            for (int i = 0; i < count; i++)
-            {
-                targets[digit(source[i], shift)]++;
-            }
-            int target = 0;
-            for (int i = 0; i < targets.length; i++)
-            {
-                final int next = target + targets[i];
-                targets[i] = target;
-                target = next;
-            }
-        }
         final int end = Math.min(count, nextEntry + SORTED_PER_CYCLE);
-        for (; nextEntry < end; nextEntry++)
+        for (int i = nextEntry; i < end; i++)
         {
-            spare[targets[digit(source[nextEntry], shift)]++] = source[nextEntry];
+            spare[targets[slot(source[i], passes)]++] = source[i];
         }
+        nextEntry = end;
         if (nextEntry == count)
         {
             final long[] result = spare;
@@ -149,9 +157,9 @@ final class KeyIndexWriter
         }
     }
 
-    private static int digit(final long entry, final int shift)
+    private static int slot(final long entry, final int pass)
     {
-        return (int)(entry >>> shift) & (1 << DIGIT_BITS) - 1;
+        return pass << DIGIT_BITS | (int)(entry >>> KeyIndexEntry.OFFSET_BITS + pass * DIGIT_BITS) & DIGIT_MASK;
     }
 
     /** With one system call. If it finds no room, the next one starts with the same block. */
@@ -162,12 +170,7 @@ final class KeyIndexWriter
         slice.clear();
         for (int from = nextEntry; from < end; from += KeyIndexBlock.ENTRIES)
         {
-            final int to = Math.min(end, from + KeyIndexBlock.ENTRIES);
-            block.clear();
-            for (int i = from; i < to; i++)
-            {
-                block.add(sorted[i]);
-            }
+            block.fill(sorted, from, Math.min(end - from, KeyIndexBlock.ENTRIES));
             block.write(slice, run.beginPosition, from / KeyIndexBlock.ENTRIES);
         }
         if (nextEntry < end)

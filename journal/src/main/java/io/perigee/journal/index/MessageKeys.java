@@ -3,6 +3,7 @@ package io.perigee.journal.index;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import org.agrona.DirectBuffer;
 
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ public final class MessageKeys
     public static final int MAX_KEY_LENGTH = 1024;
 
     private static final byte SEPARATOR = ' ';
+    private static final long EACH_BYTE = 0x0101_0101_0101_0101L;
     private static final byte[] UNIQUE_ID = "UNIQ_KEY".getBytes(StandardCharsets.UTF_8);
     private static final int NONE = -1;
 
@@ -33,12 +35,13 @@ public final class MessageKeys
         /**
          * One text.
          *
-         * @param kind   {@link #KIND_KEY} or {@link #KIND_UNIQUE_ID}.
-         * @param buffer that holds it.
-         * @param offset of the first byte.
-         * @param length of it in bytes, 1 or more.
+         * @param kind     {@link #KIND_KEY} or {@link #KIND_UNIQUE_ID}.
+         * @param distance of the message's entry from the start of a batch record, or 0 if the record is the message.
+         * @param buffer   that holds it.
+         * @param offset   of the first byte.
+         * @param length   of it in bytes, 1 or more.
          */
-        void onKey(int kind, DirectBuffer buffer, int offset, int length);
+        void onKey(int kind, int topicId, int distance, DirectBuffer buffer, int offset, int length);
     }
 
     private MessageKeys()
@@ -86,30 +89,35 @@ public final class MessageKeys
         return false;
     }
 
-    /**
-     * Show every text of a message that is indexed.
-     *
-     * @param record   buffer that holds the record of the message.
-     * @param distance of its entry from the start of a batch record, or 0 if the record is the message.
-     * @param visitor  to show them to.
-     */
-    static void visit(final DirectBuffer record, final int offset, final int distance, final Visitor visitor)
+    /** Show every text that is indexed, of a message or of all messages of a valid batch record. */
+    static void visit(final DirectBuffer record, final int offset, final Visitor visitor)
     {
-        final int entry = offset + distance;
-        if (0 == distance)
+        if (RecordType.BATCH != RecordLayout.type(record, offset))
         {
-            visit(record, keysOffset(record, offset),
+            visit(record, RecordLayout.topicId(record, offset), 0, keysOffset(record, offset),
                 RecordLayout.keysLength(record, offset), RecordLayout.propertiesLength(record, offset), visitor);
+            return;
         }
-        else
+
+        final int end = offset + RecordLayout.length(record, offset);
+        int entry = offset + BatchLayout.FIRST_ENTRY_OFFSET;
+        while (entry < end)
         {
-            visit(record, BatchLayout.payloadOffset(record, entry),
-                BatchLayout.keysLength(record, entry), BatchLayout.propertiesLength(record, entry), visitor);
+            final int length = BatchLayout.entryLength(record, entry);
+            if (BatchLayout.isFull(record, entry))
+            {
+                visit(record, BatchLayout.topicId(record, offset, entry), entry - offset,
+                    BatchLayout.payloadOffset(record, entry), BatchLayout.keysLength(record, entry),
+                    BatchLayout.propertiesLength(record, entry), visitor);
+            }
+            entry += length;
         }
     }
 
     private static void visit(
         final DirectBuffer record,
+        final int topicId,
+        final int distance,
         final int begin,
         final int keysLength,
         final int propertiesLength,
@@ -125,7 +133,7 @@ public final class MessageKeys
                 final int to = endOfKey(record, from, end);
                 if (to - from <= MAX_KEY_LENGTH)
                 {
-                    visitor.onKey(KIND_KEY, record, from, to - from);
+                    visitor.onKey(KIND_KEY, topicId, distance, record, from, to - from);
                     count++;
                 }
                 from = nextKey(record, to, end);
@@ -136,7 +144,7 @@ public final class MessageKeys
         final int valueLength = valueOffset < 0 ? 0 : PropertiesCodec.valueLength(record, valueOffset);
         if (valueLength > 0 && valueLength <= MAX_KEY_LENGTH)
         {
-            visitor.onKey(KIND_UNIQUE_ID, record, valueOffset, valueLength);
+            visitor.onKey(KIND_UNIQUE_ID, topicId, distance, record, valueOffset, valueLength);
         }
     }
 
@@ -164,11 +172,22 @@ public final class MessageKeys
     private static int endOfKey(final DirectBuffer record, final int from, final int end)
     {
         int index = from;
+        while (end - index >= Long.BYTES && !hasSeparator(record.getLong(index)))
+        {
+            index += Long.BYTES;
+        }
         while (index < end && SEPARATOR != record.getByte(index))
         {
             index++;
         }
         return index;
+    }
+
+    /** Whether one of eight bytes is the separator: only a byte of zero sets its top bit when 1 is subtracted. */
+    private static boolean hasSeparator(final long bytes)
+    {
+        final long differences = bytes ^ EACH_BYTE * SEPARATOR;
+        return 0 != (differences - EACH_BYTE & ~differences & EACH_BYTE << Byte.SIZE - 1);
     }
 
     private static boolean isEqual(
