@@ -4,6 +4,7 @@ import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
@@ -95,7 +96,8 @@ public final class Metadata
         final int bodyLength = RecordLayout.bodyLength(buffer, offset);
         switch (type)
         {
-            case RecordType.MESSAGE, RecordType.BATCH -> applyMessages(buffer, offset, position);
+            case RecordType.MESSAGE -> applyMessage(buffer, offset, position);
+            case RecordType.BATCH -> applyBatchRecord(buffer, offset, position);
 
             case RecordType.TOPIC -> topics.add(
                 RecordLayout.topicId(buffer, offset),
@@ -175,24 +177,54 @@ public final class Metadata
         groups.addQueues(topicId, countBefore, topics.byId(topicId).queueCount());
     }
 
-    private void applyMessages(final DirectBuffer buffer, final int offset, final long position)
+    private void applyMessage(final DirectBuffer buffer, final int offset, final long position)
     {
-        final long producerId = message.wrap(buffer, offset).producerId();
-        cursor.wrap(buffer, offset, position);
-        while (cursor.next())
+        message.wrap(buffer, offset);
+        advance(topics.byId(message.topicId()), message.queueId(), message.queueOffset());
+        if (0 != message.producerId())
         {
-            final TopicQueue queue = queueAtCursor();
-            if (null != queue)
-            {
-                // The sequencer has appended more since it has delivered a delayed message.
-                queue.nextAppendOffset = Math.max(queue.nextAppendOffset, cursor.queueOffset() + 1);
-            }
-            if (0 != producerId)
-            {
-                applyProducer(message, position);
-            }
+            applyProducer(message, position);
         }
         isInBatch = RecordLayout.isBatchContinued(buffer, offset);
+    }
+
+    private void applyBatchRecord(final DirectBuffer buffer, final int record, final long position)
+    {
+        final long producerId = message.wrap(buffer, record).producerId();
+        final int epoch = message.producerEpoch();
+        final int length = message.length();
+        final int firstTopicId = message.topicId();
+        final Topic firstTopic = topics.byId(firstTopicId);
+        long sequence = message.producerSequence();
+        int distance = BatchLayout.FIRST_ENTRY_OFFSET;
+        while (distance < length)
+        {
+            final int entry = record + distance;
+            final int entryLength = BatchLayout.entryLength(buffer, entry);
+            final int topicId = BatchLayout.topicId(buffer, record, entry);
+            final int queueId = BatchLayout.queueId(buffer, record, entry);
+            final long queueOffset = BatchLayout.queueOffset(buffer, record, entry);
+            advance(firstTopicId == topicId ? firstTopic : topics.byId(topicId), queueId, queueOffset);
+            if (0 != producerId)
+            {
+                producers.add(
+                    producerId, epoch, sequence, position + distance, queueOffset, entryLength, position + length);
+            }
+            sequence++;
+            distance += entryLength;
+        }
+        isInBatch = false;
+    }
+
+    /** The topic is null if it was deleted. */
+    private static void advance(final Topic topic, final int queueId, final long queueOffset)
+    {
+        final TopicQueue queue = null == topic ? null : topic.queue(queueId);
+        if (null != queue)
+        {
+            // The sequencer has appended more since it has delivered a delayed message.
+            queue.nextAppendOffset = Math.max(queue.nextAppendOffset, queueOffset + 1);
+        }
     }
 
     /** Returns null if the topic was deleted: messages that were on their way may follow the deletion in the log. */
@@ -215,8 +247,8 @@ public final class Metadata
         }
         else
         {
-            producers.add(record.producerId(), record.producerEpoch(), record.producerSequence() + cursor.index(),
-                cursor.position(), cursor.queueOffset(), cursor.storedLength(), endPosition);
+            producers.add(record.producerId(), record.producerEpoch(), record.producerSequence(),
+                position, record.queueOffset(), record.length(), endPosition);
         }
     }
 

@@ -88,7 +88,7 @@ public final class ProducerTable
      */
     public Producer begin(final long producerId, final int epoch, final long forgottenSequence)
     {
-        Producer producer = producers.get(producerId);
+        Producer producer = null != newest && producerId == newest.id() ? newest : producers.get(producerId);
         if (null == producer)
         {
             producer = new Producer(producerId, epoch, forgottenSequence);
