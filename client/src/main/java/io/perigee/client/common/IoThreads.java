@@ -197,6 +197,7 @@ final class IoThreads
         /** Of the agent that has the turn. */
         private int index;
         private long lastActiveNs = System.nanoTime();
+        private long nextQuietSleepNs = lastActiveNs;
 
         Rounds(final int firstIndex)
         {
@@ -286,10 +287,18 @@ final class IoThreads
         /** Take a step of sleeping on the doorbell, until the agents' rest ends at the latest. */
         private boolean trySleep(final long nowNs)
         {
-            if (!isQuiet && !idleStrategy.isParking())
+            if (isQuiet ? nowNs - nextQuietSleepNs < 0 : !idleStrategy.isParking())
             {
                 return false;
             }
+            final boolean hasSlept = trySleepNow(nowNs);
+            // An attempt visits all links, which costs more than a doze. The keep-alives of many agents make it fail.
+            nextQuietSleepNs = isQuiet && !hasSlept ? nowNs + QUIET_NS : nowNs;
+            return hasSlept;
+        }
+
+        private boolean trySleepNow(final long nowNs)
+        {
             for (final SharedAgent agent : agents)
             {
                 if (!agent.maySleep())

@@ -23,8 +23,8 @@ public final class SharedAgent implements Agent
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** Time after work in which the agent has every cycle of its thread: replies of NameServers wake no agent. */
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(20);
-    private static final long MAX_QUIET_REST_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final int RESTS_PER_SESSION_TIMEOUT = 25;
+    private static final long MAX_QUIET_REST_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final int RESTS_PER_SESSION_TIMEOUT = 12;
     private static final long LOAD_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReentrantLock cycle = new ReentrantLock();
