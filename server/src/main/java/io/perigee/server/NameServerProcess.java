@@ -10,8 +10,8 @@ import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.HostPort;
-import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.udp.DatagramIdleStrategy;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -24,7 +24,6 @@ import java.io.Writer;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import static io.perigee.server.PerigeeServerContext.PORT;
@@ -35,12 +34,6 @@ import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
  */
 public final class NameServerProcess implements AutoCloseable
 {
-    private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    /** Few enough that the thread rests between two beats of a broker. */
-    private static final int IDLES = 50;
-
     private final String address;
     private final AutoCloseable agents;
     private final AutoCloseable log;
@@ -64,7 +57,22 @@ public final class NameServerProcess implements AutoCloseable
     public static NameServerProcess launch(final PerigeeServerContext context, final Writer logWriter)
     {
         context.conclude();
-        final DatagramPort port = bind(new UdpDatagramTransport(), context);
+        final DatagramIdleStrategy idleStrategy = new DatagramIdleStrategy();
+        try
+        {
+            return launch(context, logWriter, idleStrategy);
+        }
+        catch (final RuntimeException ex)
+        {
+            idleStrategy.close();
+            throw ex;
+        }
+    }
+
+    private static NameServerProcess launch(
+        final PerigeeServerContext context, final Writer logWriter, final DatagramIdleStrategy idleStrategy)
+    {
+        final DatagramPort port = bind(idleStrategy.transport(), context);
         final ServerLog log = new ServerLog(SystemEpochClock.INSTANCE);
         final HttpEndpoint http;
         try
@@ -80,7 +88,7 @@ public final class NameServerProcess implements AutoCloseable
             ProcessHandle.current().pid());
         final NameServerCounters counters = new NameServerCounters();
         final AutoCloseable agents =
-            start(log, new CompositeAgent(newNameServer(context, port, counters, log), log.agent()));
+            start(log, idleStrategy, new CompositeAgent(newNameServer(context, port, counters, log), log.agent()));
         if (null != http)
         {
             http.serve(() -> null, (out) -> ProcessMetrics.write(out, counters));
@@ -141,13 +149,12 @@ public final class NameServerProcess implements AutoCloseable
             .errorHandler(log));
     }
 
-    /** Run agents that no message waits for, on a thread that rests most of the time. */
-    static AutoCloseable start(final ServerLog log, final Agent agents)
+    /** Run agents that no message waits for, on a thread that sleeps until their ports have a datagram. */
+    static AutoCloseable start(final ServerLog log, final DatagramIdleStrategy idleStrategy, final Agent agents)
     {
-        final AgentRunner runner = new AgentRunner(
-            new RestingIdleStrategy(0, MIN_PARK_NS, MAX_PARK_NS, IDLES, REST_NS), log, null, agents);
+        final AgentRunner runner = new AgentRunner(idleStrategy, log, null, agents);
         AgentRunner.startOnThread(runner);
-        return runner;
+        return () -> CloseHelper.closeAll(idleStrategy, runner);
     }
 
     /** Where it listens, as HOST:PORT. */

@@ -33,6 +33,7 @@ import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.mux.MuxServerTransport;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.udp.DatagramIdleStrategy;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.CompositeAgent;
@@ -225,11 +226,14 @@ public final class PerigeeServer implements AutoCloseable
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
         launched.add(placement);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
-        final UdpDatagramTransport datagrams = new UdpDatagramTransport();
+        final DatagramIdleStrategy datagramIdle = new DatagramIdleStrategy();
+        launched.add(datagramIdle);
+        final UdpDatagramTransport datagrams = datagramIdle.transport();
         final DatagramPort port = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
         launched.add(port);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
+        datagramIdle.follow(transport.lull());
         http = NameServerProcess.startHttp(context, context.get(BROKER_PORT), log, this::warn);
         launched.add(http);
         final CounterMetrics counters = new CounterMetrics(transport.counters());
@@ -242,8 +246,8 @@ public final class PerigeeServer implements AutoCloseable
         final List<InetSocketAddress> nameServers = nameServers();
         if (!context.hasNameServer())
         {
-            brokerContext.masterAccess(new MasterAccess(
-                masterLinks(), datagrams, nameServers, new SplittableRandom(new SecureRandom().nextLong())));
+            brokerContext.masterAccess(new MasterAccess(masterLinks(), new UdpDatagramTransport(), nameServers,
+                new SplittableRandom(new SecureRandom().nextLong())));
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
@@ -261,8 +265,8 @@ public final class PerigeeServer implements AutoCloseable
             .warningHandler(this::warn)
             .errorHandler((refusal) -> warn(refusal.getMessage())));
         final NameServerCounters nameServer = null == port ? null : new NameServerCounters(transport.counters());
-        launched.add(NameServerProcess.start(log, null == port ? new CompositeAgent(registration, log.agent()) :
-            new CompositeAgent(
+        launched.add(NameServerProcess.start(log, datagramIdle, null == port ?
+            new CompositeAgent(registration, log.agent()) : new CompositeAgent(
                 NameServerProcess.newNameServer(context, port, nameServer, log), registration, log.agent())));
         if (null != http)
         {

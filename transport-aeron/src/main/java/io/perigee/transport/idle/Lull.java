@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A time without messages, in which the background threads of a broker sleep longer. The hot thread, which gives them
- * their work, begins and ends it, and wakes them.
+ * their work, begins and ends it, and wakes them. The media driver also ends it, when a client comes or goes.
  */
 public final class Lull
 {
@@ -14,6 +14,7 @@ public final class Lull
     public static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private volatile Thread[] sleepers = {};
+    private volatile Runnable endHandler = () -> {};
     private volatile boolean isOn;
 
     public boolean isOn()
@@ -32,7 +33,14 @@ public final class Lull
         {
             isOn = false;
             wakeAll();
+            endHandler.run();
         }
+    }
+
+    /** Set what wakes the one thread that sleeps elsewhere than in {@link #park(long, long)}. */
+    public void onEnd(final Runnable handler)
+    {
+        endHandler = handler;
     }
 
     /** Give each background thread a duty cycle. */

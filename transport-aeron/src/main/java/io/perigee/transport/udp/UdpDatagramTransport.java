@@ -6,13 +6,29 @@ import io.perigee.transport.DatagramTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 
 /**
  * Opens UDP ports that never block.
  */
 public final class UdpDatagramTransport implements DatagramTransport
 {
+    /** Null unless a thread sleeps until one of the ports has a datagram. */
+    private final Selector selector;
+
+    public UdpDatagramTransport()
+    {
+        this(null);
+    }
+
+    UdpDatagramTransport(final Selector selector)
+    {
+        this.selector = selector;
+    }
+
     @Override
     public DatagramPort bind(final InetSocketAddress local)
     {
@@ -20,7 +36,7 @@ public final class UdpDatagramTransport implements DatagramTransport
         try
         {
             channel.bind(local);
-            return new UdpDatagramPort(channel, localAddress(channel));
+            return newPort(channel);
         }
         catch (final IOException ex)
         {
@@ -40,7 +56,7 @@ public final class UdpDatagramTransport implements DatagramTransport
         try
         {
             channel.connect(remote);
-            return new UdpDatagramPort(channel, localAddress(channel));
+            return newPort(channel);
         }
         catch (final IOException ex)
         {
@@ -62,9 +78,21 @@ public final class UdpDatagramTransport implements DatagramTransport
         }
     }
 
-    private static InetSocketAddress localAddress(final DatagramChannel channel) throws IOException
+    private DatagramPort newPort(final DatagramChannel channel) throws IOException
     {
-        return (InetSocketAddress)channel.getLocalAddress();
+        try
+        {
+            if (null != selector)
+            {
+                channel.register(selector, SelectionKey.OP_READ);
+            }
+        }
+        catch (final ClosedSelectorException ignore)
+        {
+            // The thread polls.
+        }
+
+        return new UdpDatagramPort(channel, (InetSocketAddress)channel.getLocalAddress());
     }
 
     private static UncheckedIOException closed(
