@@ -25,13 +25,14 @@ public final class RestingIdleStrategy implements IdleStrategy
     /** Nearly all of them park for a millisecond, so these are about a second. */
     private static final int IDLES_BEFORE_REST = 1_000;
     /** The agent's own work may go on in steps with another thread. */
-    private static final int IDLES_BEFORE_LULL = 20;
+    private static final int MAX_IDLES_BEFORE_LULL = 20;
 
     private final IdleStrategy active;
     private final long restNs;
     private final Lull lull;
     private final long lullRestNs;
     private final int idlesBeforeRest;
+    private final int idlesBeforeLull;
     private int idles;
 
     /**
@@ -78,6 +79,7 @@ public final class RestingIdleStrategy implements IdleStrategy
         this.lull = lull;
         this.lullRestNs = lullRestNs;
         this.idlesBeforeRest = idlesBeforeRest;
+        this.idlesBeforeLull = Math.min(MAX_IDLES_BEFORE_LULL, idlesBeforeRest / 8);
     }
 
     @Override
@@ -96,7 +98,7 @@ public final class RestingIdleStrategy implements IdleStrategy
     @Override
     public void idle()
     {
-        if (idles < idlesBeforeRest && (idles < IDLES_BEFORE_LULL || !lull.isOn()))
+        if (idles < idlesBeforeRest && (idles < idlesBeforeLull || !lull.isOn()))
         {
             idles++;
             active.idle();

@@ -13,6 +13,7 @@ import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.StepLimitClock;
+import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -84,6 +85,18 @@ final class AeronConnection implements AutoCloseable
         final ErrorHandler errorHandler,
         final Runnable lostHandler)
     {
+        this(directory, isDriverOurs, isPreTouched, errorHandler, lostHandler, new Lull());
+    }
+
+    /** @param lull that the driver ends when it has news for this client. */
+    AeronConnection(
+        final String directory,
+        final boolean isDriverOurs,
+        final boolean isPreTouched,
+        final ErrorHandler errorHandler,
+        final Runnable lostHandler,
+        final Lull lull)
+    {
         if (!isDriverOurs && !DriverDirectories.isLive(directory))
         {
             // Aeron would wait ten seconds for a driver.
@@ -114,7 +127,7 @@ final class AeronConnection implements AutoCloseable
             .closeHandler(() -> onLost(lostHandler)));
         heartbeat = DriverHeartbeat.of(aeron);
         runner = new AgentRunner(
-            new RestingIdleStrategy(0, IDLE_SLEEP_NS, IDLE_SLEEP_NS, IDLES_BEFORE_REST, REST_NS),
+            new RestingIdleStrategy(0, IDLE_SLEEP_NS, IDLE_SLEEP_NS, IDLES_BEFORE_REST, REST_NS, lull, Lull.REST_NS),
             (throwable) -> onError(throwable, errorHandler, lostHandler),
             null,
             new Conductor(isDriverOurs ?

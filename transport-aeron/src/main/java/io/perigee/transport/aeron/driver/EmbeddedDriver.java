@@ -25,7 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import static io.perigee.transport.aeron.driver.MediaDriverContext.ACCESS;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.CLIENT_LIVENESS_TIMEOUT;
@@ -154,8 +154,9 @@ public final class EmbeddedDriver implements AutoCloseable
             MIN_INITIAL_WINDOW_LENGTH, Math.min(receiveBufferLength / 2, MAX_INITIAL_WINDOW_LENGTH));
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
-        final LongSupplier traffic = () -> datagramBytes(driver.systemCounters());
-        final IdleStrategy shared = IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull);
+        final Supplier<IdleStrategy> idleStrategies = () -> IdleStrategies.named(context.get(IDLE_STRATEGY),
+            () -> datagramBytes(driver.systemCounters()), new BroadcastPosition(driver), lull);
+        final IdleStrategy shared = idleStrategies.get();
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -163,9 +164,9 @@ public final class EmbeddedDriver implements AutoCloseable
             .dirDeleteOnShutdown(false)
             .warnIfDirectoryExists(false)
             .threadingMode(context.get(THREADING).mode())
-            .conductorIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
-            .senderIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
-            .receiverIdleStrategy(IdleStrategies.named(context.get(IDLE_STRATEGY), traffic, lull))
+            .conductorIdleStrategy(idleStrategies.get())
+            .senderIdleStrategy(idleStrategies.get())
+            .receiverIdleStrategy(idleStrategies.get())
             .sharedIdleStrategy(null == context.isQuiet() ? shared : new DozingIdleStrategy(shared, context.isQuiet()))
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)

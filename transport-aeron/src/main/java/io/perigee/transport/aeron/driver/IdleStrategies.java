@@ -27,7 +27,7 @@ final class IdleStrategies
 
     static void check(final String name)
     {
-        named(name, () -> 0, new Lull());
+        named(name, () -> 0, () -> 0, new Lull());
     }
 
     /**
@@ -35,15 +35,17 @@ final class IdleStrategies
      *
      * @param name          {@code spin}, {@code yield} or {@code backoff}.
      * @param datagramBytes that the driver has sent and received; read by its threads only.
+     * @param eventPosition of the driver's broadcast to its clients.
      * @return the strategy.
      * @throws IllegalArgumentException if the name is unknown.
      */
-    static IdleStrategy named(final String name, final LongSupplier datagramBytes, final Lull lull)
+    static IdleStrategy named(
+        final String name, final LongSupplier datagramBytes, final LongSupplier eventPosition, final Lull lull)
     {
         return switch (name)
         {
             case "spin" -> BusySpinIdleStrategy.INSTANCE;
-            case "yield" -> new TrafficIdleStrategy(datagramBytes, SystemNanoClock.INSTANCE, lull);
+            case "yield" -> new TrafficIdleStrategy(datagramBytes, eventPosition, SystemNanoClock.INSTANCE, lull);
             case "backoff" -> new RestingIdleStrategy(
                 MAX_YIELDS, MIN_PARK_NS, MAX_PARK_NS, IDLES_BEFORE_REST, REST_NS);
             default -> throw new IllegalArgumentException(

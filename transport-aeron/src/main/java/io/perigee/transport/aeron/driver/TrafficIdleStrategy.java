@@ -21,39 +21,45 @@ final class TrafficIdleStrategy implements IdleStrategy
     /** Flow control has work after each eighth of a window, and soon again. */
     static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(20);
     static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** Clients that connect wait for this time, at two steps. */
-    static final long MAX_LULL_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** The first step of a client that connects waits for up to this time. */
+    static final long MAX_LULL_PARK_NS = TimeUnit.MILLISECONDS.toNanos(40);
     /** Longest time to park while there are peers, whose next message may come at any time. */
     static final long MAX_PEER_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     /** Silence after which to park. Heartbeats and keep-alives of idle peers are further apart. */
     static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Silence after which there are no peers. */
     static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The driver counts the check of its timers as one piece of work, once in this time. */
+    static final long TIMER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final LongSupplier datagramBytes;
+    private final LongSupplier eventPosition;
     private final NanoClock clock;
     private final Lull lull;
     private long lastBytes;
     private long lastTrafficNs;
+    private long lastEventPosition;
+    private long lastEventNs;
+    private long lastWorkNs;
     private long parkNs = MIN_PARK_NS;
 
     /**
      * Create a strategy for one thread of a driver.
      *
      * @param datagramBytes that were sent and received since the start of the driver.
+     * @param eventPosition moves with each answer or notice of the driver for its clients, which ends a lull.
      * @param clock         that is monotonic.
      */
-    TrafficIdleStrategy(final LongSupplier datagramBytes, final NanoClock clock)
+    TrafficIdleStrategy(
+        final LongSupplier datagramBytes, final LongSupplier eventPosition, final NanoClock clock, final Lull lull)
     {
-        this(datagramBytes, clock, new Lull());
-    }
-
-    TrafficIdleStrategy(final LongSupplier datagramBytes, final NanoClock clock, final Lull lull)
-    {
+        this.eventPosition = eventPosition;
         this.lull = lull;
         this.datagramBytes = datagramBytes;
         this.clock = clock;
         this.lastTrafficNs = clock.nanoTime() - QUIET_NS;
+        this.lastEventNs = lastTrafficNs;
+        this.lastWorkNs = lastTrafficNs;
     }
 
     @Override
@@ -66,14 +72,23 @@ final class TrafficIdleStrategy implements IdleStrategy
             lastBytes = bytes;
             lastTrafficNs = nowNs;
         }
+        if (workCount > 0 && eventPosition.getAsLong() != lastEventPosition)
+        {
+            lastEventPosition = eventPosition.getAsLong();
+            lastEventNs = nowNs;
+            lull.end();
+        }
 
         final long silenceNs = nowNs - lastTrafficNs;
         if (silenceNs >= SILENCE_NS)
         {
             // The work was not for a datagram.
-            parkNs = workCount > 0 ? MIN_PARK_NS :
+            final boolean isTimerInLull = 1 == workCount && nowNs - lastWorkNs >= TIMER_NS && lull.isOn();
+            lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
+            parkNs = workCount > 0 && !isTimerInLull ? MIN_PARK_NS :
                 Math.min(2 * parkNs, silenceNs < QUIET_NS ? MAX_PEER_PARK_NS : MAX_PARK_NS);
-            lull.park(parkNs, MAX_PARK_NS == parkNs ? MAX_LULL_PARK_NS : parkNs);
+            final boolean isQuiet = MAX_PARK_NS == parkNs && nowNs - lastEventNs >= QUIET_NS;
+            lull.park(parkNs, isQuiet ? MAX_LULL_PARK_NS : parkNs);
         }
         else if (workCount <= 0)
         {

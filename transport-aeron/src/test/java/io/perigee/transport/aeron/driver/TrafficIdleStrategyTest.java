@@ -1,10 +1,12 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.idle.Lull;
 import org.junit.jupiter.api.Test;
 
 import java.util.concurrent.locks.LockSupport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class TrafficIdleStrategyTest
@@ -13,7 +15,10 @@ class TrafficIdleStrategyTest
 
     private long nowNs;
     private long datagramBytes;
-    private final TrafficIdleStrategy strategy = new TrafficIdleStrategy(() -> datagramBytes, () -> nowNs);
+    private long eventPosition;
+    private final Lull lull = new Lull();
+    private final TrafficIdleStrategy strategy =
+        new TrafficIdleStrategy(() -> datagramBytes, () -> eventPosition, () -> nowNs, lull);
 
     @Test
     void shouldParkWhenNoDatagramEverCame()
@@ -49,6 +54,35 @@ class TrafficIdleStrategyTest
         final long idleNs = shortestIdleNs(0);
         assertTrue(idleNs >= TrafficIdleStrategy.MIN_PARK_NS);
         assertTrue(idleNs < TrafficIdleStrategy.MAX_PARK_NS);
+    }
+
+    @Test
+    void shouldSleepOnInALullAfterTimersButNotAfterOtherWork()
+    {
+        shortestIdleNs(0);
+        lull.begin();
+        nowNs += TrafficIdleStrategy.TIMER_NS;
+
+        final long startNs = System.nanoTime();
+        strategy.idle(1);
+
+        assertTrue(System.nanoTime() - startNs >= TrafficIdleStrategy.MAX_LULL_PARK_NS / 2);
+        assertTrue(shortestIdleNs(1) < TrafficIdleStrategy.MAX_PARK_NS);
+        assertTrue(lull.isOn());
+    }
+
+    @Test
+    void shouldEndALullForNewsAndStayAlertInTheNextOne()
+    {
+        lull.begin();
+        eventPosition += 64;
+
+        strategy.idle(1);
+
+        assertFalse(lull.isOn());
+        shortestIdleNs(0);
+        lull.begin();
+        assertTrue(shortestIdleNs(0) < TrafficIdleStrategy.MAX_LULL_PARK_NS / 2);
     }
 
     @Test
