@@ -14,7 +14,7 @@ import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.ServerTransport;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
-import io.perigee.transport.aeron.doorbell.SelectorDoorbell;
+import io.perigee.transport.aeron.doorbell.FifoDoorbell;
 import io.perigee.transport.aeron.doorbell.WireListener;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
 import io.perigee.transport.aeron.driver.DriverAccess;
@@ -59,7 +59,7 @@ public final class AeronServerTransport implements ServerTransport
     private final AeronServerContext context;
     private final ClientStreams streams;
     private final DriverThreads driverThreads = new DriverThreads();
-    private final SelectorDoorbell doorbell = new SelectorDoorbell(this::needsPolling);
+    private final FifoDoorbell doorbell = new FifoDoorbell(this::needsPolling);
     private final EmbeddedDriver driver;
     /** Null if clients cannot ring. */
     private final WireListener wires;
@@ -87,7 +87,8 @@ public final class AeronServerTransport implements ServerTransport
                 null != driver,
                 driverContext.get(IS_PRE_TOUCHED),
                 context.errorHandler(),
-                context.driverLostHandler());
+                context.driverLostHandler(),
+                null == driver ? new Lull() : driverThreads.lull());
         }
         catch (final RuntimeException ex)
         {

@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
+import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A wait that no ring ends outlasts the timeout of the test. */
 @Tag("system")
-@Timeout(30)
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DoorbellSystemTest
 {
     private static final long FOREVER_MS = 60_000;
@@ -60,8 +61,7 @@ class DoorbellSystemTest
 
         assertTrue(server.tryArm());
         pair.client.close();
-        pair.await("the end of the wire", () -> server.await(FOREVER_MS));
-        assertFalse(server.tryArm(), "the link has lost its wire");
+        pair.await("the end of the wire", () -> !server.tryArm());
         pair.await("the end of the link", () ->
         {
             pair.pollServer();
@@ -80,6 +80,20 @@ class DoorbellSystemTest
 
         assertFalse(pair.server.doorbell().tryArm());
         assertFalse(pair.client.doorbell().tryArm());
+    }
+
+    @Test
+    void shouldEndALullWhenAClientConnects()
+    {
+        pair = new TransportPair(ChannelPreference.IPC);
+        pair.serverContext.driver().set(MediaDriverContext.IDLE_STRATEGY, "yield");
+        pair.launch();
+        connect();
+        pair.server.lull().begin();
+
+        pair.connect(Lane.REQUEST);
+
+        pair.await("the end of the lull", () -> !pair.server.lull().isOn());
     }
 
     @Test

@@ -1,37 +1,27 @@
 package io.perigee.transport.aeron.doorbell;
 
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
-import java.lang.invoke.VarHandle;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.Arrays;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
- * A doorbell that waits in a selector for its wires. The selector opens when the doorbell is first armed, so a client
- * that is polled by its application has none.
+ * The doorbell of a client, which waits in a selector for its wires. The selector opens when the doorbell is first
+ * armed, so a client that is polled by its application has none.
  */
-public final class SelectorDoorbell implements Doorbell, AutoCloseable
+public final class SelectorDoorbell extends WiredDoorbell
 {
     /** Rings are read before the next sleep, when no message waits. */
     private static final Consumer<SelectionKey> ON_RING = (key) -> ((Wire)key.attachment()).hasUnreadRings = true;
     private static final int ATTEMPTS_PER_OPEN = 8192;
 
-    private final BooleanSupplier needsPolling;
-    private volatile Wire[] wires = {};
     private volatile Selector selector;
-    private volatile Thread parked;
-    private volatile boolean isArmed;
-    private volatile boolean isClosed;
     private int openAttempts;
 
     /**
@@ -39,45 +29,7 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
      */
     public SelectorDoorbell(final BooleanSupplier needsPolling)
     {
-        this.needsPolling = needsPolling;
-    }
-
-    /** Listen to a wire once it is open, and close it with this doorbell. Any thread. */
-    public synchronized void add(final Wire wire)
-    {
-        wires = Stream.concat(Arrays.stream(wires).filter((other) -> !other.isClosed()), Stream.of(wire))
-            .toArray(Wire[]::new);
-    }
-
-    @Override
-    public boolean tryArm()
-    {
-        final Wire[] all = wires;
-        // First, because a wire may turn out to be closed, and its links to need polling.
-        for (final Wire wire : all)
-        {
-            if (wire.hasUnreadRings)
-            {
-                wire.hasUnreadRings = false;
-                wire.drain();
-            }
-        }
-        if (isClosed || needsPolling.getAsBoolean() || null == selector && !tryOpenSelector())
-        {
-            return false;
-        }
-
-        isArmed = true;
-        for (final Wire wire : wires)
-        {
-            if (wire.isOpen())
-            {
-                register(wire);
-                wire.announceSleep(true);
-            }
-        }
-        VarHandle.fullFence();
-        return true;
+        super(needsPolling);
     }
 
     @Override
@@ -95,50 +47,35 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
     }
 
     @Override
-    public void disarm()
+    public synchronized void close()
     {
-        if (isArmed)
+        super.close();
+        CloseHelper.quietClose(selector);
+    }
+
+    @Override
+    void drain(final Wire[] all)
+    {
+        for (final Wire wire : all)
         {
-            isArmed = false;
-            for (final Wire wire : wires)
+            if (wire.hasUnreadRings)
             {
-                if (wire.isOpen())
-                {
-                    wire.announceSleep(false);
-                }
+                wire.hasUnreadRings = false;
+                wire.drain();
             }
         }
     }
 
     @Override
-    public void park(final long durationNs)
+    boolean tryPrepare(final boolean isArmedAlready)
     {
-        parked = Thread.currentThread();
-        LockSupport.parkNanos(durationNs);
-        parked = null;
+        return null != selector || tryOpenSelector();
     }
 
     @Override
-    public void ring()
+    void wakeUp()
     {
-        VarHandle.fullFence();
-        final Thread thread = parked;
-        if (null != thread)
-        {
-            LockSupport.unpark(thread);
-        }
-        else if (isArmed)
-        {
-            selector.wakeup();
-        }
-    }
-
-    @Override
-    public synchronized void close()
-    {
-        isClosed = true;
-        CloseHelper.quietClose(selector);
-        CloseHelper.quietCloseAll(wires);
+        selector.wakeup();
     }
 
     private synchronized boolean tryOpenSelector()
@@ -154,7 +91,8 @@ public final class SelectorDoorbell implements Doorbell, AutoCloseable
         return null != selector;
     }
 
-    private void register(final Wire wire)
+    @Override
+    void listenTo(final Wire wire)
     {
         if (!wire.isRegistered)
         {

@@ -20,7 +20,8 @@ import java.util.concurrent.ThreadLocalRandom;
  * other end, and any failure closes the wire, after which both ends poll.
  * <pre>
  * doorbell.sock  client: its token, which is the initial term id of its links; broker: the index of a slot;
- *                both are int32, little-endian. Each further byte, in either direction, is a ring.
+ *                both are int32, little-endian. Each further byte of the broker is a ring.
+ * doorbell.fifo  a named pipe: each byte 1 is the ring of a client.
  * doorbell.dat   slots of 64 bytes: int32 "the broker sleeps", int32 "the client sleeps". The sleeper sets
  *                its flag to 1, and the ringer that resets it sends the byte.
  * </pre>
@@ -30,14 +31,19 @@ public final class Wire implements AutoCloseable
 {
     static final String SOCKET_FILE = "doorbell.sock";
     static final String FLAGS_FILE = "doorbell.dat";
+    static final String FIFO_FILE = "doorbell.fifo";
     static final int SLOT_LENGTH = 64;
 
     private static final int BROKER_FLAG = 0;
     private static final int CLIENT_FLAG = Integer.BYTES;
     private static final int NO_SLOT = -1;
     private static final int READ_LENGTH = 64;
+    private static final byte RING = 1;
+    private static final int REHEARSAL_MASK = 1023;
 
     private final SocketChannel channel;
+    /** Null at the broker's end. */
+    private final Fifo fifo;
     private final UnsafeBuffer flags;
     private final int ownFlag;
     private final int peerFlag;
@@ -49,12 +55,13 @@ public final class Wire implements AutoCloseable
     boolean isRegistered;
     boolean hasUnreadRings;
 
-    private Wire(final SocketChannel channel, final UnsafeBuffer flags, final int ownFlag, final int peerFlag)
+    private Wire(final SocketChannel channel, final Fifo fifo, final UnsafeBuffer flags)
     {
         this.channel = channel;
         this.flags = flags;
-        this.ownFlag = ownFlag;
-        this.peerFlag = peerFlag;
+        this.fifo = fifo;
+        this.ownFlag = null == fifo ? BROKER_FLAG : CLIENT_FLAG;
+        this.peerFlag = null == fifo ? CLIENT_FLAG : BROKER_FLAG;
     }
 
     /** Whether the broker of a media driver's directory has a doorbell. */
@@ -67,12 +74,14 @@ public final class Wire implements AutoCloseable
     public static Wire tryConnect(final String directory)
     {
         SocketChannel channel = null;
+        Fifo fifo = null;
         try
         {
             final UnsafeBuffer flags = map(Path.of(directory, FLAGS_FILE));
+            fifo = new Fifo(Path.of(directory, FIFO_FILE));
             channel = SocketChannel.open(StandardProtocolFamily.UNIX);
             channel.configureBlocking(false);
-            final Wire wire = new Wire(channel, flags, CLIENT_FLAG, BROKER_FLAG);
+            final Wire wire = new Wire(channel, fifo, flags);
             wire.token = ThreadLocalRandom.current().nextInt();
             if (channel.connect(UnixDomainSocketAddress.of(Path.of(directory, SOCKET_FILE))) && wire.send(wire.token))
             {
@@ -83,13 +92,13 @@ public final class Wire implements AutoCloseable
         {
             // The links work without it.
         }
-        CloseHelper.quietClose(channel);
+        CloseHelper.quietCloseAll(channel, fifo);
         return null;
     }
 
     static Wire accepted(final SocketChannel channel, final UnsafeBuffer flags, final int slot)
     {
-        final Wire wire = new Wire(channel, flags, BROKER_FLAG, CLIENT_FLAG);
+        final Wire wire = new Wire(channel, null, flags);
         wire.slotOffset = slot * SLOT_LENGTH;
         flags.putLongVolatile(wire.slotOffset, 0);
         return wire;
@@ -137,10 +146,24 @@ public final class Wire implements AutoCloseable
         return isOpen();
     }
 
-    /** Wake the other end if it sleeps. Call it on a wire that was open, after each frame. */
+    /** For a caller that does not count its frames. */
     public void ring()
     {
-        if (0 != flags.getIntVolatile(slotOffset + peerFlag))
+        ring(1);
+    }
+
+    /**
+     * Wake the other end if it sleeps. Call it on a wire that was open, after each frame.
+     * <p>
+     * Now and then a frame takes the way of a ring without sending one. The compiler leaves out a branch that was never
+     * taken, and the first message after a silence would wait until the JVM has discarded the code of its whole path.
+     *
+     * @param frameNumber counts the frames of the caller.
+     */
+    public void ring(final int frameNumber)
+    {
+        final int rehearsal = (frameNumber & REHEARSAL_MASK) - 1 >>> Integer.SIZE - 1;
+        if (0 != (flags.getIntVolatile(slotOffset + peerFlag) | rehearsal))
         {
             ringSleeper();
         }
@@ -149,7 +172,7 @@ public final class Wire implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietClose(channel);
+        CloseHelper.quietCloseAll(channel, fifo);
     }
 
     /** Broker: answer the token if it has arrived. */
@@ -172,13 +195,31 @@ public final class Wire implements AutoCloseable
         flags.putIntRelease(slotOffset + ownFlag, isAsleep ? 1 : 0);
     }
 
-    /** Discard rings, and close the wire if the other end has. Returns whether there was either. */
-    synchronized boolean drain()
+    /** Discard rings, and close the wire if the other end has. */
+    synchronized void drain()
     {
-        return 0 != read(READ_LENGTH);
+        read(READ_LENGTH);
     }
 
-    private synchronized void ringSleeper()
+    private void ringSleeper()
+    {
+        if (null == fifo)
+        {
+            ringClient();
+            return;
+        }
+
+        try
+        {
+            fifo.write(RING, 1 & flags.getAndSetInt(slotOffset + peerFlag, 0));
+        }
+        catch (final IOException ignore)
+        {
+            close();
+        }
+    }
+
+    private synchronized void ringClient()
     {
         if (channel.isOpen() && flags.compareAndSetInt(slotOffset + peerFlag, 1, 0))
         {

@@ -19,12 +19,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  */
 public final class WireListener implements AutoCloseable
 {
-    private final SelectorDoorbell doorbell;
+    private final FifoDoorbell doorbell;
     private final ServerSocketChannel channel;
     private final UnsafeBuffer flags;
     private final AtomicReferenceArray<Wire> bySlot;
 
-    private WireListener(final SelectorDoorbell doorbell, final ServerSocketChannel channel, final UnsafeBuffer flags)
+    private WireListener(final FifoDoorbell doorbell, final ServerSocketChannel channel, final UnsafeBuffer flags)
     {
         this.doorbell = doorbell;
         this.channel = channel;
@@ -35,9 +35,9 @@ public final class WireListener implements AutoCloseable
     /**
      * @param directory of a new media driver, which deletes the files with it.
      * @param maxWires  beyond which clients get none.
-     * @return null if that fails, as with a path that is too long for a socket.
+     * @return null if that fails, as with a path that is too long for a socket, or without the program mkfifo.
      */
-    public static WireListener tryListen(final String directory, final int maxWires, final SelectorDoorbell doorbell)
+    public static WireListener tryListen(final String directory, final int maxWires, final FifoDoorbell doorbell)
     {
         ServerSocketChannel channel = null;
         try
@@ -47,6 +47,7 @@ public final class WireListener implements AutoCloseable
             channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             channel.configureBlocking(false);
             channel.bind(UnixDomainSocketAddress.of(Path.of(directory, Wire.SOCKET_FILE)), maxWires);
+            doorbell.open(Fifo.create(Path.of(directory, Wire.FIFO_FILE)));
             return new WireListener(doorbell, channel, flags);
         }
         catch (final IOException | UnsupportedOperationException ignore)
@@ -134,15 +135,15 @@ public final class WireListener implements AutoCloseable
         CloseHelper.quietClose(client);
     }
 
-    /** A busy broker never selects, so only a read shows that a client has ended. */
+    /** Only a read shows that a client has ended. */
     private int freeSlot()
     {
         for (int slot = 0; slot < bySlot.length(); slot++)
         {
             final Wire wire = bySlot.get(slot);
-            if (null != wire && wire.isOpen() && wire.drain())
+            if (null != wire && wire.isOpen())
             {
-                doorbell.ring(); // in place of the rings that were read
+                wire.drain();
             }
             if (null == wire || wire.isClosed())
             {

@@ -18,12 +18,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-@Timeout(30)
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WireTest
 {
     private static final long FOREVER_MS = 60_000;
+    private static final int PIPE_CAPACITY = 64 * 1024;
 
-    private final SelectorDoorbell doorbell = new SelectorDoorbell(() -> false);
+    private final FifoDoorbell doorbell = new FifoDoorbell(() -> false);
     private final List<AutoCloseable> opened = new ArrayList<>(List.of(doorbell));
     @TempDir
     private Path directory;
@@ -51,13 +52,13 @@ class WireTest
         for (int i = 0; i < 5_000; i++)
         {
             client.announceSleep(true);
-            broker.ring();
+            broker.ring(1);
         }
         assertTrue(broker.isOpen());
 
         client.announceSleep(true);
         client.close();
-        broker.ring();
+        broker.ring(1);
 
         assertFalse(broker.isOpen());
     }
@@ -83,7 +84,7 @@ class WireTest
         assertTrue(client.tryComplete() && doorbell.tryArm());
 
         Thread.currentThread().interrupt();
-        client.ring();
+        client.ring(1);
 
         assertTrue(Thread.interrupted());
         assertTrue(doorbell.await(FOREVER_MS));
@@ -98,6 +99,88 @@ class WireTest
         doorbell.ring();
 
         assertFalse(doorbell.await(FOREVER_MS));
+    }
+
+    @Test
+    void shouldEndEachWaitAtItsTimeoutEvenAfterALongerOne()
+    {
+        final Wire client = connect();
+        assertTrue(client.tryComplete());
+        for (int i = 0; i < 50; i++)
+        {
+            assertTrue(doorbell.tryArm());
+            client.ring(1);
+            assertTrue(doorbell.await(FOREVER_MS));
+            assertFalse(doorbell.await(1));
+        }
+    }
+
+    @Test
+    void shouldNotRingForARehearsal()
+    {
+        final Wire client = connect();
+        assertTrue(client.tryComplete());
+
+        for (int frame = 0; frame < 5_000; frame++)
+        {
+            client.ring(frame);
+        }
+
+        assertFalse(doorbell.await(1));
+    }
+
+    @Test
+    void shouldNotFillThePipeWithRingsThatNoWaitFollows()
+    {
+        final Wire client = connect();
+        assertTrue(client.tryComplete());
+        for (int i = 0; i < PIPE_CAPACITY / 2 + 1; i++)
+        {
+            assertTrue(doorbell.tryArm());
+            client.ring(1);
+            client.ring(1);
+            doorbell.ring();
+            doorbell.ring();
+            doorbell.disarm();
+        }
+
+        assertTrue(doorbell.tryArm());
+        assertFalse(doorbell.await(1));
+    }
+
+    @Test
+    void shouldEndAWaitWhenItIsClosed() throws InterruptedException
+    {
+        assertTrue(doorbell.tryArm());
+        final Thread sleeper = new Thread(() -> doorbell.await(FOREVER_MS));
+        sleeper.start();
+
+        doorbell.close();
+
+        sleeper.join();
+        assertFalse(doorbell.tryArm());
+    }
+
+    @Test
+    void shouldSleepAndWakeWithoutAPipe()
+    {
+        try (FifoDoorbell alone = new FifoDoorbell(() -> false))
+        {
+            assertTrue(alone.tryArm());
+
+            alone.ring();
+
+            assertFalse(alone.await(FOREVER_MS));
+        }
+    }
+
+    @Test
+    void shouldNotConnectIfThePipeIsAPlainFile() throws IOException
+    {
+        Files.delete(directory.resolve(Wire.FIFO_FILE));
+        Files.createFile(directory.resolve(Wire.FIFO_FILE));
+
+        assertNull(Wire.tryConnect(directory.toString()));
     }
 
     @Test

@@ -1,0 +1,115 @@
+package io.perigee.transport.aeron.doorbell;
+
+import io.perigee.transport.idle.Doorbell;
+import org.agrona.CloseHelper;
+
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * The common part of the doorbells of broker and client: the wires, and the announcement of a sleep on each of them.
+ */
+abstract class WiredDoorbell implements Doorbell, AutoCloseable
+{
+    volatile boolean isClosed;
+
+    private final BooleanSupplier needsPolling;
+    private volatile Wire[] wires = {};
+    private volatile Thread parked;
+    private volatile boolean isArmed;
+
+    WiredDoorbell(final BooleanSupplier needsPolling)
+    {
+        this.needsPolling = needsPolling;
+    }
+
+    /** Listen to a wire once it is open, and close it with this doorbell. Any thread. */
+    public synchronized void add(final Wire wire)
+    {
+        wires = Stream.concat(Arrays.stream(wires).filter((other) -> !other.isClosed()), Stream.of(wire))
+            .toArray(Wire[]::new);
+    }
+
+    @Override
+    public boolean tryArm()
+    {
+        // First, because a wire may turn out to be closed, and its links to need polling.
+        drain(wires);
+        if (isClosed || needsPolling.getAsBoolean() || !tryPrepare(isArmed))
+        {
+            return false;
+        }
+
+        isArmed = true;
+        for (final Wire wire : wires)
+        {
+            if (wire.isOpen())
+            {
+                listenTo(wire);
+                wire.announceSleep(true);
+            }
+        }
+        VarHandle.fullFence();
+        return true;
+    }
+
+    @Override
+    public void disarm()
+    {
+        if (isArmed)
+        {
+            isArmed = false;
+            for (final Wire wire : wires)
+            {
+                if (wire.isOpen())
+                {
+                    wire.announceSleep(false);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void park(final long durationNs)
+    {
+        parked = Thread.currentThread();
+        LockSupport.parkNanos(durationNs);
+        parked = null;
+    }
+
+    @Override
+    public void ring()
+    {
+        VarHandle.fullFence();
+        final Thread thread = parked;
+        if (null != thread)
+        {
+            LockSupport.unpark(thread);
+        }
+        else if (isArmed)
+        {
+            wakeUp();
+        }
+    }
+
+    @Override
+    public synchronized void close()
+    {
+        isClosed = true;
+        CloseHelper.quietCloseAll(wires);
+    }
+
+    /** Read from the wires that may have rings, or may have ended. */
+    abstract void drain(Wire[] all);
+
+    /** Returns false if the thread could not wait. */
+    abstract boolean tryPrepare(boolean isArmedAlready);
+
+    abstract void listenTo(Wire wire);
+
+    /** End the current or the next wait. Any thread. */
+    abstract void wakeUp();
+}
