@@ -106,6 +106,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     /** The first messages do not wait for the system calls that end a lull. */
     private void onWorkInLull(final int workCount)
     {
+        lull.work();
         final long nowNs = clock.nanoTime();
         if (!hasMessage)
         {

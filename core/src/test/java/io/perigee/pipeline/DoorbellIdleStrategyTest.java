@@ -97,6 +97,19 @@ class DoorbellIdleStrategyTest implements Doorbell
     }
 
     @Test
+    void shouldWakeTheDriverAfterWorkInALullOnly()
+    {
+        lull.onWork(() -> calls.add("driver"));
+        strategy.idle(1);
+        assertEquals(List.of(), calls);
+        beginLull();
+
+        strategy.idle(1);
+
+        assertEquals(List.of("disarm", "driver"), calls);
+    }
+
+    @Test
     void shouldKeepTheLullForKeepAlivesButNotForMoreWork()
     {
         beginLull();

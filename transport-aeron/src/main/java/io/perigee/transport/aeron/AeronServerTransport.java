@@ -273,9 +273,16 @@ public final class AeronServerTransport implements ServerTransport
         final AtomicCounter status,
         final MediaDriver.Context driverContext)
     {
-        return context.get(REQUEST_PORT) == channel.remoteData().getPort() ?
-            new RequestEndpoint(channel, dispatcher, status, driverContext, streams, doorbell) :
-            new CheckedReceiveEndpoint(channel, dispatcher, status, driverContext);
+        if (context.get(REQUEST_PORT) != channel.remoteData().getPort())
+        {
+            driverThreads.peerWait().close(); // Their frames would not wake the driver.
+            return new CheckedReceiveEndpoint(channel, dispatcher, status, driverContext);
+        }
+
+        final ReceiveChannelEndpoint endpoint =
+            new RequestEndpoint(channel, dispatcher, status, driverContext, streams, doorbell);
+        driverThreads.peerWait().watch(endpoint::receiveDatagramChannel);
+        return endpoint;
     }
 
     /** An {@link Error} ends a thread of the driver, and the driver does not work without it. */

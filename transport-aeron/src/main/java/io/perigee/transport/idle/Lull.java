@@ -15,6 +15,7 @@ public final class Lull
 
     private volatile Thread[] sleepers = {};
     private volatile Runnable endHandler = () -> {};
+    private volatile Runnable workHandler = () -> {};
     private volatile boolean isOn;
 
     public boolean isOn()
@@ -33,11 +34,24 @@ public final class Lull
         {
             isOn = false;
             wakeAll();
+            work();
             endHandler.run();
         }
     }
 
-    /** Set what wakes the one thread that sleeps elsewhere than in {@link #park(long, long)}. */
+    /** The hot thread has had work, and may have written frames that a media driver must send. */
+    public void work()
+    {
+        workHandler.run();
+    }
+
+    /** Set what wakes the media driver for such frames, and at the end. */
+    public void onWork(final Runnable handler)
+    {
+        workHandler = handler;
+    }
+
+    /** Set what wakes one further thread that sleeps elsewhere than in {@link #park(long, long)}. */
     public void onEnd(final Runnable handler)
     {
         endHandler = handler;

@@ -18,6 +18,12 @@ public final class DriverThreads
 
     private final Map<String, Thread> byName = new LinkedHashMap<>();
     private final Lull lull = new Lull();
+    private final PeerWait peerWait = new PeerWait();
+
+    public DriverThreads()
+    {
+        lull.onWork(peerWait::wake);
+    }
 
     /**
      * Wrap the thread factories of the driver's context.
@@ -49,6 +55,12 @@ public final class DriverThreads
     public Lull lull()
     {
         return lull;
+    }
+
+    /** Lets a shared thread sleep during a lull with peers. */
+    public PeerWait peerWait()
+    {
+        return peerWait;
     }
 
     private ThreadFactory remembering(final String name, final ThreadFactory factory)

@@ -10,7 +10,6 @@ import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.DozingIdleStrategy;
 import io.perigee.transport.TransportException;
-import io.perigee.transport.idle.Lull;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
@@ -25,7 +24,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 import static io.perigee.transport.aeron.driver.MediaDriverContext.ACCESS;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.CLIENT_LIVENESS_TIMEOUT;
@@ -87,7 +86,7 @@ public final class EmbeddedDriver implements AutoCloseable
         {
             checkSpace(directory, context.get(MIN_SHARED_MEMORY));
             driver = MediaDriver.launch(threads.remember(checked(
-                driverContext(context, directory, sessionLimit, errorHandler, threads.lull()), receiveEndpoints)));
+                driverContext(context, directory, sessionLimit, errorHandler, threads), receiveEndpoints)));
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
             return new EmbeddedDriver(lock, driver, threads);
@@ -125,6 +124,7 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         try
         {
+            threads.peerWait().close();
             driver.close();
         }
         finally
@@ -146,7 +146,7 @@ public final class EmbeddedDriver implements AutoCloseable
         final String directory,
         final int sessionLimit,
         final ErrorHandler errorHandler,
-        final Lull lull)
+        final DriverThreads threads)
     {
         final int receiveBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), false);
@@ -154,9 +154,10 @@ public final class EmbeddedDriver implements AutoCloseable
             MIN_INITIAL_WINDOW_LENGTH, Math.min(receiveBufferLength / 2, MAX_INITIAL_WINDOW_LENGTH));
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
-        final Supplier<IdleStrategy> idleStrategies = () -> IdleStrategies.named(context.get(IDLE_STRATEGY),
-            () -> datagramBytes(driver.systemCounters()), new BroadcastPosition(driver), lull);
-        final IdleStrategy shared = idleStrategies.get();
+        final Function<PeerWait, IdleStrategy> idleStrategies = (wait) -> IdleStrategies.named(
+            context.get(IDLE_STRATEGY), () -> datagramBytes(driver.systemCounters()), new BroadcastPosition(driver),
+            threads.lull(), wait);
+        final IdleStrategy shared = idleStrategies.apply(threads.peerWait());
 
         return AeronVersions.withoutAsyncThread(driver)
             .aeronDirectoryName(directory)
@@ -164,9 +165,9 @@ public final class EmbeddedDriver implements AutoCloseable
             .dirDeleteOnShutdown(false)
             .warnIfDirectoryExists(false)
             .threadingMode(context.get(THREADING).mode())
-            .conductorIdleStrategy(idleStrategies.get())
-            .senderIdleStrategy(idleStrategies.get())
-            .receiverIdleStrategy(idleStrategies.get())
+            .conductorIdleStrategy(idleStrategies.apply(new PeerWait()))
+            .senderIdleStrategy(idleStrategies.apply(new PeerWait()))
+            .receiverIdleStrategy(idleStrategies.apply(new PeerWait()))
             .sharedIdleStrategy(null == context.isQuiet() ? shared : new DozingIdleStrategy(shared, context.isQuiet()))
             .termBufferSparseFile(context.get(IS_SPARSE))
             .performStorageChecks(true)

@@ -27,7 +27,7 @@ final class IdleStrategies
 
     static void check(final String name)
     {
-        named(name, () -> 0, () -> 0, new Lull());
+        named(name, () -> 0, () -> 0, new Lull(), new PeerWait());
     }
 
     /**
@@ -40,12 +40,17 @@ final class IdleStrategies
      * @throws IllegalArgumentException if the name is unknown.
      */
     static IdleStrategy named(
-        final String name, final LongSupplier datagramBytes, final LongSupplier eventPosition, final Lull lull)
+        final String name,
+        final LongSupplier datagramBytes,
+        final LongSupplier eventPosition,
+        final Lull lull,
+        final PeerWait peerWait)
     {
         return switch (name)
         {
             case "spin" -> BusySpinIdleStrategy.INSTANCE;
-            case "yield" -> new TrafficIdleStrategy(datagramBytes, eventPosition, SystemNanoClock.INSTANCE, lull);
+            case "yield" -> new TrafficIdleStrategy(
+                datagramBytes, eventPosition, SystemNanoClock.INSTANCE, lull, peerWait);
             case "backoff" -> new RestingIdleStrategy(
                 MAX_YIELDS, MIN_PARK_NS, MAX_PARK_NS, IDLES_BEFORE_REST, REST_NS);
             default -> throw new IllegalArgumentException(

@@ -13,6 +13,8 @@ import java.util.function.LongSupplier;
  * log buffers, and the media driver only updates flow control limits. On a machine with few cores, a driver thread that
  * yields in between would take CPU time from the threads that carry messages.
  * <p>
+ * During a lull it sleeps longer; with peers in a {@link PeerWait}.
+ * <p>
  * Stateful: create one for each thread.
  */
 final class TrafficIdleStrategy implements IdleStrategy
@@ -31,12 +33,16 @@ final class TrafficIdleStrategy implements IdleStrategy
     static final long QUIET_NS = TimeUnit.SECONDS.toNanos(1);
     /** The driver counts the check of its timers as one piece of work, once in this time. */
     static final long TIMER_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Datagrams without a sleep in between that are more than keep-alives, and may wait for status messages. */
+    static final long LULL_ENDING_BYTES = 32 * 1024;
 
     private final LongSupplier datagramBytes;
     private final LongSupplier eventPosition;
     private final NanoClock clock;
     private final Lull lull;
+    private final PeerWait peerWait;
     private long lastBytes;
+    private long bytesAtSleep;
     private long lastTrafficNs;
     private long lastEventPosition;
     private long lastEventNs;
@@ -51,8 +57,13 @@ final class TrafficIdleStrategy implements IdleStrategy
      * @param clock         that is monotonic.
      */
     TrafficIdleStrategy(
-        final LongSupplier datagramBytes, final LongSupplier eventPosition, final NanoClock clock, final Lull lull)
+        final LongSupplier datagramBytes,
+        final LongSupplier eventPosition,
+        final NanoClock clock,
+        final Lull lull,
+        final PeerWait peerWait)
     {
+        this.peerWait = peerWait;
         this.eventPosition = eventPosition;
         this.lull = lull;
         this.datagramBytes = datagramBytes;
@@ -80,15 +91,16 @@ final class TrafficIdleStrategy implements IdleStrategy
         }
 
         final long silenceNs = nowNs - lastTrafficNs;
+        if (lull.isOn() && silenceNs < QUIET_NS && nowNs - lastEventNs >= QUIET_NS && tryWaitForPeers(workCount))
+        {
+            return;
+        }
+
+        peerWait.reset();
+        bytesAtSleep = bytes;
         if (silenceNs >= SILENCE_NS)
         {
-            // The work was not for a datagram.
-            final boolean isTimerInLull = 1 == workCount && nowNs - lastWorkNs >= TIMER_NS && lull.isOn();
-            lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
-            parkNs = workCount > 0 && !isTimerInLull ? MIN_PARK_NS :
-                Math.min(2 * parkNs, silenceNs < QUIET_NS ? MAX_PEER_PARK_NS : MAX_PARK_NS);
-            final boolean isQuiet = MAX_PARK_NS == parkNs && nowNs - lastEventNs >= QUIET_NS;
-            lull.park(parkNs, isQuiet ? MAX_LULL_PARK_NS : parkNs);
+            park(workCount, nowNs, silenceNs);
         }
         else if (workCount <= 0)
         {
@@ -111,5 +123,32 @@ final class TrafficIdleStrategy implements IdleStrategy
     public String alias()
     {
         return ALIAS;
+    }
+
+    /** The work was not for a datagram. */
+    private void park(final int workCount, final long nowNs, final long silenceNs)
+    {
+        final boolean isTimerInLull = 1 == workCount && nowNs - lastWorkNs >= TIMER_NS && lull.isOn();
+        lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
+        parkNs = workCount > 0 && !isTimerInLull ? MIN_PARK_NS :
+            Math.min(2 * parkNs, silenceNs < QUIET_NS ? MAX_PEER_PARK_NS : MAX_PARK_NS);
+        final boolean isQuiet = MAX_PARK_NS == parkNs && nowNs - lastEventNs >= QUIET_NS;
+        lull.park(parkNs, isQuiet ? MAX_LULL_PARK_NS : parkNs);
+    }
+
+    private boolean tryWaitForPeers(final int workCount)
+    {
+        if (lastBytes - bytesAtSleep >= LULL_ENDING_BYTES)
+        {
+            lull.end();
+            return false;
+        }
+        if (workCount > 0)
+        {
+            return true;
+        }
+
+        bytesAtSleep = lastBytes;
+        return peerWait.tryIdle();
     }
 }

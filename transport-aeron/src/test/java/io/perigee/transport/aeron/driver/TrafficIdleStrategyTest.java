@@ -3,6 +3,8 @@ package io.perigee.transport.aeron.driver;
 import io.perigee.transport.idle.Lull;
 import org.junit.jupiter.api.Test;
 
+import java.io.IOException;
+import java.nio.channels.DatagramChannel;
 import java.util.concurrent.locks.LockSupport;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,8 +19,9 @@ class TrafficIdleStrategyTest
     private long datagramBytes;
     private long eventPosition;
     private final Lull lull = new Lull();
+    private final PeerWait peerWait = new PeerWait();
     private final TrafficIdleStrategy strategy =
-        new TrafficIdleStrategy(() -> datagramBytes, () -> eventPosition, () -> nowNs, lull);
+        new TrafficIdleStrategy(() -> datagramBytes, () -> eventPosition, () -> nowNs, lull, peerWait);
 
     @Test
     void shouldParkWhenNoDatagramEverCame()
@@ -83,6 +86,38 @@ class TrafficIdleStrategyTest
         shortestIdleNs(0);
         lull.begin();
         assertTrue(shortestIdleNs(0) < TrafficIdleStrategy.MAX_LULL_PARK_NS / 2);
+    }
+
+    @Test
+    void shouldSleepInALullWithPeersUntilItIsWokenOrMuchArrives() throws IOException
+    {
+        final long halfWaitNs = PeerWait.MAX_WAIT_MS * 500_000;
+        try (DatagramChannel socket = DatagramChannel.open(); PeerWait wait = peerWait)
+        {
+            socket.configureBlocking(false);
+            wait.watch(() -> socket);
+            lull.begin();
+            datagramBytes += 100;
+            strategy.idle(0);
+
+            long startNs = System.nanoTime();
+            strategy.idle(0);
+            assertTrue(System.nanoTime() - startNs >= halfWaitNs);
+
+            long shortestNs = Long.MAX_VALUE;
+            for (int i = 0; i < IDLES; i++)
+            {
+                wait.wake();
+                startNs = System.nanoTime();
+                strategy.idle(0);
+                shortestNs = Math.min(shortestNs, System.nanoTime() - startNs);
+            }
+            assertTrue(shortestNs < halfWaitNs && lull.isOn());
+
+            datagramBytes += TrafficIdleStrategy.LULL_ENDING_BYTES;
+            strategy.idle(1);
+            assertFalse(lull.isOn());
+        }
     }
 
     @Test
