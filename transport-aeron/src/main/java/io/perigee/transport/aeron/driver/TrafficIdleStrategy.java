@@ -21,7 +21,7 @@ final class TrafficIdleStrategy implements IdleStrategy
 {
     static final String ALIAS = "traffic";
     /** Flow control has work after each eighth of a window, and soon again. */
-    static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(20);
+    static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** The first step of a client that connects waits for up to this time. */
     static final long MAX_LULL_PARK_NS = TimeUnit.MILLISECONDS.toNanos(40);
