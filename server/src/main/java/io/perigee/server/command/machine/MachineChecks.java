@@ -103,7 +103,8 @@ public final class MachineChecks
     static Finding scheduler(final int cores, final boolean isAutogroupEnabled)
     {
         return cores < FEW_CORES && isAutogroupEnabled ?
-            Finding.warning("scheduler", "Linux divides " + cores + " cores between sessions first",
+            Finding.warning("scheduler",
+                "Linux divides " + (1 == cores ? "the one core" : cores + " cores") + " between sessions first",
                 "sysctl -w kernel.sched_autogroup_enabled=0, or start broker and clients in one session") :
             Finding.ok("scheduler", "sessions do not compete for few cores");
     }
