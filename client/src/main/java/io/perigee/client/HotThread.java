@@ -20,7 +20,7 @@ import io.perigee.transport.thread.ThreadPlacement;
  * }</pre>
  * A placed thread may share its core with the broker, so it must yield instead of spinning. It needs Linux and the
  * program {@code taskset}, and must not be a virtual thread. When the last placed thread has ended or was closed, all
- * threads get the cores of the process back.
+ * threads get the cores of the process back; after its end, running producers and consumers keep the placement.
  */
 public final class HotThread implements AutoCloseable
 {

@@ -26,7 +26,7 @@ public record CoreLayout(Cores hot, Cores others)
 
     public static boolean isOff(final String choice)
     {
-        return OFF.equalsIgnoreCase(choice.strip());
+        return null != choice && OFF.equalsIgnoreCase(choice.strip());
     }
 
     public static boolean isAuto(final String choice)
@@ -41,6 +41,11 @@ public record CoreLayout(Cores hot, Cores others)
      */
     public static CoreLayout of(final String choice, final Cores allowed)
     {
+        if (null == choice)
+        {
+            throw refusal("the cores are null, but must be " + CHOICES);
+        }
+
         final int count = allowed.count();
         final Cores hot = isAuto(choice) ?
             allowed.slice(count - Math.max(1, Math.min(count / 2, MAX_AUTO_CORES)), count) : Cores.tryParse(choice);
@@ -65,7 +70,7 @@ public record CoreLayout(Cores hot, Cores others)
         return hot.slice(0, Math.max(1, hot.count() - 1));
     }
 
-    static Cores remainder(final Cores allowed, final Cores hot)
+    private static Cores remainder(final Cores allowed, final Cores hot)
     {
         final Cores others = allowed.without(hot);
         if (0 == others.count())

@@ -14,7 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * Keeps one hot thread on its cores, and all other threads of the process off the hot cores. A new thread inherits the
  * cores of its creator, so a watcher moves those that hot threads have started. When the last placement ends, with
- * {@link #close()} or with its thread, all threads get the cores back that the process had before.
+ * {@link #close()} or with its thread, all threads get the cores back that the process had before. A client's placement
+ * outlasts its thread for as long as other threads follow it.
  * <p>
  * Thread-safe. The state belongs to the process, as its cores do, and is guarded by the class.
  */
@@ -54,7 +55,8 @@ public final class ThreadPlacement implements AutoCloseable
         layout.hot().stream().filter((core) -> !Affinity.isUsable(core)).findFirst().ifPresent((core) ->
         {
             throw CoreLayout.refusal("core " + core + " is not available to this process, which has " + cores.text() +
-                "; name one of those, or add it to the container (--cpuset-cpus)");
+                "; " + (1 == cores.count() ? "" : "name one of those, or ") +
+                "add it to the container (--cpuset-cpus)");
         });
 
         return layout;
@@ -149,7 +151,14 @@ public final class ThreadPlacement implements AutoCloseable
         Cores others = allowed;
         for (final ThreadPlacement placement : PLACED)
         {
-            others = CoreLayout.remainder(others, placement.layout.hot());
+            final Cores hot = placement.layout.hot();
+            if (0 == others.without(hot).count())
+            {
+                throw CoreLayout.refusal("no core is left for the other threads of this process, which has " +
+                    allowed.text() + " and has placed threads on " + allowed.without(others).text() +
+                    " already; give all threads the same choice");
+            }
+            others = others.without(hot);
         }
 
         return others;
@@ -178,7 +187,7 @@ public final class ThreadPlacement implements AutoCloseable
     {
         try
         {
-            PLACED.removeIf((placement) -> !placement.thread.isAlive());
+            removeEnded();
             if (!PLACED.isEmpty())
             {
                 sweep();
@@ -192,6 +201,29 @@ public final class ThreadPlacement implements AutoCloseable
         {
             // No process can be started now. The watcher tries again.
         }
+    }
+
+    /** Of the ended threads with one layout, only the first keeps its placement for the followers. */
+    private static void removeEnded()
+    {
+        final boolean hasFollowers = !followerIds().isEmpty();
+        final Set<CoreLayout> kept = new HashSet<>();
+        PLACED.removeIf((placement) -> !placement.thread.isAlive() &&
+            !(hasFollowers && placement.isOfClient() && kept.add(placement.layout)));
+    }
+
+    private static List<String> followerIds()
+    {
+        synchronized (FOLLOWERS)
+        {
+            FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
+            return new ArrayList<>(FOLLOWERS.values());
+        }
+    }
+
+    private boolean isOfClient()
+    {
+        return cores.equals(layout.clientCores());
     }
 
     private static void restore()
@@ -235,15 +267,14 @@ public final class ThreadPlacement implements AutoCloseable
         final Map<String, Cores> hot = new HashMap<>();
         for (final ThreadPlacement placement : PLACED)
         {
-            if (placement.cores.equals(placement.layout.clientCores()))
+            if (placement.isOfClient())
             {
-                synchronized (FOLLOWERS)
-                {
-                    FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
-                    FOLLOWERS.values().forEach((id) -> hot.putIfAbsent(id, placement.cores));
-                }
+                followerIds().forEach((id) -> hot.putIfAbsent(id, placement.cores));
             }
-            hot.put(placement.threadId, placement.cores);
+            if (placement.thread.isAlive())
+            {
+                hot.put(placement.threadId, placement.cores);
+            }
         }
 
         return hot;

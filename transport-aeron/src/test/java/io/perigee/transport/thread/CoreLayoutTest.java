@@ -41,7 +41,8 @@ class CoreLayoutTest
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = '|', value = {"auto|3|give it two", "0-1|0-1|name fewer cores", "fast|0-1|such as 3"})
+    @CsvSource(delimiter = '|', value = {
+        "auto|3|give it two", "0-1|0-1|name fewer cores", "fast|0-1|such as 3", "|0-1|such as 3"})
     void shouldNameTheFix(final String choice, final String allowed, final String fix)
     {
         final String message =

@@ -91,6 +91,42 @@ class ThreadPlacementSystemTest
     }
 
     @Test
+    void shouldKeepThePlacementOfAnEndedThreadForItsFollowers() throws Exception
+    {
+        final CoreLayout layout = ThreadPlacement.layout("auto");
+        final String follower = call(() ->
+        {
+            ThreadPlacement.follow();
+            return Affinity.currentThreadId();
+        });
+        final Thread main = new Thread(() -> ThreadPlacement.place(layout, layout.clientCores()));
+        main.start();
+        main.join();
+
+        // The close checks all placements.
+        ThreadPlacement.place(layout, layout.clientCores()).close();
+
+        assertEquals(layout.clientCores(), Affinity.coresOf(follower));
+        other.shutdown();
+        await(() -> threadsOff(allowed).isEmpty());
+    }
+
+    @Test
+    void shouldNameAnEarlierPlacementThatLeavesNoCore() throws Exception
+    {
+        final CoreLayout first = ThreadPlacement.layout("auto");
+        final CoreLayout second = CoreLayout.of(first.others().toString(), allowed);
+        try (ThreadPlacement placement = ThreadPlacement.place(first, first.clientCores()))
+        {
+            final String text = call(() -> assertThrows(
+                TransportException.class, () -> ThreadPlacement.place(second, second.clientCores())).getMessage());
+
+            assertTrue(text.contains(allowed.text() + " and has placed threads on " + first.hot().text()), text);
+            assertEquals(placement.cores(), Affinity.coresOf(Affinity.currentThreadId()));
+        }
+    }
+
+    @Test
     void shouldNameACoreThatTheProcessCannotUse()
     {
         final String text = assertThrows(TransportException.class, () -> ThreadPlacement.layout("9999")).getMessage();
