@@ -452,12 +452,13 @@ public final class Broker implements AutoCloseable
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);
         final Duty preparer = new Preparer(
             ctx, commitLog.preparer(), space, commitLog.retention()::refusesMessages, housekeeping::isFull);
+        keyIndex = new KeyIndex(commitLog);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(ingress, logWriter, dispatcher, delivery, ack);
-        keyIndex = new KeyIndex(commitLog);
-        final Duty searcher = new Searcher(ctx, searchRequests, keyIndex, commitLog.newReader(), topics, startPosition);
+        final Duty searcher = new Searcher(ctx, searchRequests, keyIndex,
+            checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher, delayed);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
@@ -467,7 +468,7 @@ public final class Broker implements AutoCloseable
     private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)
     {
         final LogFollower follower =
-            new LogFollower(commitLog.newReader(), ctx.positions(), checkpointed, consumeQueues);
+            new LogFollower(commitLog.newReader(), ctx.positions(), checkpointed, consumeQueues, keyIndex);
         recovery.begin(follower);
         final CheckpointWriter checkpoints = commitLog.checkpoints();
         final CheckpointTask task = new CheckpointTask(checkpointed, follower,

@@ -102,6 +102,12 @@ public final class Checkpointer implements Duty
         return "checkpoint";
     }
 
+    /** End of the records that were read for the next snapshot. */
+    public long followedPosition()
+    {
+        return follower.position();
+    }
+
     /**
      * Make a last checkpoint at the end of the log. All agents have stopped, and everything is dispatched and durable.
      */

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.PlainMessages;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.Topic;
+import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.record.RecordLayout;
@@ -27,6 +28,7 @@ public final class LogFollower
     private final PlainMessages plainMessages;
     private final Metadata metadata;
     private final ConsumeQueueStore consumeQueues;
+    private final KeyIndex keyIndex;
     private long position;
     private long term;
     private long storeTimestampMs;
@@ -42,12 +44,14 @@ public final class LogFollower
      * @param positions     of the broker.
      * @param metadata      of the next snapshot.
      * @param consumeQueues of all topics.
+     * @param keyIndex      that gets each record too, so that the log is read once.
      */
     public LogFollower(
         final LogReader reader,
         final BrokerPositions positions,
         final Metadata metadata,
-        final ConsumeQueueStore consumeQueues)
+        final ConsumeQueueStore consumeQueues,
+        final KeyIndex keyIndex)
     {
         this.reader = reader;
         this.dispatch = positions.dispatch();
@@ -55,6 +59,7 @@ public final class LogFollower
         this.plainMessages = positions.plainMessages();
         this.metadata = metadata;
         this.consumeQueues = consumeQueues;
+        this.keyIndex = keyIndex;
     }
 
     /**
@@ -147,6 +152,7 @@ public final class LogFollower
         {
             consumeQueues.delete(deleted.consumeQueues());
         }
+        keyIndex.offer(reader);
         isInBatch = RecordLayout.isBatchContinued(buffer, offset);
         position = reader.endPosition();
         crc = RecordLayout.crc(buffer, offset);

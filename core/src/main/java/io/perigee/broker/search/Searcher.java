@@ -20,6 +20,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
 
@@ -48,6 +49,7 @@ public final class Searcher implements Duty
     private final SearchRequestPool requests;
     private final KeyIndex index;
     private final KeyLookup lookup;
+    private final LongSupplier offeredPosition;
     private final LogReader log;
     private final MessageReader reader;
     private final TopicTable topics;
@@ -75,6 +77,7 @@ public final class Searcher implements Duty
         final BrokerContext ctx,
         final SearchRequestPool requests,
         final KeyIndex index,
+        final LongSupplier offeredPosition,
         final LogReader reader,
         final TopicTable topics,
         final long startPosition)
@@ -82,6 +85,7 @@ public final class Searcher implements Duty
         this.startPosition = startPosition;
         this.requests = requests;
         this.index = index;
+        this.offeredPosition = offeredPosition;
         this.lookup = index.newLookup();
         this.log = reader;
         this.reader = new MessageReader(reader);
@@ -149,8 +153,9 @@ public final class Searcher implements Duty
 
         try
         {
+            // Unless a search waits, the index only fills in what it has missed of the records that it was offered.
             // In this order: what follows the start of the plain messages must be so up to the limit.
-            final long limit = dispatch.get();
+            final long limit = Math.min(dispatch.get(), isWaiting ? Long.MAX_VALUE : offeredPosition.getAsLong());
             final int workCount = followUpTo(limit, plainMessages.startPosition());
             if (index.indexedPosition() >= limit)
             {

@@ -133,6 +133,23 @@ public final class KeyIndex implements AutoCloseable
         return workCount;
     }
 
+    /**
+     * Index the record at which another reader of this agent is, if it continues the run in memory. This saves
+     * {@link #doWork} from reading it.
+     */
+    public void offer(final LogReader other)
+    {
+        final long position = other.position();
+        final boolean isNext = null != memory && position == memory.endPosition && memory == runs.get(runs.size() - 1);
+        // Records from before the start need a check of their CRC, and the last one of a segment seals the run.
+        if (isNext && !memory.isSealed() && memory.hasRoom(ENTRIES_PER_MESSAGE) && position >= recoveredPosition &&
+            other.endPosition() < segmentStart(memory) + segmentLength && hasValidEntries(other))
+        {
+            add(other);
+            memory.endPosition = other.endPosition();
+        }
+    }
+
     /** Position before which every message can be found. */
     public long indexedPosition()
     {
@@ -360,7 +377,10 @@ public final class KeyIndex implements AutoCloseable
             }
             else
             {
-                add(segment, position);
+                if (segment.endPosition() - position >= RecordLayout.HEADER_LENGTH)
+                {
+                    add(reader);
+                }
                 memory.endPosition = position >= plainPosition ? limit : position + length;
             }
             records++;
@@ -383,8 +403,12 @@ public final class KeyIndex implements AutoCloseable
         }
         // This process has appended it.
         final int length = reader.at(position);
-        return length > 0 &&
-            RecordDefect.NONE == RecordVerifier.verifyEntries(reader.buffer(), reader.offset(), length) ? length : 0;
+        return length > 0 && hasValidEntries(reader) ? length : 0;
+    }
+
+    private static boolean hasValidEntries(final LogReader source)
+    {
+        return RecordDefect.NONE == RecordVerifier.verifyEntries(source.buffer(), source.offset(), source.length());
     }
 
     /** Find the next record after damage, in this slice. */
@@ -408,18 +432,18 @@ public final class KeyIndex implements AutoCloseable
         return damagePosition;
     }
 
-    /** Index the record that the reader is at, if it is one and not the unused end of a segment. */
-    private void add(final LogSegment segment, final long position)
+    /** Index the record that a reader is at. */
+    private void add(final LogReader source)
     {
-        final UnsafeBuffer buffer = reader.buffer();
-        final int offset = reader.offset();
-        if (segment.endPosition() - position < RecordLayout.HEADER_LENGTH ||
-            !RecordType.isOfQueues(RecordLayout.type(buffer, offset)))
+        final UnsafeBuffer buffer = source.buffer();
+        final int offset = source.offset();
+        final long position = source.position();
+        if (!RecordType.isOfQueues(RecordLayout.type(buffer, offset)))
         {
             return;
         }
         memory.addRecord(position, RecordLayout.crc(buffer, offset), RecordLayout.storeTimestampMs(buffer, offset));
-        recordOffset = (int)(position - segment.startPosition());
+        recordOffset = (int)(position - segmentStart(memory));
         MessageKeys.visit(buffer, offset, visitor);
     }
 
