@@ -13,7 +13,6 @@ import io.perigee.journal.record.RecordView;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.zip.CRC32;
 
 /**
  * Makes RocketMQ's messages of records: a copy. Belongs to one thread. Not meant for applications.
@@ -25,7 +24,6 @@ public final class MessageReader
     /** At the start of a unique id. */
     private static final int ADDRESS_DIGITS = 8;
 
-    private final CRC32 crc = new CRC32();
     private final PropertyReader properties = new PropertyReader();
     private BrokerInfo lastBroker;
     private InetSocketAddress lastBrokerAddress;
@@ -73,11 +71,7 @@ public final class MessageReader
         message.setCommitLogOffset(view.position());
         message.setReconsumeTimes(view.reconsumeCount());
 
-        final byte[] body = restore(message, storedBody);
-        crc.reset();
-        crc.update(body);
-        message.setBodyCRC((int)crc.getValue() & Integer.MAX_VALUE);
-        message.setBody(body);
+        MessageAccessor.setReceivedBody(message, restore(message, storedBody));
         return message;
     }
 

@@ -12,6 +12,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -34,8 +34,8 @@ final class MessageSender implements AutoCloseable
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final long GRACE_MS = 500;
     /** Each thread takes the queues in turn. */
-    private static final ThreadLocal<AtomicInteger> NEXT_QUEUE =
-        ThreadLocal.withInitial(() -> new AtomicInteger(System.identityHashCode(Thread.currentThread()) & 0xFFFF));
+    private static final ThreadLocal<MutableInteger> NEXT_QUEUE =
+        ThreadLocal.withInitial(() -> new MutableInteger(System.identityHashCode(Thread.currentThread()) & 0xFFFF));
 
     private final ProducerSettings settings;
     private final ClientInstance instance;
