@@ -108,8 +108,22 @@ final class BrokerConsumer implements SubscriptionListener
 
     private int serveQueues(final boolean isReady, final long nowNs)
     {
-        final int workCount = (isReady ? queues.handOver() : 0) +
-            failedMessages.send(subscriber) + queues.returnRoom(commitBatch);
+        int workCount = 0;
+        try
+        {
+            workCount += isReady ? queues.handOver() : 0;
+        }
+        finally
+        {
+            workCount += settle(nowNs);
+        }
+        return workCount;
+    }
+
+    /** Send failed messages back, return credit, and commit. */
+    private int settle(final long nowNs)
+    {
+        final int workCount = failedMessages.send(subscriber) + queues.returnRoom(commitBatch);
         if (nowNs - nextCommitNs >= 0)
         {
             nextCommitNs = nowNs + commitIntervalNs;

@@ -186,7 +186,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     }
 
     /**
-     * Set the number of messages that are taken from the transport at once.
+     * Set the number of messages of a pull: of a poll, of a pull interval, and between two commits of a push consumer.
      *
      * @param pullBatchSize 1 to 1,024.
      */

@@ -17,6 +17,7 @@ import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class CacheLimitsTest
 {
@@ -65,6 +66,20 @@ class CacheLimitsTest
         assertEquals(2, subscriber.commits.get(0));
         assertEquals(2, cached.size());
         assertEquals(10 * TestRecords.record(0, 0, "x").length(), subscriber.credits.get(0));
+    }
+
+    @Test
+    void shouldReturnCreditAlthoughTheDispatcherFails()
+    {
+        open(push, (window, messages) ->
+        {
+            window.done(messages);
+            throw new IllegalStateException("no thread");
+        });
+        subscriber.records.add(TestRecords.record(0, 0, "x"));
+
+        assertThrows(IllegalStateException.class, broker::doWork);
+        assertEquals(TestRecords.record(0, 0, "x").length(), subscriber.credits.get(0));
     }
 
     @Test
