@@ -3,7 +3,7 @@ package io.perigee.broker.append;
 import io.perigee.pipeline.SignalledIdleStrategy;
 
 /**
- * How the sequencer talks to the flusher: wakes it, and keeps it from forcing while the log is cut.
+ * How the sequencer talks to the flusher: wakes it, and keeps it from forcing while sends gather or the log is cut.
  */
 public final class FlushGate
 {
@@ -12,6 +12,7 @@ public final class FlushGate
     private volatile long turn;
     /** Written by the flusher: the last turn that it has seen between two forces. */
     private volatile long seenTurn;
+    private volatile long holdPosition = Long.MAX_VALUE;
 
     public FlushGate(final SignalledIdleStrategy idleStrategy)
     {
@@ -22,6 +23,19 @@ public final class FlushGate
     public void wakeFlusher()
     {
         idleStrategy.signal();
+    }
+
+    /** Sequencer: have the log forced up to a position, and begin no further force of sync flush after that. */
+    public void holdAfter(final long position)
+    {
+        holdPosition = position;
+        idleStrategy.signal();
+    }
+
+    /** Flusher: whether the next force of sync flush waits for more sends. */
+    public boolean isHeld(final long durablePosition)
+    {
+        return durablePosition >= holdPosition;
     }
 
     /** Sequencer: let no other force begin. */

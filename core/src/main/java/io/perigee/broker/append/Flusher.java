@@ -16,8 +16,8 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
 /**
  * Writes the log to the disk, on a thread of its own. In sync flush one force covers everything that was appended since
- * the last one: group commit without a timer. In async flush it runs on an interval, and earlier if much was appended,
- * so that the appender always has space.
+ * the last one: see {@link GroupCommit}. In async flush it runs on an interval, and earlier if much was appended, so
+ * that the appender always has space.
  */
 public final class Flusher implements Duty
 {
@@ -79,7 +79,8 @@ public final class Flusher implements Duty
         final long durablePosition = durable.get();
         // The first records of a term are forced at once: no term is used twice, so clients wait for them.
         // Slaves get durable records only, so a send that waits for them waits for the force, too.
-        final boolean isDue = isSync || replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
+        final boolean isDue = isSync && !gate.isHeld(durablePosition) ||
+            replica.requiredSlaves > 0 || nowNs - nextFlushNs >= 0 ||
             appendPosition - durablePosition >= urgentLength || durablePosition < positions.term().readyPosition();
         if (appendPosition <= durablePosition || !isDue)
         {

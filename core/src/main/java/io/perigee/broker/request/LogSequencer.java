@@ -1,6 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.FlushGate;
+import io.perigee.broker.append.GroupCommit;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
@@ -38,6 +39,7 @@ public final class LogSequencer implements Duty
     private final RetryCoordinator retries;
     private final UncommittedMetadata uncommitted;
     private final FlushGate flushGate;
+    private final GroupCommit groupCommit;
     private final ObstacleMonitor obstacles;
     private final BrokerPositions positions;
     private final ReplicaState replica;
@@ -75,6 +77,7 @@ public final class LogSequencer implements Duty
         this.retries = coordinator.retries();
         this.uncommitted = uncommitted;
         this.flushGate = flushGate;
+        this.groupCommit = new GroupCommit(flushGate);
         this.obstacles = new ObstacleMonitor(ctx, stage, writer, uncommitted.committed().topics());
         this.positions = ctx.positions();
         this.replica = ctx.replica();
@@ -108,7 +111,7 @@ public final class LogSequencer implements Duty
         {
             case REPLAYING -> replay();
             case BEGINNING -> beginTerm(nowNs) + advanceCommit();
-            case LEADING -> lead(nowNs) + advanceCommit();
+            case LEADING -> lead(nowNs) + scheduleForce(nowNs) + advanceCommit();
             case ENDING -> cut();
         };
     }
@@ -297,6 +300,7 @@ public final class LogSequencer implements Duty
                     break;
                 }
                 trace(event);
+                groupCommit.onSends(EventKind.SEND_RUN == event.kind ? event.messageCount : 1);
             }
             else if (!answer(event))
             {
@@ -389,11 +393,26 @@ public final class LogSequencer implements Duty
             append.set(appendPosition);
             if (isSync || replica.requiredSlaves > 0)
             {
-                flushGate.wakeFlusher();
+                groupCommit.onAppend();
             }
         }
         messages.releasePayloads();
         stage.publish();
+    }
+
+    /** With required slaves, a producer's next send comes too long after a force to wait for it. */
+    private int scheduleForce(final long nowNs)
+    {
+        if (isSync && State.LEADING == state && 0 == replica.requiredSlaves)
+        {
+            groupCommit.update(append.get(), durable.get(), nowNs);
+        }
+        else
+        {
+            groupCommit.stop();
+        }
+
+        return 0;
     }
 
     private int advanceCommit()
