@@ -20,7 +20,7 @@ public final class ConsumeQueueBlockReader
     private final ByteBuffer check = ByteBuffer.allocate(ConsumeQueueFile.CHECK_LENGTH).order(LITTLE_ENDIAN);
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
+    private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private StorageFile file;
     private StorageFile checks;
@@ -57,14 +57,11 @@ public final class ConsumeQueueBlockReader
     public boolean read(final long index)
     {
         checks.read(index * ConsumeQueueFile.CHECK_LENGTH, check.clear());
-        entries = check.hasRemaining() ? 0 : check.getInt(0);
-        if (entries <= 0 || entries > ENTRIES)
-        {
-            return 0 == entries;
-        }
-        file.read(index * LENGTH, bytes.clear().limit(entries * ConsumeQueueEntry.LENGTH));
-        return !bytes.hasRemaining() &&
-            check.getInt(Integer.BYTES) == checksum.of(seed, firstBlock + index, bytes.flip());
+        final int count = check.hasRemaining() ? 0 : check.getInt(0);
+        final long bits = (long)count << Integer.SIZE | Integer.toUnsignedLong(check.getInt(Integer.BYTES));
+        entries = ConsumeQueueBlockLoader.entries(bits);
+
+        return 0 == count || loader.load(file, seed, firstBlock + index, index * LENGTH, bits, bytes);
     }
 
     /** Entries that the check of the block counts; any number if the check is damaged. */

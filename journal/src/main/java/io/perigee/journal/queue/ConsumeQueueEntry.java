@@ -33,7 +33,7 @@ public final class ConsumeQueueEntry
 
     private final ByteBuffer bytes = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
-    private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
+    private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
     /** Of the entries that were copied from a page; null if there are none. */
     private ConsumeQueue keptQueue;
     private long keptOffset;
@@ -90,7 +90,7 @@ public final class ConsumeQueueEntry
         if (newFile != file || newBlock != block || index >= blockEntries)
         {
             forget();
-            blockEntries = newFile.read(newBlock, bytes, checksum);
+            blockEntries = newFile.read(newBlock, bytes, loader);
             file = newFile;
             block = newBlock;
         }

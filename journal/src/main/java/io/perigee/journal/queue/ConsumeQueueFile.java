@@ -4,6 +4,7 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageErrors;
 import io.perigee.journal.storage.StorageFile;
+import io.perigee.journal.storage.StoragePages;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,6 +23,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  +--------------------+--------------------+    +-------+-------+-------+-------+
  *   block 0              block 1                   0       4       8       12
  * </pre>
+ * A block that has a {@linkplain ConsumeQueueRuns short form} leaves its space unwritten.
+ * <p>
  * Written by housekeeping, read by any agent. A block without a check in memory is not known to be good: it must be
  * rebuilt before it can be read.
  */
@@ -41,7 +44,7 @@ public final class ConsumeQueueFile
     private final long index;
     private final long firstBlock;
     private final int seed;
-    /** For each block the number of its entries, 32 bits, and their checksum, 32 bits. */
+    /** One for each block: see {@link ConsumeQueueBlockLoader}. */
     private volatile long[] checks = new long[0];
     /** Null while the file is not open. */
     private volatile StorageFile file;
@@ -73,7 +76,7 @@ public final class ConsumeQueueFile
      *
      * @return number of its entries, 0 if the file is not open or the block must be rebuilt.
      */
-    int read(final long block, final ByteBuffer target, final ConsumeQueueChecksum checksum)
+    int read(final long block, final ByteBuffer target, final ConsumeQueueBlockLoader loader)
     {
         final StorageFile opened = file;
         final long[] known = checks;
@@ -85,9 +88,9 @@ public final class ConsumeQueueFile
         }
         try
         {
-            if (read(opened, block, check, target, checksum))
+            if (loader.load(opened, seed, block, position(block), check, target))
             {
-                return (int)(check >>> Integer.SIZE);
+                return ConsumeQueueBlockLoader.entries(check);
             }
         }
         catch (final JournalException ex)
@@ -133,43 +136,57 @@ public final class ConsumeQueueFile
         final int from = (int)(fromOffset % ConsumeQueuePage.ENTRIES);
         final int to = from + (int)(toOffset - fromOffset);
         if (!page.isWhole() && from == entries(block) &&
-            from == read(block, page.content(0, from), storage.checksum()))
+            from == read(block, page.content(0, from), storage.loader()))
         {
             page.complete();
         }
-        file.write(position(block) + (long)from * ConsumeQueueEntry.LENGTH, page.content(from, to));
-        check(block, page.isWhole() ? check(block, page.content(0, to)) : NO_CHECK);
+        // A block in its short form has no entries in its own space.
+        final int first = page.isWhole() && ConsumeQueueBlockLoader.runsPosition(checkOf(block)) > 0 ? 0 : from;
+        file.write(position(block) + (long)first * ConsumeQueueEntry.LENGTH, page.content(first, to));
+        check(block, page.isWhole() ? check(block, page.content(0, to), 0) : NO_CHECK);
         return page.isWhole();
     }
 
-    /** Write full blocks from the pages of a queue, with one system call. */
-    void appendBlocks(final ConsumeQueue queue, final long fromBlock, final int count)
+    /**
+     * Write full blocks from the pages of a queue with one system call, as far as they have the same form.
+     *
+     * @return their number, at least 1.
+     */
+    int appendBlocks(final ConsumeQueue queue, final long fromBlock, final int maxCount)
     {
         final ByteBuffer bytes = storage.blocks();
-        for (int i = 0; i < count; i++)
+        final boolean areShort = storage.encodeRuns(page(queue, fromBlock), 0);
+        int count = 1;
+        while (count < maxCount && areShort == storage.encodeRuns(page(queue, fromBlock + count), count))
         {
-            bytes.put(queue.pageOf((fromBlock + i) * ConsumeQueuePage.ENTRIES).content(0, ConsumeQueuePage.ENTRIES));
+            count++;
         }
-        file.write(position(fromBlock), bytes.flip());
-        for (int i = 0; i < count; i++)
+        for (int i = 0; !areShort && i < count; i++)
         {
-            bytes.limit((i + 1) * ConsumeQueuePage.LENGTH).position(i * ConsumeQueuePage.LENGTH);
-            check(fromBlock + i, check(fromBlock + i, bytes));
+            bytes.put(page(queue, fromBlock + i).content(0, ConsumeQueuePage.ENTRIES));
         }
+        file.write(areShort ? runsPosition(fromBlock) : position(fromBlock),
+            areShort ? bytes.limit(count * ConsumeQueueRuns.LENGTH) : bytes.flip());
+        for (long block = fromBlock; block < fromBlock + count; block++)
+        {
+            final ByteBuffer content = page(queue, block).content(0, ConsumeQueuePage.ENTRIES);
+            check(block, check(block, content, areShort ? runsPosition(block) : 0));
+        }
+
+        return count;
     }
 
     /** Write a block that was rebuilt. */
     void rewrite(final long block, final ByteBuffer content)
     {
         file.write(position(block), content);
-        check(block, check(block, content.rewind()));
+        check(block, check(block, content.rewind(), 0));
     }
 
     /** Entries that a block is known to have. */
     int entries(final long block)
     {
-        final int slot = (int)(block - firstBlock);
-        return slot < checks.length ? (int)(checks[slot] >>> Integer.SIZE) : 0;
+        return ConsumeQueueBlockLoader.entries(checkOf(block));
     }
 
     /** Force all writes: entries before checks, so that no check is newer than its block. */
@@ -233,34 +250,21 @@ public final class ConsumeQueueFile
      */
     private long shorten(final long block, final long check, final long endOffset)
     {
-        final long entries = check >>> Integer.SIZE;
+        final long entries = ConsumeQueueBlockLoader.entries(check);
         final long needed = Math.min(ConsumeQueuePage.ENTRIES, endOffset - block * ConsumeQueuePage.ENTRIES);
         if (entries == needed)
         {
             return check;
         }
         final ByteBuffer content = storage.block();
-        return entries > needed && entries <= ConsumeQueuePage.ENTRIES &&
-            read(file, block, check, content, storage.checksum()) ?
-            check(block, content.position(0).limit((int)needed * ConsumeQueueEntry.LENGTH)) : NO_CHECK;
+        return entries > needed && storage.loader().load(file, seed, block, position(block), check, content) ?
+            check(block, content.position(0).limit((int)needed * ConsumeQueueEntry.LENGTH),
+                ConsumeQueueBlockLoader.runsPosition(check)) : NO_CHECK;
     }
 
-    /** Read the entries that a check counts; false if they do not match it. */
-    private boolean read(
-        final StorageFile opened,
-        final long block,
-        final long check,
-        final ByteBuffer target,
-        final ConsumeQueueChecksum checksum)
+    private long check(final long block, final ByteBuffer content, final long runsPosition)
     {
-        opened.read(position(block), target.clear().limit((int)(check >>> Integer.SIZE) * ConsumeQueueEntry.LENGTH));
-        return !target.hasRemaining() && (int)check == checksum.of(seed, block, target.flip());
-    }
-
-    private long check(final long block, final ByteBuffer content)
-    {
-        final long entries = content.remaining() / ConsumeQueueEntry.LENGTH;
-        return entries << Integer.SIZE | storage.checksum().of(seed, block, content) & 0xFFFFFFFFL;
+        return storage.loader().check(seed, block, content, runsPosition);
     }
 
     private void check(final long block, final long check)
@@ -286,5 +290,23 @@ public final class ConsumeQueueFile
     private long position(final long block)
     {
         return (block - firstBlock) * ConsumeQueuePage.LENGTH;
+    }
+
+    /** The short forms follow the space of the last block. */
+    private long runsPosition(final long block)
+    {
+        final long end = (long)storage.fileEntries() * ConsumeQueueEntry.LENGTH;
+        return StoragePages.alignUp(end) + (block - firstBlock) * ConsumeQueueRuns.LENGTH;
+    }
+
+    private long checkOf(final long block)
+    {
+        final int slot = (int)(block - firstBlock);
+        return slot < checks.length ? checks[slot] : NO_CHECK;
+    }
+
+    private static ConsumeQueuePage page(final ConsumeQueue queue, final long block)
+    {
+        return queue.pageOf(block * ConsumeQueuePage.ENTRIES);
     }
 }

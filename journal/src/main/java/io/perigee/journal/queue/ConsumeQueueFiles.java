@@ -110,8 +110,8 @@ final class ConsumeQueueFiles
         final int count = (int)Math.min(ConsumeQueueStorage.BLOCKS_PER_WRITE, entries / ConsumeQueuePage.ENTRIES);
         if (count > 1 && isWritable(queue.minOffset()))
         {
-            openOrCreate(endOffset).appendBlocks(queue, endOffset / ConsumeQueuePage.ENTRIES, count);
-            endOffset += (long)count * ConsumeQueuePage.ENTRIES;
+            final long block = endOffset / ConsumeQueuePage.ENTRIES;
+            endOffset += (long)openOrCreate(endOffset).appendBlocks(queue, block, count) * ConsumeQueuePage.ENTRIES;
         }
     }
 

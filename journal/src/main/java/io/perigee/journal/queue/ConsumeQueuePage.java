@@ -100,6 +100,11 @@ final class ConsumeQueuePage
         isWhole = true;
     }
 
+    UnsafeBuffer buffer()
+    {
+        return buffer;
+    }
+
     ConsumeQueue queue()
     {
         return queue;

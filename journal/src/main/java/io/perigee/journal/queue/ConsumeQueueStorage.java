@@ -2,6 +2,7 @@ package io.perigee.journal.queue;
 
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,8 +38,9 @@ final class ConsumeQueueStorage
     private final LinkedHashSet<Path> changedDirectories = new LinkedHashSet<>();
     /** Directories whose names are forced with the next round, or were. */
     private final Set<Path> knownDirectories = new HashSet<>();
-    private final ConsumeQueueChecksum checksum = new ConsumeQueueChecksum();
+    private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
+    private final UnsafeBuffer runs = new UnsafeBuffer(block);
     private ByteBuffer blocks;
     private int filesToForce = -1;
 
@@ -65,9 +67,9 @@ final class ConsumeQueueStorage
         return fileEntries;
     }
 
-    ConsumeQueueChecksum checksum()
+    ConsumeQueueBlockLoader loader()
     {
-        return checksum;
+        return loader;
     }
 
     /** Scratch memory for a block. */
@@ -81,6 +83,13 @@ final class ConsumeQueueStorage
     {
         blocks = null == blocks ? ByteBuffer.allocateDirect(BLOCKS_PER_WRITE * ConsumeQueuePage.LENGTH) : blocks;
         return blocks.clear();
+    }
+
+    /** Put the short form of a full page at an index into the {@link #blocks()}; false if it has none. */
+    boolean encodeRuns(final ConsumeQueuePage page, final int index)
+    {
+        runs.wrap(blocks);
+        return ConsumeQueueRuns.encode(page.buffer(), runs, index * ConsumeQueueRuns.LENGTH);
     }
 
     /** Open a file, which may close the one that was not used for the longest time. */
