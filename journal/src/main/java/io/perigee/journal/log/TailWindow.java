@@ -34,7 +34,8 @@ public final class TailWindow implements AutoCloseable
 {
     /** Written after the pages of the window, so that the window of another log is not used. */
     private static final long MAGIC = 0x574F444E49574750L;
-    private static final int ZEROS_LENGTH = 1024 * 1024;
+    /** Linux caches a file in pieces of the length of its writes. A write fault takes longer in a longer piece. */
+    private static final int ZEROS_LENGTH = 64 * 1024;
     private static final int RESERVATIONS = 64;
     private static final int MARGIN_DIVISOR = 8;
 
