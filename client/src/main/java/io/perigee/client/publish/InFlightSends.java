@@ -207,6 +207,13 @@ final class InFlightSends
             return false;
         }
 
+        if (areInStep(head, sequence, count))
+        {
+            head += count;
+            removeAnswered();
+            return true;
+        }
+
         boolean areAllKnown = true;
         long index = head;
         for (int i = 0; i < count && areAllKnown; i++)
@@ -293,7 +300,7 @@ final class InFlightSends
             // Sends that were written again may have other distances than their frames, and some were given up.
             final long index = indexOf(sequence + done, head);
             final long first = publicSequences[(int)index & mask];
-            int run = 1;
+            int run = areInStep(index, sequence + done, count - done) ? count - done : 1;
             while (done + run < count && run < size() && first + run == publicSequences[(int)(index + run) & mask] &&
                 sequence + done + run == sequences[(int)(index + run) & mask])
             {
@@ -309,6 +316,15 @@ final class InFlightSends
         }
 
         return areKnown;
+    }
+
+    /** Whether the sends from an index on have consecutive sequences of both kinds. They rise, so the ends decide. */
+    private boolean areInStep(final long index, final long sequence, final int count)
+    {
+        final int first = (int)index & mask;
+        final int last = first + count - 1 & mask;
+        return count <= tail - index && sequence == sequences[first] && sequence + count - 1 == sequences[last] &&
+            publicSequences[first] + count - 1 == publicSequences[last];
     }
 
     private void removeAnswered()
