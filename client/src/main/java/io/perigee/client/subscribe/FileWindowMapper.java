@@ -1,36 +1,40 @@
 package io.perigee.client.subscribe;
 
 import io.perigee.client.WindowMapper;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Maps a file of the operating system, for one subscriber. A released mapping stays until the next one is made, or
- * until it is garbage: a thread that closes the subscriber during another thread's poll must not crash the process.
+ * Maps a file of the operating system, once for all subscribers of the process. A mapping stays until it is garbage: a
+ * thread that closes a subscriber during another thread's poll must not crash the process.
  */
 final class FileWindowMapper implements WindowMapper
 {
-    private ByteBuffer released;
+    /** No other file gets the key of one that is still mapped. */
+    private static final Map<List<Object>, WeakReference<ByteBuffer>> MAPPINGS = new ConcurrentHashMap<>();
 
     @Override
     public UnsafeBuffer map(final String path, final int lengthBytes)
     {
-        IoUtil.unmap(released);
-        released = null;
         // An interrupt would close the channel.
         final boolean isInterrupted = Thread.interrupted();
         try
         {
             final Path file = Path.of(path);
-            return Files.isRegularFile(file) && Files.size(file) >= lengthBytes ? load(file, lengthBytes) : null;
+            final BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.isRegularFile() && attributes.size() >= lengthBytes ?
+                new UnsafeBuffer(share(file, attributes.fileKey(), lengthBytes)) : null;
         }
         catch (final IOException | InvalidPathException ignore)
         {
@@ -48,16 +52,26 @@ final class FileWindowMapper implements WindowMapper
     @Override
     public void unmap(final UnsafeBuffer mapping)
     {
-        released = mapping.byteBuffer();
+        // The garbage collector does.
     }
 
-    /** All pages are touched now, so that no message waits for a page fault. */
-    private static UnsafeBuffer load(final Path file, final int lengthBytes) throws IOException
+    private static ByteBuffer share(final Path file, final Object fileKey, final int lengthBytes) throws IOException
     {
+        // Opened in any case, because the permission may have been withdrawn.
         try (FileChannel channel = FileChannel.open(file))
         {
-            final MappedByteBuffer bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes);
-            return new UnsafeBuffer(bytes.load());
+            MAPPINGS.values().removeIf((mapping) -> null == mapping.get());
+            final List<Object> key = List.of(null == fileKey ? new Object() : fileKey, lengthBytes);
+            final WeakReference<ByteBuffer> known = MAPPINGS.get(key);
+            ByteBuffer bytes = null == known ? null : known.get();
+            if (null == bytes)
+            {
+                // All pages are touched now, so that no message waits for a page fault.
+                bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, lengthBytes).load();
+                MAPPINGS.put(key, new WeakReference<>(bytes));
+            }
+
+            return bytes;
         }
     }
 }
