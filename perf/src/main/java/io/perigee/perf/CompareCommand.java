@@ -11,6 +11,8 @@ import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -94,6 +96,12 @@ final class CompareCommand implements Callable<Integer>
             throw invalid(note);
         }
 
+        if (chosen.stream().anyMatch((row) -> !leftOut.contains(row.name()) && row.isPlaced()))
+        {
+            // Fails now if this process has too few cores.
+            ThreadPlacement.layout(CoreLayout.AUTO);
+        }
+
         final Comparison comparison = new Comparison(table, outDirectory, this::run, spec.commandLine().getErr());
         comparison.measure(chosen.stream().filter((row) -> !leftOut.contains(row.name())).toList(),
             new Method(warmupNs, durationNs, build()), pairs);
@@ -115,6 +123,10 @@ final class CompareCommand implements Callable<Integer>
         {
             throw invalid("--pairs must be 1 to " + MAX_PAIRS + ", not " + pairs);
         }
+        if (null != names && names.isEmpty())
+        {
+            throw invalid("--rows needs at least one name");
+        }
         checkTime("--warmup", warmupNs, 0);
         checkTime("--duration", durationNs, 1);
         checkTime("--silence", silenceNs, TimeUnit.SECONDS.toMillis(1));
@@ -122,12 +134,25 @@ final class CompareCommand implements Callable<Integer>
         {
             // The older jars come first and hide today's, so that today's load generator runs on them.
             baselineClassPath = null == baseline ? null :
-                RigLoad.home(baseline).resolve("lib/*") + File.pathSeparator + CLASS_PATH;
+                libraries(baseline).resolve("*") + File.pathSeparator + CLASS_PATH;
         }
         catch (final RunException exception)
         {
             throw invalid("--baseline " + exception.getMessage());
         }
+    }
+
+    /** The jars of versions 0.1 and 0.2 have the same number, but those of the settings came with 0.2. */
+    private static Path libraries(final Path build)
+    {
+        final Path libraries = RigLoad.home(build).resolve("lib");
+        final String[] jars = libraries.toFile().list((directory, name) -> name.startsWith("perigee-settings"));
+        if (null == jars || 0 == jars.length)
+        {
+            throw new RunException(build + " is older than version 0.2, whose API the load needs");
+        }
+
+        return libraries;
     }
 
     private void checkTime(final String option, final long timeNs, final long minMs)

@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.process.RunException;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -61,6 +62,7 @@ class PerfCommandTest
         "run e2e --placed --single-jvm",
         "run e2e --placed --limits",
         "compare --rows lunch",
+        "compare --rows ,",
         "compare --rows mixed",
         "compare --pairs 0",
         "compare --silence 10ms",
@@ -71,6 +73,16 @@ class PerfCommandTest
         assertEquals(2, commandLine.execute(line.split(" ")), err.toString());
         assertTrue(err.toString().startsWith("error PG-"), err.toString());
         assertTrue(err.toString().contains("--help'"), err.toString());
+    }
+
+    @Test
+    void shouldRefuseBaselineThatIsOlderThanItsLoad(@TempDir final Path build) throws IOException
+    {
+        Files.createDirectories(build.resolve("perf"));
+        Files.createFile(Files.createDirectories(build.resolve("lib")).resolve("perigee-client-0.1.0-SNAPSHOT.jar"));
+
+        assertEquals(2, commandLine.execute("compare", "--baseline", build.toString()), err.toString());
+        assertTrue(err.toString().contains("is older than version 0.2"), err.toString());
     }
 
     @Test

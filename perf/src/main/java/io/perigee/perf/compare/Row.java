@@ -1,5 +1,6 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadStep;
 
 import java.util.List;
@@ -32,6 +33,11 @@ public record Row(String name, String load, LoadStep step, Figure figure, Side s
     public boolean needsBaseline()
     {
         return null != reference && reference.isBaseline();
+    }
+
+    public boolean isPlaced()
+    {
+        return subject.settings().has(LoadFlag.PLACED);
     }
 
     /**
