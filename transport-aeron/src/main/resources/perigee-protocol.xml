@@ -414,6 +414,7 @@
     <field name="positionTerm" id="13" type="int64" sinceVersion="4" description="Term of the broker that named or confirmed queueOffset, 0 if none; counts if lastTerm is 0"/>
     <field name="generation" id="14" type="int64" sinceVersion="6" description="Of the group's lease"/>
     <field name="groupId" id="15" type="int32" sinceVersion="6" description="0 without a lease"/>
+    <field name="takesExcerpts" id="16" type="int32" sinceVersion="12" description="1: Records may hold excerpts of batch records"/>
     <group name="tagHashes" id="10" dimensionType="groupSizeEncoding">
       <field name="tagHash" id="11" type="int64"/>
     </group>

@@ -146,6 +146,7 @@ public final class FrameGuard
         grown(12, PeerMessageDecoder.TEMPLATE_ID, PeerMessageDecoder.limitPositionEncodingOffset());
         grown(12, LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.formatVersionEncodingOffset());
         grown(12, SnapshotFetchDecoder.TEMPLATE_ID, SnapshotFetchDecoder.formatVersionEncodingOffset());
+        grown(12, PullDecoder.TEMPLATE_ID, PullDecoder.takesExcerptsEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());

@@ -376,7 +376,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         {
             session.end(delivery.session().endCode(), delivery.session().endExplanation());
         }
-        delivery.rethrowFailure();
+        delivery.invoker().rethrowFailure();
         if (limit > 0)
         {
             refusals.throwBlockage();

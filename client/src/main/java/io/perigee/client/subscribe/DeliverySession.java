@@ -6,7 +6,10 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.client.session.SessionFrameHandler;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -20,7 +23,6 @@ import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
-import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.concurrent.TimeUnit;
@@ -33,7 +35,8 @@ import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
  * The delivery lane of a subscriber: hands out records in the transport's buffer.
  * <p>
  * A poll may end in the middle of a frame, when the caller wants no more messages. Then the frame is aborted, so that
- * the transport delivers it again, and records that were handed out already are skipped; nothing is copied.
+ * the transport delivers it again, and records that were handed out already are skipped. Only the entries of an
+ * excerpt are copied, each into a record of its own.
  */
 final class DeliverySession implements SessionFrameHandler
 {
@@ -46,23 +49,22 @@ final class DeliverySession implements SessionFrameHandler
     private final Subscription subscription;
     private final OffsetCommits commits;
     private final BrokerSession session;
+    private final HandlerInvoker invoker;
     private final Pulls pulls;
     private final PullEndAdapter pullEnds;
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
     /** Null unless the subscription asks for direct read, and in the session with the slave. */
     private final DirectReader direct;
-    private final RecordView view = new RecordView();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RecordsDecoder recordsDecoder = new RecordsDecoder();
     private final RecordPartDecoder partDecoder = new RecordPartDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private boolean isDropping;
-    private MessageHandler handler;
-    private int limit;
-    private int delivered;
+    private EntryReader entries;
+    /** Of the next record in an aborted frame, and of the next entry in that record if it is an excerpt. */
     private int resumeOffset;
-    private Throwable pollFailure;
+    private int resumeEntry;
 
     DeliverySession(
         final ClientContext context,
@@ -76,6 +78,7 @@ final class DeliverySession implements SessionFrameHandler
         this.subscription = subscription;
         this.commits = commits;
         this.session = new BrokerSession(context, Lane.DELIVERY, this);
+        this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = new Pulls(
             session,
             membership,
@@ -93,6 +96,7 @@ final class DeliverySession implements SessionFrameHandler
         this.subscription = master.subscription;
         this.commits = master.commits;
         this.session = new BrokerSession(context, Lane.DELIVERY, this);
+        this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = master.pulls;
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, true);
         this.slave = null;
@@ -102,6 +106,7 @@ final class DeliverySession implements SessionFrameHandler
     void connect(final BrokerInfo broker, final long nowNs)
     {
         resumeOffset = 0;
+        resumeEntry = 0;
         pulls.start(new QueueSubscription[0]);
         session.connect(broker.address(), nowNs);
         if (null != direct)
@@ -128,9 +133,7 @@ final class DeliverySession implements SessionFrameHandler
      */
     int poll(final long nowNs, final MessageHandler messageHandler, final int messageLimit)
     {
-        handler = messageHandler;
-        limit = messageLimit;
-        delivered = 0;
+        invoker.beginPoll(messageHandler, messageLimit);
         final int frameLimit = Math.min(Math.max(messageLimit, MIN_FRAME_LIMIT), MAX_FRAME_LIMIT);
         if (null == direct)
         {
@@ -142,21 +145,11 @@ final class DeliverySession implements SessionFrameHandler
         }
         pulls.poll(nowNs);
         session.tracer().poll();
-        handler = null;
+        invoker.endPoll();
 
-        final boolean isSlavePolled = null != slave && null == pollFailure && session.isOpen() && !isDropping;
+        final int delivered = invoker.delivered();
+        final boolean isSlavePolled = null != slave && !invoker.hasFailed() && session.isOpen() && !isDropping;
         return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, messageLimit - delivered) : 0);
-    }
-
-    /** Throw what the handler threw in the last poll. */
-    void rethrowFailure()
-    {
-        if (null != pollFailure)
-        {
-            final Throwable failure = pollFailure;
-            pollFailure = null;
-            LangUtil.rethrowUnchecked(failure);
-        }
     }
 
     /** Hand out no more messages, but read frames: they confirm positions, so that held commits can be sent. */
@@ -165,16 +158,22 @@ final class DeliverySession implements SessionFrameHandler
         isDropping = true;
     }
 
-    /** Messages that were handed out in this poll. */
-    int delivered()
+    HandlerInvoker invoker()
     {
-        return delivered;
+        return invoker;
+    }
+
+    /** Shared by frames and direct read. It is created for the first batch record. */
+    EntryReader entries()
+    {
+        entries = null == entries ? new EntryReader() : entries;
+        return entries;
     }
 
     /** Whether this poll may hand out another message. */
     boolean takesMessages()
     {
-        return delivered < limit && null == pollFailure && !isDropping;
+        return !invoker.isAtLimit() && !invoker.hasFailed() && !isDropping;
     }
 
     DirectReader direct()
@@ -250,6 +249,7 @@ final class DeliverySession implements SessionFrameHandler
         {
             // The pull was stopped, perhaps by the handler of a message of this frame.
             resumeOffset = 0;
+            resumeEntry = 0;
             return FrameAction.CONTINUE;
         }
 
@@ -283,7 +283,7 @@ final class DeliverySession implements SessionFrameHandler
         resumeOffset = 0;
         onReadTo(queue, recordsDecoder.nextQueueOffset(), recordsDecoder.maxQueueOffset());
         pulls.onSuggestion(queue, recordsDecoder.suggestedBrokerId());
-        return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
+        return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
     /** Returns CONTINUE if the message was handed out now or before, or has another tag. */
@@ -295,32 +295,70 @@ final class DeliverySession implements SessionFrameHandler
         {
             return refuseRecord();
         }
+        if (RecordType.BATCH == RecordLayout.type(buffer, offset))
+        {
+            return onExcerpt(queue, buffer, offset, length);
+        }
         final long queueOffset = RecordLayout.queueOffset(buffer, offset);
+        if (!isNext(queue, queueOffset))
+        {
+            return onOther(queue, queueOffset, length);
+        }
+
+        return invoker.onRecord(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
+    }
+
+    private FrameAction onExcerpt(
+        final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final EntryReader entry = entries();
+        if (!entry.wrap(buffer, offset, length, RecordLayout.deliveredPosition(buffer, offset)))
+        {
+            return refuseRecord();
+        }
+        final long pullId = queue.pull().id();
+        int next = Math.max(resumeEntry, BatchLayout.FIRST_ENTRY_OFFSET);
+        resumeEntry = 0;
+        for (; next < length && queue.pull().id() == pullId; next = entry.endOffset())
+        {
+            final FrameAction refusal =
+                entry.moveTo(next) && !entry.isFull() ? onEntries(queue, entry) : refuseRecord();
+            if (FrameAction.CONTINUE != refusal)
+            {
+                resumeEntry = entry.offset();
+                return refusal;
+            }
+        }
+
+        return FrameAction.CONTINUE;
+    }
+
+    private FrameAction onEntries(final QueueSubscription queue, final EntryReader entry)
+    {
+        if (!isNext(queue, entry.queueOffset()))
+        {
+            return onOther(queue, entry.queueOffset(), entry.expandedLength());
+        }
+
+        return invoker.onEntries(queue, entry) ? FrameAction.CONTINUE : FrameAction.ABORT;
+    }
+
+    private static boolean isNext(final QueueSubscription queue, final long queueOffset)
+    {
+        final long nextOffset = queue.position().nextOffset();
+        return queueOffset == nextOffset || queueOffset > nextOffset && queue.topic().tagHashes().length > 0;
+    }
+
+    /** A message was handed out before, or follows a gap. */
+    private FrameAction onOther(final QueueSubscription queue, final long queueOffset, final int length)
+    {
         if (queueOffset < queue.position().nextOffset())
         {
             queue.pull().onConsumed(length);
             return FrameAction.CONTINUE;
         }
-        if (queueOffset != queue.position().nextOffset() && 0 == queue.topic().tagHashes().length)
-        {
-            session.end(ErrorCode.SEQUENCE_GAP, "the broker left messages out");
-            return FrameAction.BREAK;
-        }
-
-        return onNextMessage(queue, buffer, offset, length) ? FrameAction.CONTINUE : FrameAction.ABORT;
-    }
-
-    /** Returns whether the message was handed out, or has another tag. */
-    boolean onNextMessage(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
-    {
-        if (!queue.topic().tags().accepts(view.wrap(buffer, offset)))
-        {
-            queue.position().onRead(RecordLayout.queueOffset(buffer, offset), RecordLayout.term(buffer, offset));
-            queue.pull().onConsumed(length);
-            return true;
-        }
-
-        return delivered < limit && null == pollFailure && deliver(queue, buffer, offset, length);
+        session.end(ErrorCode.SEQUENCE_GAP, "the broker left messages out");
+        return FrameAction.BREAK;
     }
 
     private FrameAction onRecordPart(final DirectBuffer buffer, final int begin)
@@ -372,7 +410,7 @@ final class DeliverySession implements SessionFrameHandler
             pulls.onSuggestion(queue, partDecoder.suggestedBrokerId());
         }
 
-        return delivered >= limit ? FrameAction.BREAK : FrameAction.CONTINUE;
+        return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
     int maxRecordLength()
@@ -385,44 +423,6 @@ final class DeliverySession implements SessionFrameHandler
         queue.position().skipTo(nextQueueOffset);
         queue.maxOffset(maxQueueOffset);
         pulls.giveCredit(queue);
-    }
-
-    /** Returns whether the handler has taken the message, which the view shows. */
-    private boolean deliver(
-        final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
-    {
-        final long pullId = queue.pull().id();
-        final long queueOffset = RecordLayout.queueOffset(buffer, offset);
-        try
-        {
-            handler.onMessage(view);
-        }
-        catch (final Throwable failure)
-        {
-            pollFailure = failure;
-            return false;
-        }
-
-        delivered++;
-        session.tracer().onHandled(view.position());
-        if (subscription.returnsCredit())
-        {
-            queue.pull().onKept(length);
-        }
-        if (subscription.commitsDelivered())
-        {
-            commits.commit(queue, queueOffset + 1);
-        }
-        if (queue.pull().id() == pullId)
-        {
-            queue.position().onRead(queueOffset, RecordLayout.term(buffer, offset));
-            if (!subscription.returnsCredit())
-            {
-                queue.pull().onConsumed(length);
-            }
-        }
-
-        return true;
     }
 
     /** The session goes on, because the next one would meet the same message. The caller raises the limit or seeks. */

@@ -4,6 +4,7 @@ import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
 import io.perigee.client.session.BrokerSession;
 import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.DirectStartDecoder;
@@ -12,8 +13,6 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.ByteBuffer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -28,10 +27,9 @@ final class DirectReader
     private static final int MAX_POLL_LENGTH = 256 * 1024;
     /** After so many of these polls in a row, a pull is the faster way to the next message. */
     private static final int MAX_EMPTY_POLLS = 16;
-    /** Entries that are compared at once; a poll may end before it has used them. */
-    private static final int MAX_ALIKE = 32;
 
     private final DeliverySession delivery;
+    private final HandlerInvoker invoker;
     private final BrokerSession session;
     private final SubscriberTopics topics;
     private final DirectWindow window;
@@ -39,7 +37,6 @@ final class DirectReader
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final WindowReplyDecoder replyDecoder = new WindowReplyDecoder();
     private final DirectStartDecoder startDecoder = new DirectStartDecoder();
-    private final UnsafeBuffer expanded = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
     /** Topic of the last message; null if the subscriber does not read it. */
     private TopicSubscription topic;
     private int topicId;
@@ -56,6 +53,7 @@ final class DirectReader
     DirectReader(final DeliverySession delivery, final Subscription subscription, final SubscriberTopics topics)
     {
         this.delivery = delivery;
+        this.invoker = delivery.invoker();
         this.session = delivery.session();
         this.topics = topics;
         this.pulls = delivery.pulls().direct();
@@ -135,7 +133,7 @@ final class DirectReader
         }
         session.poll(nowNs, frameLimit);
         // A queue that catches up by frames and the window take turns.
-        isStarved = !isStarved && delivery.delivered() > 0 && !delivery.takesMessages();
+        isStarved = !isStarved && invoker.delivered() > 0 && !delivery.takesMessages();
         read();
         if (session.isOpen())
         {
@@ -196,7 +194,7 @@ final class DirectReader
         return switch (RecordLayout.type(reader.buffer(), record))
         {
             case RecordType.MESSAGE -> onMessage(reader, record, length);
-            case RecordType.BATCH -> length > BatchLayout.MAX_LENGTH ? stop() : onBatch(reader, record, length);
+            case RecordType.BATCH -> onBatch(reader, record, length);
             case RecordType.PADDING, RecordType.OFFSETS, RecordType.DELAYED, RecordType.TOPIC, RecordType.GROUP -> true;
             // A term, lease or permission may have changed: the broker decides who reads on.
             default -> stop();
@@ -225,74 +223,35 @@ final class DirectReader
             return stop();
         }
         buffer.putLong(record + RecordLayout.DELIVERED_POSITION_OFFSET, reader.position(), LITTLE_ENDIAN);
-        return handOut(queue, buffer, record, length);
+        final int before = invoker.delivered();
+        return count(queue, invoker.onRecord(queue, buffer, record, length), before);
     }
 
     private boolean onBatch(final WindowReader reader, final int record, final int length)
     {
-        final UnsafeBuffer buffer = reader.buffer();
-        distance = Math.max(distance, BatchLayout.FIRST_ENTRY_OFFSET);
-        while (distance < length)
-        {
-            final int entry = record + distance;
-            final int entryLength = BatchLayout.entryLength(buffer, entry);
-            if (entryLength > length - distance)
-            {
-                return stop();
-            }
-            final QueueSubscription queue = nextReader(BatchLayout.topicId(buffer, record, entry),
-                BatchLayout.queueId(buffer, record, entry), BatchLayout.queueOffset(buffer, record, entry));
-            if (null == queue)
-            {
-                distance += entryLength;
-            }
-            else if (!onEntries(queue, reader, record, record + length, entryLength))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /** Hand out the next entry and those like it, which keep most of its header. Returns false to end the poll. */
-    private boolean onEntries(
-        final QueueSubscription queue,
-        final WindowReader reader,
-        final int record,
-        final int end,
-        final int entryLength)
-    {
-        final UnsafeBuffer buffer = reader.buffer();
-        int entry = record + distance;
-        final int length = BatchLayout.expandedLength(buffer, record, entry);
-        if (!BatchLayout.expand(buffer, record, entry, reader.position() + distance, expanded, 0, length))
+        final EntryReader entry = delivery.entries();
+        if (!entry.wrap(reader.buffer(), record, length, reader.position()))
         {
             return stop();
         }
-        final int payloadLength = entryLength - BatchLayout.SHORT_HEADER_LENGTH;
-        final boolean hasSequence = 0 != buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET);
-        long queueOffset = queue.position().nextOffset();
-        int count = BatchLayout.countAlike(buffer, entry, Math.min(end, entry + MAX_ALIKE * entryLength));
-        while (handOut(queue, expanded, 0, length))
+        distance = Math.max(distance, BatchLayout.FIRST_ENTRY_OFFSET);
+        while (distance < length)
         {
-            distance += entryLength;
-            if (0 == --count || !isNext(queue, ++queueOffset))
+            if (!entry.moveTo(distance))
             {
-                return true;
+                return stop();
             }
-            entry += entryLength;
-            expanded.putLong(RecordLayout.DELIVERED_POSITION_OFFSET, reader.position() + distance, LITTLE_ENDIAN);
-            expanded.putLong(RecordLayout.QUEUE_OFFSET_OFFSET, queueOffset, LITTLE_ENDIAN);
-            if (hasSequence)
+            final QueueSubscription queue = nextReader(entry.topicId(), entry.queueId(), entry.queueOffset());
+            final int before = invoker.delivered();
+            if (null != queue && !count(queue, invoker.onEntries(queue, entry), before))
             {
-                expanded.putLong(RecordLayout.PRODUCER_SEQUENCE_OFFSET,
-                    expanded.getLong(RecordLayout.PRODUCER_SEQUENCE_OFFSET, LITTLE_ENDIAN) + 1, LITTLE_ENDIAN);
+                distance = entry.offset();
+                return false;
             }
-            expanded.putBytes(length - payloadLength, buffer, entry + BatchLayout.SHORT_HEADER_LENGTH, payloadLength);
+            distance = entry.endOffset();
         }
 
-        return false;
+        return true;
     }
 
     /** The queue whose next message this is, if it is read directly and has credit; otherwise null. */
@@ -323,17 +282,12 @@ final class DirectReader
         return true;
     }
 
-    /** Returns whether the message is done. */
-    private boolean handOut(
-        final QueueSubscription queue, final UnsafeBuffer buffer, final int offset, final int length)
+    /** Count the messages that were just handed out, and return whether the last one is done. */
+    private boolean count(final QueueSubscription queue, final boolean isDone, final int deliveredBefore)
     {
-        final int before = delivery.delivered();
-        queue.maxOffset(Math.max(queue.maxOffset(), queue.position().nextOffset() + 1));
-        final boolean isDone = delivery.onNextMessage(queue, buffer, offset, length);
-        final int count = delivery.delivered() - before;
+        final int count = invoker.delivered() - deliveredBefore;
         messageCount += count;
         queue.pull().direct().messageCount += count;
-
         return isDone;
     }
 

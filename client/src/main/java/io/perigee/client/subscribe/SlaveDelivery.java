@@ -70,7 +70,7 @@ final class SlaveDelivery
             close();
             pauseEndNs = nowNs + context.get(ClientContext.SESSION_TIMEOUT);
         }
-        delivery.rethrowFailure();
+        delivery.invoker().rethrowFailure();
         return delivered;
     }
 

@@ -151,6 +151,7 @@ final class SubscriberProxy extends RequestProxy
             .positionTerm(queue.position().term())
             .generation(queue.lease().generation())
             .groupId(queue.lease().isHeld() ? membership.groupId() : 0)
+            .takesExcerpts(1)
             .tagHashesCount(tagHashes.length);
         for (final long hash : tagHashes)
         {

@@ -2,6 +2,8 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.BatchExcerpt;
 
 import static io.perigee.broker.config.BrokerContext.HOT_TAIL_LENGTH;
 
@@ -24,6 +26,17 @@ final class HotTail
     long startPosition()
     {
         return Math.max(log.windowPosition(), log.appendPosition() - lengthBytes);
+    }
+
+    /** {@linkplain BatchExcerpt#measure Measure} the excerpt from a message on; false if it has left the window. */
+    boolean measure(
+        final BatchExcerpt excerpt,
+        final ConsumeQueueEntry entry,
+        final long maxCount,
+        final int maxLength,
+        final long credit)
+    {
+        return log.measureInWindow(excerpt, entry.recordPosition(), entry.distance(), maxCount, maxLength, credit);
     }
 
     /** Log position where a stretch of prefetched records ends. */

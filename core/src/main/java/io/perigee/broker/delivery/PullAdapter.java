@@ -55,6 +55,7 @@ final class PullAdapter
         final TopicQueue queue = null == topic ? null : topic.queue(frame.queueId());
         final long longPollNs = Math.min(maxLongPollNs, TimeUnit.MILLISECONDS.toNanos(Math.max(1, frame.longPollMs())));
         final long creditLimit = frame.creditLimitBytes();
+        final boolean takesExcerpts = 1 == frame.takesExcerpts();
         final long generation = frame.generation();
         // The leases in the log of a slave may be old ones.
         final int groupId = session.term.isFollowing() ? 0 : Math.max(0, frame.groupId());
@@ -72,6 +73,7 @@ final class PullAdapter
             session, frame.pullId(), queue, hasTooManyTags ? NO_FILTER : tagHashes(tags), longPollNs, groupId,
             generation);
         pull.creditLimit = creditLimit;
+        pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
         if (hasTooManyTags || isFull)
         {

@@ -50,6 +50,8 @@ final class PullSession
     long creditLimit;
     /** Record bytes that were sent since then. */
     long sentBytes;
+    /** Whether the client reads excerpts of batch records. */
+    boolean takesExcerpts;
     /** Sent bytes of a record that is longer than a frame. */
     int partOffset;
     /** Whether the client waits for the confirmation that nothing it has read was taken back. */

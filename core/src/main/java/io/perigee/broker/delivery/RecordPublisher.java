@@ -9,6 +9,7 @@ import io.perigee.broker.replication.LogShipper;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.ErrorCode;
@@ -23,12 +24,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.concurrent.TimeUnit;
 
+import static io.perigee.journal.record.BatchLayout.FIRST_ENTRY_OFFSET;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Encodes the frames of a pull: whole records, copied from the log into the transport's buffer, neighbours in one
- * piece; a part of a record that is longer than a frame; and the end of the pull. An entry of a batch record is sent as
- * a record of its own. Part of delivery.
+ * piece; a part of a record that is longer than a frame; and the end of the pull. Entries of a batch record are sent as
+ * an excerpt, or each as a record of its own. Part of delivery.
  */
 final class RecordPublisher
 {
@@ -56,11 +58,14 @@ final class RecordPublisher
     private final long[] slicePositions = new long[MAX_SLICES];
     private final int[] sliceLengths = new int[MAX_SLICES];
     private final int[] sliceDistances = new int[MAX_SLICES];
+    private final boolean[] areExcerpts = new boolean[MAX_SLICES];
     /** Holds an entry of a batch record that is sent in parts. */
     private final UnsafeBuffer expanded = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
     private int sliceCount;
     private int recordCount;
     private int totalLength;
+    /** Of the messages as records of their own. */
+    private int expandedLength;
     private int skipCount;
     private PullSession pull;
     private int maxLength;
@@ -99,6 +104,7 @@ final class RecordPublisher
         sliceCount = 0;
         recordCount = 0;
         totalLength = 0;
+        expandedLength = 0;
         skipCount = 0;
     }
 
@@ -109,7 +115,18 @@ final class RecordPublisher
 
     boolean hasRoom()
     {
-        return totalLength < maxLength && totalLength < credit;
+        return room() > 0 && creditLeft() > 0;
+    }
+
+    /** Bytes that the frame still takes. */
+    int room()
+    {
+        return maxLength - totalLength;
+    }
+
+    long creditLeft()
+    {
+        return credit - expandedLength;
     }
 
     /**
@@ -131,18 +148,26 @@ final class RecordPublisher
         {
             sliceLengths[last] += length;
         }
-        else if (MAX_SLICES == sliceCount)
+        else if (!addSlice(entry, length, false))
         {
             return false;
         }
-        else
+        count(1, length, length);
+        return true;
+    }
+
+    /**
+     * Add an excerpt that starts with the next message, and was measured for the {@link #room()}.
+     *
+     * @return false if the frame has too many slices.
+     */
+    boolean add(final ConsumeQueueEntry entry, final BatchExcerpt excerpt)
+    {
+        if (!addSlice(entry, excerpt.length(), true))
         {
-            slicePositions[sliceCount] = position;
-            sliceDistances[sliceCount] = entry.distance();
-            sliceLengths[sliceCount++] = length;
+            return false;
         }
-        totalLength += length;
-        recordCount++;
+        count(excerpt.count(), excerpt.length(), excerpt.expandedLength());
         return true;
     }
 
@@ -211,7 +236,7 @@ final class RecordPublisher
 
         session.nextSendSequence++;
         pull.nextOffset = nextOffset;
-        pull.sentBytes += totalLength;
+        pull.sentBytes += expandedLength;
         pull.queue().sentMessages += recordCount;
         pull.isUnconfirmed = false;
         return true;
@@ -257,6 +282,26 @@ final class RecordPublisher
     void release()
     {
         reader.release();
+    }
+
+    private boolean addSlice(final ConsumeQueueEntry entry, final int length, final boolean isExcerpt)
+    {
+        if (MAX_SLICES == sliceCount)
+        {
+            return false;
+        }
+        slicePositions[sliceCount] = entry.position();
+        sliceDistances[sliceCount] = entry.distance();
+        areExcerpts[sliceCount] = isExcerpt;
+        sliceLengths[sliceCount++] = length;
+        return true;
+    }
+
+    private void count(final int messages, final int length, final int lengthAsRecords)
+    {
+        recordCount += messages;
+        totalLength += length;
+        expandedLength += lengthAsRecords;
     }
 
     /** Measure the first sample in the frame. The consumer gets its position first, and returns its own times. */
@@ -360,8 +405,22 @@ final class RecordPublisher
         final long position = slicePositions[index];
         final int length = sliceLengths[index];
 
+        if (areExcerpts[index])
+        {
+            return copyExcerpt(position - sliceDistances[index], position, length, buffer, target);
+        }
+
         return sliceDistances[index] > 0 ? reader.copyMessage(position, sliceDistances[index], length, buffer, target) :
             reader.copy(position, length, buffer, target) && putPositions(buffer, target, length, position);
+    }
+
+    private boolean copyExcerpt(
+        final long record, final long entry, final int length, final MutableDirectBuffer buffer, final int target)
+    {
+        final boolean isCopied = reader.copy(record, FIRST_ENTRY_OFFSET, buffer, target) &&
+            reader.copy(entry, length - FIRST_ENTRY_OFFSET, buffer, target + FIRST_ENTRY_OFFSET);
+        BatchExcerpt.putHeader(buffer, target, length, record);
+        return isCopied;
     }
 
     private boolean copyPart(final int partOffset, final int length, final MutableDirectBuffer buffer, final int target)

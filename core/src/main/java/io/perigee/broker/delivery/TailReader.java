@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
+import io.perigee.journal.record.BatchExcerpt;
 
 import java.util.concurrent.TimeUnit;
 
@@ -17,6 +18,7 @@ final class TailReader implements PullReader
     private final HotTail hotTail;
     private final RecordPublisher publisher;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
+    private final BatchExcerpt excerpt = new BatchExcerpt();
 
     TailReader(final HotTail hotTail, final RecordPublisher publisher)
     {
@@ -59,14 +61,31 @@ final class TailReader implements PullReader
                 }
                 break;
             }
-            if (pull.wants(entry.tagHash()) ? !publisher.add(entry) : !publisher.skip())
+            final int count = take(pull, maxOffset - offset);
+            if (0 == count)
             {
                 break;
             }
-            offset++;
+            offset += count;
         }
 
         return publisher.send(offset, maxOffset);
+    }
+
+    /** Add the message of the entry to the frame, with its neighbours if possible, or pass it. Returns their number. */
+    private int take(final PullSession pull, final long maxCount)
+    {
+        if (!pull.wants(entry.tagHash()))
+        {
+            return publisher.skip() ? 1 : 0;
+        }
+        if (pull.takesExcerpts && entry.distance() > 0 && 0 == pull.partOffset &&
+            hotTail.measure(excerpt, entry, maxCount, publisher.room(), publisher.creditLeft()) && excerpt.count() > 1)
+        {
+            return publisher.add(entry, excerpt) ? excerpt.count() : 0;
+        }
+
+        return publisher.add(entry) ? 1 : 0;
     }
 
     private static void stop(final PullSession pull, final int result)

@@ -3,6 +3,7 @@ package io.perigee.journal.log;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
+import io.perigee.journal.record.BatchExcerpt;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.StorageIo;
@@ -188,6 +189,19 @@ public final class CommitLog implements AutoCloseable
     public void showInWindow(final long position)
     {
         window.show(position);
+    }
+
+    /** Measure an excerpt of the batch record at a position; false if that is not in the tail window. Any agent. */
+    public boolean measureInWindow(
+        final BatchExcerpt excerpt,
+        final long position,
+        final int distance,
+        final long maxCount,
+        final int maxLength,
+        final long credit)
+    {
+        excerpt.measure(window.buffer(), window.offset(position), distance, maxCount, maxLength, credit);
+        return window.holds(position);
     }
 
     /** End of the last published record. */

@@ -127,15 +127,13 @@ public final class BatchLayout
     /** Bytes from the start of the record to the entry. */
     public static int distance(final DirectBuffer buffer, final int entry)
     {
-        return (int)getLong(buffer, entry) & DISTANCE_MASK;
+        return distance(getLong(buffer, entry));
     }
 
     /** Bytes up to the next entry, or to the end of the record. */
     public static int entryLength(final DirectBuffer buffer, final int entry)
     {
-        final long head = getLong(buffer, entry);
-
-        return entryLength(0 != (head & FULL_FLAG), payloadLength(head));
+        return entryLength(getLong(buffer, entry));
     }
 
     /** Length of keys, properties and body together. */
@@ -202,12 +200,8 @@ public final class BatchLayout
     /** Length of the record that {@link #expand} makes of an entry. */
     public static int expandedLength(final DirectBuffer buffer, final int record, final int entry)
     {
-        final long head = getLong(buffer, entry);
-        final long bornMs = getLong(buffer, record + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
-
-        return RecordLayout.recordLength(payloadLength(head) + extensionLength(
-            getLong(buffer, record + RecordLayout.PRODUCER_ID_OFFSET),
-            RecordLayout.storeTimestampMs(buffer, record) - bornMs));
+        return expandedLength(
+            buffer.byteArray(), Words.address(buffer, record, FIRST_ENTRY_OFFSET), getLong(buffer, entry));
     }
 
     /**
@@ -383,7 +377,38 @@ public final class BatchLayout
         return getLong(buffer, isFull ? entry + TAG_OFFSET : record + RecordLayout.TAG_HASH_OFFSET);
     }
 
-    private static int index(final long head)
+    /** The head of an entry is its first eight bytes. */
+    static boolean isFull(final long head)
+    {
+        return 0 != (head & FULL_FLAG);
+    }
+
+    static int distance(final long head)
+    {
+        return (int)head & DISTANCE_MASK;
+    }
+
+    static int entryLength(final long head)
+    {
+        return entryLength(isFull(head), payloadLength(head));
+    }
+
+    /** The head of the next entry, if it differs in nothing but its place and payload. */
+    static long nextAlike(final long head, final int entryLength)
+    {
+        return head + entryLength + (1L << INDEX_SHIFT);
+    }
+
+    /** @param header address of the record, as of {@link Words#address}. */
+    static int expandedLength(final byte[] base, final long header, final long head)
+    {
+        final long bornMs = Words.getLong(base, header + RecordLayout.BORN_TIMESTAMP_OFFSET) + (head >> HIGH_SHIFT);
+        return RecordLayout.recordLength(payloadLength(head) + extensionLength(
+            Words.getLong(base, header + RecordLayout.PRODUCER_ID_OFFSET),
+            (Words.getLong(base, header + RecordLayout.STORE_TIMESTAMP_OFFSET) & U48_MASK) - bornMs));
+    }
+
+    static int index(final long head)
     {
         return (char)(head >>> INDEX_SHIFT);
     }

@@ -218,8 +218,9 @@ public final class RecordLayout
     /** Length without the unused bytes: up to the end of what the CRC covers. Padding has a header only. */
     public static int contentLength(final DirectBuffer buffer, final int offset)
     {
-        return RecordType.PADDING == type(buffer, offset) ?
-            HEADER_LENGTH : length(buffer, offset) - (flags(buffer, offset) & UNUSED_LENGTH_MASK);
+        final int typeAndFlags = u16(buffer, offset + TYPE_OFFSET);
+        return RecordType.PADDING == (typeAndFlags & 0xFF) ?
+            HEADER_LENGTH : length(buffer, offset) - (typeAndFlags >>> Byte.SIZE & UNUSED_LENGTH_MASK);
     }
 
     /** CRC of the record before. */
@@ -315,7 +316,14 @@ public final class RecordLayout
      */
     public static int bodyOffset(final DirectBuffer buffer, final int offset)
     {
-        return offset + headerLength(buffer, offset) + keysLength(buffer, offset) + propertiesLength(buffer, offset);
+        return offset + headerLength(buffer, offset) + attributesLength(buffer, offset);
+    }
+
+    /** Length of keys and properties together. */
+    static int attributesLength(final DirectBuffer buffer, final int offset)
+    {
+        final int lengths = buffer.getInt(offset + KEYS_LENGTH_OFFSET, LITTLE_ENDIAN);
+        return (lengths & U16_MAX) + (lengths >>> Short.SIZE);
     }
 
     private static int u16(final DirectBuffer buffer, final int index)

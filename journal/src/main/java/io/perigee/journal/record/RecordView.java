@@ -24,6 +24,9 @@ public final class RecordView
     private DirectBuffer buffer;
     private int offset;
     private int keysOffset;
+    /** Known only for a record whose lengths do not change; otherwise 0. */
+    private int knownBodyOffset;
+    private int knownBodyLength;
 
     /**
      * Check that a record lies within the given bytes and that its lengths make sense. It does not compute the CRC.
@@ -55,6 +58,7 @@ public final class RecordView
         this.buffer = buffer;
         this.offset = offset;
         this.keysOffset = offset + RecordLayout.headerLength(buffer, offset);
+        this.knownBodyOffset = 0;
         return this;
     }
 
@@ -248,13 +252,13 @@ public final class RecordView
     /** Start of the body in the {@link #buffer()}. */
     public int bodyOffset()
     {
-        return keysOffset + keysLength() + propertiesLength();
+        return isUnchanging() ? knownBodyOffset : keysOffset + RecordLayout.attributesLength(buffer, offset);
     }
 
     /** Length of the body in bytes. */
     public int bodyLength()
     {
-        return RecordLayout.bodyLength(buffer, offset);
+        return isUnchanging() ? knownBodyLength : offset + RecordLayout.contentLength(buffer, offset) - bodyOffset();
     }
 
     /**
@@ -326,6 +330,20 @@ public final class RecordView
     {
         return null == buffer ? "RecordView{}" : "RecordView{topicId=" + topicId() + ", queueId=" + queueId() +
             ", queueOffset=" + queueOffset() + ", position=" + position() + ", bodyLength=" + bodyLength() + "}";
+    }
+
+    /** Lay this view over a record at the start of a buffer, whose lengths stay as they are until the next wrap. */
+    RecordView wrapUnchanging(final DirectBuffer recordBuffer)
+    {
+        wrap(recordBuffer, 0);
+        knownBodyLength = bodyLength();
+        knownBodyOffset = bodyOffset();
+        return this;
+    }
+
+    boolean isUnchanging()
+    {
+        return 0 != knownBodyOffset;
     }
 
     private void decode(final int start, final int length, final Map<String, String> properties)

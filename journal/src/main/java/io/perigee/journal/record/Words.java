@@ -47,6 +47,12 @@ public final class Words
         }
     }
 
+    public static void copy(
+        final byte[] fromBase, final long from, final byte[] toBase, final long to, final int length)
+    {
+        UnsafeApi.copyMemory(fromBase, from, toBase, to, length);
+    }
+
     /** Two neighbouring fields of four bytes as one word. */
     public static long pair(final int first, final int second)
     {
