@@ -35,6 +35,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     private boolean hasClaim;
     /** Null unless the other end rings and is rung. Set before the publication. */
     private Wire wire;
+    private int ringCount;
     /** The other end does not ring when it makes room. */
     private volatile boolean wasRefused;
 
@@ -269,7 +270,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     {
         if (null != wire)
         {
-            wire.ring();
+            wire.ring(++ringCount);
         }
     }
 

@@ -146,12 +146,6 @@ public final class Wire implements AutoCloseable
         return isOpen();
     }
 
-    /** For a caller that does not count its frames. */
-    public void ring()
-    {
-        ring(1);
-    }
-
     /**
      * Wake the other end if it sleeps. Call it on a wire that was open, after each frame.
      * <p>
