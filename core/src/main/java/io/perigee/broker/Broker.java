@@ -456,7 +456,7 @@ public final class Broker implements AutoCloseable
         checkpointer = newCheckpointer(recovery, checkpointed);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(ingress, logWriter, dispatcher, delivery, ack);
+        threads.startHot(commitLog.appender()::touch, ingress, logWriter, dispatcher, delivery, ack);
         final Duty searcher = new Searcher(ctx, searchRequests, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher, delayed);

@@ -60,7 +60,8 @@ final class BrokerThreads
         return flusherIdle;
     }
 
-    void startHot(final Duty... duties)
+    /** @param touchLog runs on the thread of all duties, between its sleeps during a silence. */
+    void startHot(final Runnable touchLog, final Duty... duties)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
@@ -68,8 +69,8 @@ final class BrokerThreads
             final DutyAgent agent = hotAgent("hot", duties);
             final boolean maySleep = IdleStrategyKind.YIELD == ctx.get(IDLE_STRATEGY) &&
                 !ctx.replica().isSlave() && !ctx.replica().isMember();
-            scheduler.start(agent, !maySleep ? newIdleStrategy() : new DoorbellIdleStrategy(
-                doorbell, lull, ctx.positions().append()::get, this::sessionCount, ctx.nanoClock(), agent::onWake));
+            scheduler.start(agent, !maySleep ? newIdleStrategy() : new DoorbellIdleStrategy(doorbell, lull,
+                ctx.positions().append()::get, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake));
         }
         else
         {

@@ -32,6 +32,8 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     private final Lull lull;
     private final LongSupplier position;
     private final NanoClock clock;
+    private final LongSupplier sessions;
+    private final Runnable prepare;
     private final Runnable onWake;
     private long lullPosition;
     private boolean hasMessage;
@@ -43,6 +45,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     /**
      * @param position of the log, which moves with each message.
      * @param sessions of clients, which could send at any time.
+     * @param prepare  runs between the sleeps of a lull with sessions: work that the next message need not do.
      * @param onWake   runs after each sleep on the doorbell.
      */
     public DoorbellIdleStrategy(
@@ -51,6 +54,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         final LongSupplier position,
         final LongSupplier sessions,
         final NanoClock clock,
+        final Runnable prepare,
         final Runnable onWake)
     {
         this.parking = new ParkingIdleStrategy(position, sessions, clock, this::sleep);
@@ -58,6 +62,8 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         this.lull = lull;
         this.position = position;
         this.clock = clock;
+        this.sessions = sessions;
+        this.prepare = prepare;
         this.onWake = onWake;
         this.lastWakeNs = clock.nanoTime() - MIN_WAKE_INTERVAL_NS;
     }
@@ -140,6 +146,10 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
             workSinceWake = 0;
             lastWakeNs = clock.nanoTime();
             lull.wakeAll();
+        }
+        if (lull.isOn() && wait.isSettled() && sessions.getAsLong() > 0)
+        {
+            prepare.run();
         }
 
         if (silenceNs >= DOORBELL_SILENCE_NS && wait.tryIdle(doorbell, MAX_WAIT_MS))

@@ -21,9 +21,10 @@ class DoorbellIdleStrategyTest implements Doorbell
     private final Lull lull = new Lull();
     private long nowNs;
     private long position;
+    private int preparations;
     private boolean canArm = true;
     private final DoorbellIdleStrategy strategy =
-        new DoorbellIdleStrategy(this, lull, () -> position, () -> 1, () -> nowNs, () -> {});
+        new DoorbellIdleStrategy(this, lull, () -> position, () -> 1, () -> nowNs, () -> preparations++, () -> {});
 
     @Test
     void shouldPollOnceMoreAfterArmingAndWaitBrieflyAtFirst()
@@ -124,6 +125,19 @@ class DoorbellIdleStrategyTest implements Doorbell
         strategy.idle(LULL_ENDING_WORK);
 
         assertFalse(lull.isOn());
+    }
+
+    @Test
+    void shouldPrepareForTheNextMessageOnlyBetweenTheLongSleepsOfALull()
+    {
+        beginLull();
+        assertTrue(preparations > 0);
+        preparations = 0;
+
+        message();
+        idle(YIELDS_AFTER_WORK + 10);
+
+        assertEquals(0, preparations);
     }
 
     @Override

@@ -217,6 +217,12 @@ public final class LogAppender
         return true;
     }
 
+    /** Prepare the memory of the next record, from time to time during a silence. */
+    public void touch()
+    {
+        window.touchTail(position);
+    }
+
     /** CRC of the last record. */
     public int lastCrc()
     {

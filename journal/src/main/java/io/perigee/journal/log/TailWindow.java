@@ -328,6 +328,14 @@ public final class TailWindow implements AutoCloseable
         }
     }
 
+    /** Let the next record meet no page fault: the system protects each page that it has written back. */
+    void touchTail(final long position)
+    {
+        buffer.getAndAddInt(offset(StoragePages.alignDown(position)), 0);
+        buffer.getAndAddInt(offset(StoragePages.alignDown(position) + StoragePages.PAGE_LENGTH), 0);
+        header.getAndAddLong(WindowLayout.VISIBLE_OFFSET, 0);
+    }
+
     /** Make zeros durable that replace records, so that no power loss brings these back. */
     void force()
     {
