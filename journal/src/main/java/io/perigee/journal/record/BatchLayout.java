@@ -121,7 +121,7 @@ public final class BatchLayout
 
     public static boolean isFull(final DirectBuffer buffer, final int entry)
     {
-        return 0 != (buffer.getByte(entry) & FULL_FLAG);
+        return 0 != (getLong(buffer, entry) & FULL_FLAG);
     }
 
     /** Bytes from the start of the record to the entry. */
@@ -423,9 +423,10 @@ public final class BatchLayout
         return (char)(topicAndLengths >>> LENGTH_SHIFT) + (int)(topicAndLengths >>> HIGH_SHIFT);
     }
 
+    /** Unlike the reads of a buffer, repeated reads of one word are merged by the compiler. */
     private static long getLong(final DirectBuffer buffer, final int index)
     {
-        return buffer.getLong(index, LITTLE_ENDIAN);
+        return Words.getLong(buffer.byteArray(), Words.address(buffer, index, Long.BYTES));
     }
 
     private static void putLong(final MutableDirectBuffer buffer, final int index, final long value)
