@@ -101,7 +101,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         final long result =
-            null == publication ? TransportResult.NOT_CONNECTED : publication.tryClaim(lengthBytes, claim);
+            null == publication ? TransportResult.NOT_CONNECTED : ClaimCall.tryClaim(publication, lengthBytes, claim);
         hasClaim = result > 0;
         return hasClaim ? result : refused(result);
     }
