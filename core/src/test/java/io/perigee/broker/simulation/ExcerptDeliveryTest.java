@@ -56,11 +56,11 @@ class ExcerptDeliveryTest extends SubscriberCluster
         isIdempotent = hasProducerId;
         areExcerptsDeclined = true;
         final List<String> whole = new ArrayList<>();
-        subscribe(new Subscription()).handler = (message) -> whole.add(bytesOf(message));
+        subscribe(queueZero()).handler = (message) -> whole.add(bytesOf(message));
         passMs(5);
         areExcerptsDeclined = false;
         final List<String> expanded = new ArrayList<>();
-        final Member member = subscribe(0 == credit ? new Subscription() : new Subscription().creditBytes(credit));
+        final Member member = subscribe(0 == credit ? queueZero() : queueZero().creditBytes(credit));
         member.handler = (message) -> expanded.add(bytesOf(message));
         member.limit = limit;
 
@@ -74,7 +74,7 @@ class ExcerptDeliveryTest extends SubscriberCluster
     @Test
     void shouldDropRestOfExcerptWhenHandlerSeeks()
     {
-        final Member member = subscribe(new Subscription());
+        final Member member = subscribe(queueZero());
         final Subscriber subscriber = member.subscribers.get(0);
         final List<Long> offsets = new ArrayList<>();
         member.handler = (message) ->
@@ -94,7 +94,7 @@ class ExcerptDeliveryTest extends SubscriberCluster
     @Test
     void shouldSkipExcerptsWithOtherTags()
     {
-        subscribe(new Subscription().tags("a"));
+        subscribe(queueZero().tags("a"));
 
         send(100, (i) -> message(0, "m" + i).tagHash((i / 10 % 2 == 0 ? "a" : "b").hashCode()));
 
@@ -107,7 +107,7 @@ class ExcerptDeliveryTest extends SubscriberCluster
     @ValueSource(longs = {2, 1L << 16, 0x7000L << 32})
     void shouldReadAgainAfterInvalidExcerpt(final long bits)
     {
-        final Member member = subscribe(new Subscription());
+        final Member member = subscribe(queueZero());
         final int entry = BatchLayout.FIRST_ENTRY_OFFSET;
         onExcerpt = (excerpt) -> excerpt.putLong(entry, excerpt.getLong(entry) + (1 == excerptCount ? bits : 0));
 
@@ -117,9 +117,13 @@ class ExcerptDeliveryTest extends SubscriberCluster
         assertEquals(List.of("disconnected " + (1L << 16 == bits ? "SEQUENCE_GAP" : "FRAME_INVALID")), member.events);
     }
 
+    private static Subscription queueZero()
+    {
+        return new Subscription().topic(TOPIC).queue(0);
+    }
+
     private Member subscribe(final Subscription subscription)
     {
-        subscription.topic(TOPIC).queue(0);
         final Member member = new Member(() -> subscription).connect(node);
         passMs(5);
         return member;
