@@ -95,12 +95,6 @@ public final class MessageCursor
         return 0 == distance ? RecordLayout.length(buffer, record) : BatchLayout.entryLength(buffer, record + distance);
     }
 
-    /** Number of the message in its record, from 0. */
-    public int index()
-    {
-        return 0 == distance ? 0 : BatchLayout.index(buffer, record + distance);
-    }
-
     public int topicId()
     {
         return 0 == distance ?
@@ -133,16 +127,6 @@ public final class MessageCursor
     public long storeTimestampMs()
     {
         return RecordLayout.storeTimestampMs(buffer, record);
-    }
-
-    /** Whether the message has keys or properties. */
-    public boolean hasAttributes()
-    {
-        final int entry = record + distance;
-
-        return 0 == distance ?
-            RecordLayout.keysLength(buffer, entry) + RecordLayout.propertiesLength(buffer, entry) > 0 :
-            BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry) > 0;
     }
 
     /** The message as a record of its own, until the next call. Copies the message of an entry. */

@@ -37,7 +37,6 @@ class BatchLayoutTest
                 assertEquals(message.queueId(), cursor.queueId());
                 assertEquals(message.queueOffset(), cursor.queueOffset());
                 assertEquals(message.tagHash(), cursor.tagHash());
-                assertEquals(!(message.keys() + message.properties()).isEmpty(), cursor.hasAttributes());
                 assertArrayEquals(batch.alone(i, cursor.position()).byteArray(),
                     Arrays.copyOf(cursor.view().buffer().byteArray(), cursor.length()), "seed " + seed);
             }
