@@ -111,7 +111,7 @@ public final class LogSequencer implements Duty
         {
             case REPLAYING -> replay();
             case BEGINNING -> beginTerm(nowNs) + advanceCommit();
-            case LEADING -> lead(nowNs) + scheduleForce(nowNs) + advanceCommit();
+            case LEADING -> leadAlone(nowNs);
             case ENDING -> cut();
         };
     }
@@ -400,9 +400,10 @@ public final class LogSequencer implements Duty
         stage.publish();
     }
 
-    /** With required slaves, a producer's next send comes too long after a force to wait for it. */
-    private int scheduleForce(final long nowNs)
+    private int leadAlone(final long nowNs)
     {
+        final int workCount = lead(nowNs);
+        // With required slaves, a producer's next send comes too long after a force to wait for it.
         if (isSync && State.LEADING == state && 0 == replica.requiredSlaves)
         {
             groupCommit.update(append.get(), durable.get(), nowNs);
@@ -412,7 +413,7 @@ public final class LogSequencer implements Duty
             groupCommit.stop();
         }
 
-        return 0;
+        return workCount + advanceCommit();
     }
 
     private int advanceCommit()
