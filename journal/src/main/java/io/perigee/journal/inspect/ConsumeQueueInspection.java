@@ -123,7 +123,9 @@ final class ConsumeQueueInspection
             // After a power loss, entries past the checkpoint are replaced before their checksum is.
             if (isClean || blocks.entries() <= covered || blocks.entries() > ENTRIES)
             {
-                defects.add(new JournalDefect(name, position, ConsumeQueueBlockReader.LENGTH,
+                final boolean isShort = blocks.shortPosition() > 0;
+                defects.add(new JournalDefect(name, isShort ? blocks.shortPosition() : position,
+                    isShort ? ConsumeQueueBlockReader.SHORT_LENGTH : ConsumeQueueBlockReader.LENGTH,
                     "the block does not match its checksum" + REMEDY));
             }
             return;

@@ -23,7 +23,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  +--------------------+--------------------+    +-------+-------+-------+-------+
  *   block 0              block 1                   0       4       8       12
  * </pre>
- * A block that has a {@linkplain ConsumeQueueRuns short form} leaves its space unwritten.
+ * A block that has a {@linkplain ConsumeQueueRuns short form} leaves its space unwritten. The short forms follow the
+ * last block, and the upper three bytes of the number of entries give their places.
  * <p>
  * Written by housekeeping, read by any agent. A block without a check in memory is not known to be good: it must be
  * rebuilt before it can be read.

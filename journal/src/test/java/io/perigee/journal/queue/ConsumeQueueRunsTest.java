@@ -110,6 +110,32 @@ class ConsumeQueueRunsTest
     }
 
     @Test
+    void shouldServeOnlyRightEntriesAfterPowerLosses()
+    {
+        distances = (offset) -> offset / 600 % 4 < 3 ? 96 + offset % 70 * STEP : 0;
+        final SplittableRandom random = new SplittableRandom(1);
+        int checkpoint = 0;
+        for (int life = 0; life < 40; life++)
+        {
+            final ConsumeQueueStore store = open();
+            final ConsumeQueue queue = store.queue("T", 1, 0);
+            store.restore(queue, 0, checkpoint);
+            for (int offset = Math.max(0, checkpoint - 1_000); offset < checkpoint; offset += 7)
+            {
+                assertEntry(store, queue, offset);
+            }
+            final int forced = checkpoint + random.nextInt(1, 1_500);
+            append(queue, checkpoint, forced);
+            force(store);
+            append(queue, forced, forced + random.nextInt(1_500));
+            store.doWork();
+            checkpoint = random.nextInt(checkpoint, forced + 1);
+            storageIo.crash(random);
+        }
+        assertTrue(storageIo.content(FILE).length > FILE_ENTRIES * ConsumeQueueEntry.LENGTH, "no block was short");
+    }
+
+    @Test
     void shouldNotServeDamagedShortBlock()
     {
         write(0, 1_000);
@@ -157,14 +183,24 @@ class ConsumeQueueRunsTest
         {
             final ConsumeQueue queue = store.queue("T", 1, 0);
             store.restore(queue, 0, from);
-            for (int offset = from; offset < to; offset++)
-            {
-                assertTrue(queue.append(offset, position(offset), 168, -7, distances.applyAsInt(offset)));
-            }
-            while (!store.writeOpenPages(3) || !store.force())
-            {
-                store.doWork();
-            }
+            append(queue, from, to);
+            force(store);
+        }
+    }
+
+    private void append(final ConsumeQueue queue, final int from, final int to)
+    {
+        for (int offset = from; offset < to; offset++)
+        {
+            assertTrue(queue.append(offset, position(offset), 168, -7, distances.applyAsInt(offset)));
+        }
+    }
+
+    private static void force(final ConsumeQueueStore store)
+    {
+        while (!store.writeOpenPages(3) || !store.force())
+        {
+            store.doWork();
         }
     }
 
