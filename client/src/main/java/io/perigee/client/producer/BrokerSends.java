@@ -319,6 +319,7 @@ final class BrokerSends implements AckHandler
             endTurn(sends);
         }
         body.wrap(0, 0); // the last message must not stay in the heap
+        attributes.wrap(0, 0);
         for (final Iterator<SendOperation> unanswered = inFlight.iterator(); unanswered.hasNext();)
         {
             final SendOperation send = unanswered.next();

@@ -43,7 +43,7 @@ final class MessageSender implements AutoCloseable
     private final InFlightLimit limit;
     private final ProducerSends sends;
     private final TaskThreads callbackThreads;
-    /** Callbacks of a run of stored sends, until they are handed over together. The I/O thread only. */
+    /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
     private final List<Runnable> stored = new ArrayList<>();
     private volatile Executor callbackExecutor;
 
@@ -364,6 +364,7 @@ final class MessageSender implements AutoCloseable
             failure = sendFailure;
             if (null == sendFailure)
             {
+                // Only an answer brings a result: an asynchronous send keeps none from an earlier attempt.
                 stored.add(this);
             }
             else

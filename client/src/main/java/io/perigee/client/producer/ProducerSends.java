@@ -32,7 +32,7 @@ final class ProducerSends
      * @param attemptTimeoutNs   after which a message that was not sent yet goes to another broker.
      * @param retryResponseCodes of further refusals that are tried again; thread-safe.
      * @param selectors          runs the selectors of sends that had to wait for their route.
-     * @param whenRunStored      runs in the I/O thread after sends were completed with a result, in the same cycle.
+     * @param whenRunStored      runs after answers have completed sends with a result, in the same cycle of the agent.
      */
     ProducerSends(
         final long attemptTimeoutNs,
