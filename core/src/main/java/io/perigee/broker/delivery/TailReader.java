@@ -42,7 +42,8 @@ final class TailReader implements PullReader
             pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
             return false;
         }
-        if (nowNs - pull.lastActivityNs >= RESIDENT_NS && !queue.isEntryInMemory(offset))
+        // In this order, so that the first message after a silence takes no branch that the compiler has left out.
+        if (!queue.isEntryInMemory(offset) && nowNs - pull.lastActivityNs >= RESIDENT_NS)
         {
             pull.isCatchingUp = true;
             return false;
