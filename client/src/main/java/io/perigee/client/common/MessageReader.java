@@ -13,6 +13,7 @@ import io.perigee.journal.record.RecordView;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.util.zip.CRC32;
 
 /**
  * Makes RocketMQ's messages of records: a copy. Belongs to one thread. Not meant for applications.
@@ -24,6 +25,7 @@ public final class MessageReader
     /** At the start of a unique id. */
     private static final int ADDRESS_DIGITS = 8;
 
+    private final CRC32 crc = new CRC32();
     private final PropertyReader properties = new PropertyReader();
     private BrokerInfo lastBroker;
     private InetSocketAddress lastBrokerAddress;
@@ -71,7 +73,11 @@ public final class MessageReader
         message.setCommitLogOffset(view.position());
         message.setReconsumeTimes(view.reconsumeCount());
 
-        MessageAccessor.setReceivedBody(message, restore(message, storedBody));
+        final byte[] body = restore(message, storedBody);
+        crc.reset();
+        crc.update(body);
+        message.setBodyCRC((int)crc.getValue() & Integer.MAX_VALUE);
+        message.setBody(body);
         return message;
     }
 

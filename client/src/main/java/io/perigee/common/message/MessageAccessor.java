@@ -48,13 +48,6 @@ public final class MessageAccessor
         return isOwnClass(msg) ? msg.properties() : msg.getProperties();
     }
 
-    /** Set the body of a received message, whose CRC is computed only if it is wanted. */
-    @Internal
-    public static void setReceivedBody(final MessageExt msg, final byte[] body)
-    {
-        msg.setReceivedBody(body);
-    }
-
     /**
      * Replace all properties.
      *

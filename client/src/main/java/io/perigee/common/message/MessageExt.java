@@ -2,11 +2,8 @@ package io.perigee.common.message;
 
 import io.perigee.protocol.OffsetMessageId;
 
-import java.io.IOException;
-import java.io.ObjectOutputStream;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
-import java.util.zip.CRC32;
 
 /**
  * A stored message.
@@ -27,8 +24,6 @@ public class MessageExt extends Message
     private String msgId;
     private long commitLogOffset;
     private int bodyCRC;
-    /** The body as it was received, until its CRC is wanted; otherwise null. */
-    private transient byte[] bodyForCRC;
     private int reconsumeTimes;
     private long preparedTransactionOffset;
 
@@ -238,19 +233,18 @@ public class MessageExt extends Message
     }
 
     /**
-     * CRC-32 of the body. For a received message the first call computes it, from the array that was received.
+     * CRC-32 of the body.
      *
      * @return the CRC without its sign bit.
      */
     public int getBodyCRC()
     {
-        return bodyCRC();
+        return bodyCRC;
     }
 
     public void setBodyCRC(final int bodyCRC)
     {
         this.bodyCRC = bodyCRC;
-        bodyForCRC = null;
     }
 
     /**
@@ -283,30 +277,6 @@ public class MessageExt extends Message
         this.preparedTransactionOffset = preparedTransactionOffset;
     }
 
-    void setReceivedBody(final byte[] body)
-    {
-        setBody(body);
-        bodyForCRC = body;
-    }
-
-    private synchronized int bodyCRC()
-    {
-        if (null != bodyForCRC)
-        {
-            final CRC32 crc = new CRC32();
-            crc.update(bodyForCRC);
-            bodyCRC = (int)crc.getValue() & Integer.MAX_VALUE;
-            bodyForCRC = null;
-        }
-        return bodyCRC;
-    }
-
-    private void writeObject(final ObjectOutputStream out) throws IOException
-    {
-        bodyCRC();
-        out.defaultWriteObject();
-    }
-
     /** Made only if it is wanted. */
     private String offsetMsgId()
     {
@@ -324,7 +294,7 @@ public class MessageExt extends Message
         return "MessageExt [brokerName=" + brokerName + ", queueId=" + queueId + ", storeSize=" + storeSize +
             ", queueOffset=" + queueOffset + ", sysFlag=" + sysFlag + ", bornTimestamp=" + bornTimestamp +
             ", bornHost=" + bornHost + ", storeTimestamp=" + storeTimestamp + ", storeHost=" + storeHost +
-            ", msgId=" + offsetMsgId() + ", commitLogOffset=" + commitLogOffset + ", bodyCRC=" + bodyCRC() +
+            ", msgId=" + offsetMsgId() + ", commitLogOffset=" + commitLogOffset + ", bodyCRC=" + bodyCRC +
             ", reconsumeTimes=" + reconsumeTimes + ", preparedTransactionOffset=" + preparedTransactionOffset +
             ", toString()=" + super.toString() + "]";
     }

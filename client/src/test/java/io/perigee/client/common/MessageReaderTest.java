@@ -8,10 +8,6 @@ import io.perigee.common.message.MessageClientExt;
 import io.perigee.transport.BrokerAddress;
 import org.junit.jupiter.api.Test;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.ObjectInputStream;
-import java.io.ObjectOutputStream;
 import java.util.Map;
 import java.util.zip.CRC32;
 
@@ -52,27 +48,6 @@ class MessageReaderTest
             assertArrayEquals(body, message.getBody());
             assertEquals(mark, message.getProperty(MARK));
         }
-    }
-
-    @Test
-    void shouldKeepTheCrcOfTheReceivedBody() throws Exception
-    {
-        final byte[] body = {1, 2, 3};
-        final CRC32 crc = new CRC32();
-        crc.update(body);
-        final MessageClientExt message = read(body, "BROTLI:3");
-        message.setBody(new byte[1]);
-        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ObjectOutputStream out = new ObjectOutputStream(bytes))
-        {
-            out.writeObject(message);
-        }
-        final Object copy = new ObjectInputStream(new ByteArrayInputStream(bytes.toByteArray())).readObject();
-        final MessageClientExt changed = read(body, "BROTLI:3");
-        changed.setBodyCRC(7);
-
-        assertEquals((int)crc.getValue() & Integer.MAX_VALUE, ((MessageClientExt)copy).getBodyCRC());
-        assertEquals(7, changed.getBodyCRC());
     }
 
     private MessageClientExt read(final byte[] body, final String mark)
