@@ -49,7 +49,7 @@ final class SimulatedFile implements StorageFile
     public int read(final long position, final ByteBuffer target)
     {
         checkAlive();
-        return node.read((int)position, target);
+        return node.read((int)Math.min(position, Integer.MAX_VALUE), target);
     }
 
     @Override
