@@ -20,8 +20,8 @@ final class CountingClassLoader extends ClassLoader
 {
     /** Methods whose last argument is the length or a byte array, as owner, name and descriptor. */
     private static final Pattern COPY = Pattern.compile(
-        "(org/agrona/.*Buffer\\.(put|get)Bytes|java/lang/System\\.arraycopy|java/util/Arrays\\.copyOf)" +
-        "\\(.*(I|\\[B)\\).*" +
+        "(org/agrona/.*Buffer\\.(put|get)Bytes|java/lang/System\\.arraycopy|java/util/Arrays\\.copyOf" +
+        "|.*/Words\\.copy)\\(.*(I|\\[B)\\).*" +
         "|java/nio/.*ByteBuffer\\.(put|get)\\(I?(\\[B|\\[BII|Ljava/nio/ByteBuffer;II)\\).*");
     private static final Pattern SIGNAL =
         Pattern.compile(".*(/SignalledIdleStrategy\\.signal|/LockSupport\\.unpark)\\(.*");
