@@ -16,7 +16,6 @@ import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +86,6 @@ final class RawAeron
         return Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(directory)
             .preTouchMappedMemory(new MediaDriverContext().get(IS_PRE_TOUCHED))
-            .idleStrategy(new SleepingMillisIdleStrategy(1))
             .errorHandler((throwable) -> System.err.println("aeron: " + throwable)));
     }
 
