@@ -149,7 +149,7 @@ final class PublisherLoop implements Runnable, AckListener
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
         awaitPhase(Phase.WARMUP);
-        if (isTimed && 0 == sent)
+        if (isTimed && 0 == sent && step.warmupNs() > 0)
         {
             warmUpQuickly();
         }

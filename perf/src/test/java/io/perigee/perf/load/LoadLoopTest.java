@@ -83,6 +83,18 @@ class LoadLoopTest
     }
 
     @Test
+    void shouldSendNothingBeforeARunWithoutWarmUp()
+    {
+        final PublisherLoop publisher = new PublisherLoop(
+            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).warmupNs(0).durationNs(10_000_000),
+            new PromptTarget(), control, recorder);
+        publisher.run();
+
+        assertTrue(control.sent().get() > 0);
+        assertEquals(0, publisher.measuredBegin());
+    }
+
+    @Test
     void shouldRecordOneMessageIn64OfAWideWindow()
     {
         final WaitingTarget target = new WaitingTarget();
