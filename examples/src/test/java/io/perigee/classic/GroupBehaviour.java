@@ -194,8 +194,11 @@ interface GroupBehaviour extends Behaviour
         app.inbox.expect(app.sendToEachQueue(1));
     }
 
-    private DefaultMQPushConsumer startAtTheEnd() throws MQClientException
+    private DefaultMQPushConsumer startAtTheEnd() throws Exception
     {
+        // A start errs on the early side, so that it skips no message. It must not reach those that were just sent.
+        final long sentNs = System.nanoTime();
+        Application.await("50 ms have passed", () -> System.nanoTime() - sentNs > 50_000_000L);
         final DefaultMQPushConsumer consumer = app().newConsumer("*");
         consumer.setConsumeFromWhere(new DefaultMQPushConsumer("defaults").getConsumeFromWhere());
         consumer.start();
