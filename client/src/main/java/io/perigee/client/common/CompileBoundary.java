@@ -10,7 +10,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * A call that HotSpot cannot inline. C2 compiles a chain of calls again at each level, with all levels below it, and
- * once more after each branch that is taken for the first time. Meanwhile the code runs with profiling, several times
+ * once more after each branch that is taken for the first time. Until then the code is profiled, and several times
  * slower. A boundary between two stages has each of them compiled once, and costs a few nanoseconds. Not meant for
  * applications.
  */

@@ -29,7 +29,7 @@ public final class BatchExcerpt
     }
 
     /**
-     * Find the longest excerpt from an entry on. The source may be overwritten meanwhile; the result is then undefined.
+     * Find the longest excerpt that starts at an entry. The result is undefined if the source changes during the call.
      *
      * @param distance  of the entry from the start of the record.
      * @param maxCount  of messages.

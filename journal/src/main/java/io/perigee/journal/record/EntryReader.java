@@ -10,7 +10,7 @@ import static io.perigee.journal.record.BatchLayout.SHORT_HEADER_LENGTH;
 
 /**
  * Shows the entries of a batch record, or of an {@linkplain BatchExcerpt excerpt}, as the records that a consumer gets.
- * Safe for arbitrary bytes, which must not change meanwhile. One owner.
+ * Safe for arbitrary bytes, which must not change while they are wrapped. One owner.
  */
 public final class EntryReader
 {

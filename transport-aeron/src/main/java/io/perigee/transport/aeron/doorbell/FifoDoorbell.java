@@ -159,7 +159,7 @@ public final class FifoDoorbell extends WiredDoorbell
             final long endNs = deadlineNs;
             final boolean isOver = endNs - nowNs <= EARLY_NS;
             alarmWakeNs = 0 == waitNs ? nowNs + OFF_NS : isOver ? nowNs + waitNs : endNs;
-            // A wait that has begun meanwhile may not have seen the new time.
+            // A wait that began after the reads above may have missed the new alarm time.
             if (waitNs == timeoutNs && endNs == deadlineNs)
             {
                 if (0 != waitNs && isOver)
