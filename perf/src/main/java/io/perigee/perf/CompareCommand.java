@@ -44,8 +44,8 @@ final class CompareCommand implements Callable<Integer>
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
 
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
-        description = "rows to measure, in this order: throughput, large, forces, ack, subscribers, mixed, placed, " +
-        "tail, latency, classic, polling, idle, sync, classic-async, classic-sync (default: all)")
+        description = "rows to measure, in this order: throughput, large, forces, forces-256, ack, subscribers, " +
+        "live, mixed, placed, tail, latency, classic, polling, idle, sync, classic-async, classic-sync (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",

@@ -66,15 +66,21 @@ public final class Rows
         final LoadSettings large = async().sizeBytes(1024);
         add("large", "1 KiB", FULL_LOAD, THROUGHPUT, perigee(large), archive(large), new Bound(1, 1.5));
 
-        final Side forcing = perigee(sync());
-        add("forces", "sync, window 4,096", FULL_LOAD, THROUGHPUT, forcing, fullSyncArchive, new Bound(1.2, 2));
-        add("forces", "sync, window 256", WINDOW_256, THROUGHPUT, forcing, fullSyncArchive, new Bound(1.2, 2));
+        add("forces", "sync, window 4,096", FULL_LOAD, THROUGHPUT,
+            perigee(sync()), fullSyncArchive, new Bound(1.2, 2));
+        add("forces-256", "sync, window 256", WINDOW_256, THROUGHPUT,
+            perigee(sync()), archive(sync()), new Bound(1.2, 2));
+
         final LoadSettings ack = sync().workload(Workload.ACK);
         add("ack", "sync, window 1, until the ack", WINDOW_1, P50, perigee(ack), archive(ack), new Bound(1.1, 1));
 
         final LoadSettings ten = async().subscribers(10);
-        add("subscribers", "ten subscribers, direct read", FULL_LOAD, THROUGHPUT,
-            perigee(ten.copy().with(LoadFlag.DIRECT, true)), archive(ten), new Bound(1.5, 2));
+        final Side direct = perigee(ten.copy().with(LoadFlag.DIRECT, true));
+        add("subscribers", "ten subscribers, direct read; replays", FULL_LOAD, THROUGHPUT,
+            direct, archive(ten), new Bound(1.5, 2));
+        add("live", "ten subscribers, direct read; the live stream", FULL_LOAD, THROUGHPUT,
+            direct, archive(ten.copy().with(LoadFlag.LIVE, true)), new Bound(1.5, 2));
+
         final LoadSettings mixed = async().with(LoadFlag.MIXED, true);
         add("mixed", "mixed load", FULL_LOAD, THROUGHPUT, perigee(mixed), baseline(mixed), new Bound(2, 4));
     }

@@ -24,7 +24,8 @@ import java.util.List;
 
 /**
  * Aeron Archive through a recorded publication. A message is acknowledged when the recorded position has passed it, and
- * each subscriber follows a replay: as with Perigee, it gets only what is in the log, at its own pace.
+ * each subscriber follows a replay: as with Perigee, it gets only what is in the log, at its own pace. With
+ * {@link LoadFlag#LIVE} it is a {@link LiveSubscriber} instead.
  */
 final class ArchiveTarget implements LoadTarget
 {
@@ -93,6 +94,20 @@ final class ArchiveTarget implements LoadTarget
 
     @Override
     public LoadSubscriber newSubscriber()
+    {
+        return settings.has(LoadFlag.LIVE) ? newLiveSubscriber() : newReplaySubscriber();
+    }
+
+    private LoadSubscriber newLiveSubscriber()
+    {
+        final Subscription subscription = controlAeron.addSubscription(
+            RawAeron.receivingChannel(settings.carrier(), settings.pingPort()), RawAeron.PING_STREAM_ID);
+        RawAeron.await(subscription::isConnected, "the recorded stream did not connect");
+        final CountersReader counters = controlAeron.countersReader();
+        return new LiveSubscriber(subscription, () -> counters.getCounterValue(positionId));
+    }
+
+    private LoadSubscriber newReplaySubscriber()
     {
         final String channel = RawAeron.receivingChannel(settings.carrier(), settings.pongPort());
         final int streamId = replayStreamId++;

@@ -9,6 +9,8 @@ public enum LoadFlag
     MIXED,
     /** Subscribers read the broker's log directly. */
     DIRECT,
+    /** The Archive's subscribers read the stream that it records, instead of replays. */
+    LIVE,
     /** The threads that carry messages have the hot cores, in both processes. */
     PLACED,
     /** The classic API runs callbacks and listeners on its polling thread. */

@@ -57,6 +57,21 @@ class LoadTargetSystemTest
     }
 
     @Test
+    void shouldDeliverEverythingToLiveSubscribersOfTheArchive()
+    {
+        final LoadSettings settings = newSettings().sizeBytes(100)
+            .workload(Workload.E2E).carrier(Carrier.IPC).flush("async").with(LoadFlag.LIVE, true).subscribers(3);
+
+        final LoadResult result;
+        try (LoadTarget target = new ArchiveTarget(settings))
+        {
+            result = new LoadRun(settings, target, new LoadControl()).run();
+        }
+        assertEquals("", result.failure());
+        assertEquals(500, result.json().path("received").asLong());
+    }
+
+    @Test
     void shouldCheckTheMixedLoadAtEachSubscriberInEachStep()
     {
         final LoadSettings settings = LoadStep.combine(
