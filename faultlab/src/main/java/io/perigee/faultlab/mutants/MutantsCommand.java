@@ -31,7 +31,7 @@ public final class MutantsCommand extends ExperimentCommand
     @Option(names = "--sample", paramLabel = "N", description = "only so many patches, which the seed chooses")
     private int sample = Integer.MAX_VALUE;
 
-    @Option(names = "--seconds", paramLabel = "S", defaultValue = "90",
+    @Option(names = "--seconds", paramLabel = "S", defaultValue = "300",
         description = "time limit of each experiment (default: ${DEFAULT-VALUE})")
     private long seconds;
 
