@@ -28,6 +28,12 @@ public interface ClientTransport extends AutoCloseable
         return true;
     }
 
+    /** False if all frames are known to arrive as datagrams. Any thread. */
+    default boolean mayShareMemory()
+    {
+        return true;
+    }
+
     /** For one thread that polls the links. It cannot be armed while frames flow. */
     default Doorbell doorbell()
     {

@@ -55,6 +55,12 @@ public interface ServerTransport extends AutoCloseable
         return Doorbell.NONE;
     }
 
+    /** For the same thread, which may also send and receive the datagrams of the links. */
+    default Sockets sockets()
+    {
+        return Sockets.NONE;
+    }
+
     /** The lull in which the threads of this transport sleep longer; the caller may add its own threads. */
     default Lull lull()
     {

@@ -11,8 +11,10 @@ import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
+import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
+import io.perigee.transport.aeron.driver.SendPacer;
 import io.perigee.transport.idle.Doorbell;
 import org.agrona.CloseHelper;
 
@@ -55,6 +57,7 @@ public final class AeronClientTransport implements ClientTransport
     private final Set<String> usedDirectories = new HashSet<>();
     private final ClientDoorbell doorbell;
     private EmbeddedDriver ownDriver;
+    private volatile boolean hasSharedMemory;
     private boolean isClosed;
 
     private AeronClientTransport(final AeronClientContext context)
@@ -154,6 +157,12 @@ public final class AeronClientTransport implements ClientTransport
     }
 
     @Override
+    public boolean mayShareMemory()
+    {
+        return hasSharedMemory;
+    }
+
+    @Override
     public Doorbell doorbell()
     {
         return doorbell.doorbell();
@@ -221,6 +230,9 @@ public final class AeronClientTransport implements ClientTransport
             context.errorHandler(),
             context.nanoClock(),
             context.get(CONNECT_TIMEOUT));
+        hasSharedMemory |= Media.IPC == media;
+        final DriverSockets sockets = Media.UDP == media && null != ownDriver ? ownDriver.sockets() : null;
+        link.pacer(null == sockets ? null : new SendPacer(sockets, context.nanoClock()));
         connection.register(link);
         return link;
     }

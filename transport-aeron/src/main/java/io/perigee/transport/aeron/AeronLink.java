@@ -10,6 +10,7 @@ import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import io.perigee.transport.aeron.doorbell.Wire;
+import io.perigee.transport.aeron.driver.SendPacer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -36,6 +37,8 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     /** Null unless the other end rings and is rung. Set before the publication. */
     private Wire wire;
     private int ringCount;
+    /** Null unless the calls of this link serve the sockets of its driver. Set before the first poll. */
+    private SendPacer pacer;
     /** The other end does not ring when it makes room. */
     private volatile boolean wasRefused;
 
@@ -123,7 +126,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     {
         claim.commit();
         hasClaim = false;
-        ring();
+        onWritten(claim.length());
     }
 
     @Override
@@ -164,7 +167,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             return refused(result);
         }
 
-        ring();
+        onWritten(headerLength + bodyLength);
         return result;
     }
 
@@ -203,7 +206,14 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
             frameHandler = handler;
         }
 
-        return image.controlledPoll(this, frameLimit);
+        final int frames = image.controlledPoll(this, frameLimit);
+        return 0 == frames && null != pacer && !isClosed && pacer.onEmptyPoll() ?
+            image.controlledPoll(this, frameLimit) : frames;
+    }
+
+    final void pacer(final SendPacer newPacer)
+    {
+        pacer = newPacer;
     }
 
     final void wire(final Wire wire)
@@ -266,11 +276,15 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         isClosed = true;
     }
 
-    private void ring()
+    private void onWritten(final int length)
     {
         if (null != wire)
         {
             wire.ring(++ringCount);
+        }
+        else if (null != pacer)
+        {
+            pacer.onFrame(length);
         }
     }
 

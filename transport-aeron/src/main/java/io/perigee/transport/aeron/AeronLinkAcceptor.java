@@ -140,6 +140,12 @@ final class AeronLinkAcceptor implements LinkAcceptor
         return needsPolling && !isClosed;
     }
 
+    /** Whether work can come without a datagram, and without a ring by a thread of this process. */
+    boolean hasWorkBesideSockets()
+    {
+        return !isClosed && (!ipcSubscription.hasNoImages() || !handshakes.isEmpty() || !removals.isEmpty());
+    }
+
     private Subscription subscribe(final Media media)
     {
         final String channel = Channels.serverRequests(

@@ -12,12 +12,14 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.Sockets;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.doorbell.FifoDoorbell;
 import io.perigee.transport.aeron.doorbell.WireListener;
 import io.perigee.transport.aeron.driver.CheckedReceiveEndpoint;
 import io.perigee.transport.aeron.driver.DriverAccess;
+import io.perigee.transport.aeron.driver.DriverSockets;
 import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
@@ -58,9 +60,11 @@ public final class AeronServerTransport implements ServerTransport
 
     private final AeronServerContext context;
     private final ClientStreams streams;
-    private final DriverThreads driverThreads = new DriverThreads();
+    private final DriverThreads driverThreads = new DriverThreads(this::hasWorkBesideSockets);
     private final FifoDoorbell doorbell = new FifoDoorbell(this::needsPolling);
     private final EmbeddedDriver driver;
+    /** Null unless the driver is embedded and shared. */
+    private final DriverSockets sockets;
     /** Null if clients cannot ring. */
     private final WireListener wires;
     private final AeronConnection connection;
@@ -79,6 +83,11 @@ public final class AeronServerTransport implements ServerTransport
             driverErrors(context),
             this::newReceiveEndpoint,
             driverThreads);
+        sockets = null == driver ? null : driver.sockets();
+        if (null != sockets)
+        {
+            doorbell.onRing(sockets::ring);
+        }
         final String directory = null == driver ? driverContext.get(DIRECTORY) : driver.directory();
         try
         {
@@ -188,6 +197,12 @@ public final class AeronServerTransport implements ServerTransport
     }
 
     @Override
+    public Sockets sockets()
+    {
+        return null == sockets ? Sockets.NONE : sockets;
+    }
+
+    @Override
     public Lull lull()
     {
         return driverThreads.lull();
@@ -264,6 +279,17 @@ public final class AeronServerTransport implements ServerTransport
         }
 
         return needsPolling;
+    }
+
+    private boolean hasWorkBesideSockets()
+    {
+        boolean hasWork = false;
+        for (int i = 0, size = acceptors.size(); i < size; i++)
+        {
+            hasWork |= acceptors.get(i).hasWorkBesideSockets();
+        }
+
+        return hasWork;
     }
 
     /** Other clients of the embedded driver receive through it, too. */

@@ -4,6 +4,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.ServerTransport;
+import io.perigee.transport.Sockets;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
@@ -66,6 +67,12 @@ public final class MuxServerTransport implements ServerTransport
     public Doorbell doorbell()
     {
         return transport.doorbell();
+    }
+
+    @Override
+    public Sockets sockets()
+    {
+        return transport.sockets();
     }
 
     @Override

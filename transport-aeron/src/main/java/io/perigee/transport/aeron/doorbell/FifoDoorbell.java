@@ -26,6 +26,7 @@ public final class FifoDoorbell extends WiredDoorbell
     private final AtomicBoolean isRung = new AtomicBoolean();
     private volatile Fifo fifo;
     private volatile Thread sleeper;
+    private volatile Runnable ringHandler = () -> {};
     private Thread alarm;
     private volatile long alarmWakeNs;
     private volatile long deadlineNs;
@@ -48,6 +49,19 @@ public final class FifoDoorbell extends WiredDoorbell
         alarm.setDaemon(true);
         alarm.start();
         fifo = newFifo;
+    }
+
+    /** Set what wakes the polling thread if it sleeps elsewhere. */
+    public void onRing(final Runnable handler)
+    {
+        ringHandler = handler;
+    }
+
+    @Override
+    public void ring()
+    {
+        super.ring();
+        ringHandler.run();
     }
 
     @Override

@@ -4,7 +4,9 @@ import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
+import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
+import java.lang.reflect.Method;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -60,6 +62,15 @@ public final class AeronVersions
         return driver;
     }
 
+    /** Set how many commands of the conductor can wait for the sender, and for the receiver. */
+    static void commandQueueCapacity(final MediaDriver.Context driver, final int capacity)
+    {
+        for (final String setter : new String[] {"senderCommandQueue", "receiverCommandQueue"})
+        {
+            trySet(driver, setter, OneToOneConcurrentArrayQueue.class, new OneToOneConcurrentArrayQueue<>(capacity));
+        }
+    }
+
     /** Length of the counters' values: 1.48 accepts no less than its default, which takes 40 MiB with the labels. */
     static int countersLength(final int wantedLength)
     {
@@ -71,7 +82,9 @@ public final class AeronVersions
     {
         try
         {
-            MediaDriver.Context.class.getMethod(setter, type).invoke(driver, value);
+            final Method method = MediaDriver.Context.class.getDeclaredMethod(setter, type);
+            method.trySetAccessible();
+            method.invoke(driver, value);
             return true;
         }
         catch (final ReflectiveOperationException ignore)

@@ -7,12 +7,17 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+
 /**
  * The socket of a publication. Datagrams without whole frames are dropped and counted as {@code Invalid packets}.
  */
 final class CheckedSendEndpoint extends SendChannelEndpoint
 {
     private final AtomicCounter invalidPackets;
+    /** Null if the socket is read in each step. */
+    private SocketSelector.Gate gate;
 
     CheckedSendEndpoint(
         final UdpChannel channel, final AtomicCounter statusIndicator, final MediaDriver.Context context)
@@ -25,5 +30,22 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     public boolean isValidFrame(final UnsafeBuffer buffer, final int length)
     {
         return super.isValidFrame(buffer, length) && WholeFrames.check(buffer, length, invalidPackets);
+    }
+
+    @Override
+    public InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        if (null == gate)
+        {
+            return super.receive(buffer);
+        }
+
+        return gate.isOpen() ? gate.onRead(receiveDatagramChannel(), super.receive(buffer)) : null;
+    }
+
+    CheckedSendEndpoint share(final SocketSelector.Gate newGate)
+    {
+        gate = newGate;
+        return this;
     }
 }

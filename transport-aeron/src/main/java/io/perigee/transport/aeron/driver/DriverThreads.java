@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 
 /**
  * Collects the threads of an embedded media driver, for measurements of their allocation. Filled by the thread that
@@ -19,9 +20,22 @@ public final class DriverThreads
     private final Map<String, Thread> byName = new LinkedHashMap<>();
     private final Lull lull = new Lull();
     private final PeerWait peerWait = new PeerWait();
+    private final BooleanSupplier hasOtherWork;
 
+    /** For the driver of a client. */
     public DriverThreads()
     {
+        this(null);
+    }
+
+    /**
+     * For the driver of a broker, whose hot thread may sleep on the sockets.
+     *
+     * @param hasOtherWork whether work can come without a datagram or a ring; called by the hot thread.
+     */
+    public DriverThreads(final BooleanSupplier hasOtherWork)
+    {
+        this.hasOtherWork = hasOtherWork;
         lull.onWork(peerWait::wake);
     }
 
@@ -61,6 +75,12 @@ public final class DriverThreads
     public PeerWait peerWait()
     {
         return peerWait;
+    }
+
+    /** Null for a client. */
+    BooleanSupplier hasOtherWork()
+    {
+        return hasOtherWork;
     }
 
     private ThreadFactory remembering(final String name, final ThreadFactory factory)

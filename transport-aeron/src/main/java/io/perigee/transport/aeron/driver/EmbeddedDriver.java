@@ -51,9 +51,13 @@ public final class EmbeddedDriver implements AutoCloseable
     private final DirectoryLock lock;
     private final MediaDriver driver;
     private final DriverThreads threads;
+    /** Null if the driver has dedicated threads. */
+    private final SharedDriver shared;
 
-    private EmbeddedDriver(final DirectoryLock lock, final MediaDriver driver, final DriverThreads threads)
+    private EmbeddedDriver(
+        final DirectoryLock lock, final MediaDriver driver, final DriverThreads threads, final SharedDriver shared)
     {
+        this.shared = shared;
         this.threads = threads;
         this.lock = lock;
         this.driver = driver;
@@ -82,23 +86,32 @@ public final class EmbeddedDriver implements AutoCloseable
         final DirectoryLock lock = DriverDirectories.claim(name);
         final String directory = lock.directory().toString();
         MediaDriver driver = null;
+        SharedDriver shared = null;
         try
         {
             checkSpace(directory, context.get(MIN_SHARED_MEMORY));
-            driver = MediaDriver.launch(threads.remember(checked(
-                driverContext(context, directory, sessionLimit, errorHandler, threads), receiveEndpoints)));
+            final MediaDriver.Context settings = threads.remember(checked(
+                driverContext(context, directory, sessionLimit, errorHandler, threads), receiveEndpoints));
+            shared = DriverThreading.SHARED == context.get(THREADING) ?
+                new SharedDriver(settings, () -> datagramBytes(settings.systemCounters()), threads.hasOtherWork()) :
+                null;
+            driver = MediaDriver.launch(settings);
+            if (null != shared)
+            {
+                shared.start();
+            }
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
-            return new EmbeddedDriver(lock, driver, threads);
+            return new EmbeddedDriver(lock, driver, threads, shared);
         }
         catch (final IOException | RuntimeException ex)
         {
-            CloseHelper.quietCloseAll(driver, () -> DriverDirectories.release(lock));
+            CloseHelper.quietCloseAll(shared, driver, () -> DriverDirectories.release(lock));
             throw Failures.translate("the media driver in " + directory + " did not start", ex);
         }
         catch (final LinkageError error)
         {
-            CloseHelper.quietCloseAll(driver, () -> DriverDirectories.release(lock));
+            CloseHelper.quietCloseAll(shared, driver, () -> DriverDirectories.release(lock));
             throw AeronVersions.unsupported(error);
         }
     }
@@ -114,6 +127,12 @@ public final class EmbeddedDriver implements AutoCloseable
         return threads.byName().values().stream().allMatch(Thread::isAlive) && null != CncHeader.read(directory());
     }
 
+    /** Null if the driver has dedicated threads. */
+    public DriverSockets sockets()
+    {
+        return null == shared ? null : shared.sockets();
+    }
+
     public CountersManager counters()
     {
         return driver.context().countersManager();
@@ -125,7 +144,7 @@ public final class EmbeddedDriver implements AutoCloseable
         try
         {
             threads.peerWait().close();
-            driver.close();
+            CloseHelper.closeAll(shared, driver);
         }
         finally
         {

@@ -3,10 +3,13 @@ package io.perigee.transport.aeron.driver;
 import io.aeron.driver.MediaDriver;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
+import org.agrona.concurrent.Pipe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.reflect.Method;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,5 +42,19 @@ class AeronVersionsTest
         assertDoesNotThrow(() -> AeronVersions.check());
         assertFalse(AeronVersions.withoutAsyncThread(new MediaDriver.Context().asyncExecutorEnabled(true))
             .asyncExecutorEnabled());
+    }
+
+    @Test
+    void shouldEnlargeTheCommandQueuesOfTheAeronThatItShipsWith() throws ReflectiveOperationException
+    {
+        final MediaDriver.Context driver = new MediaDriver.Context();
+        AeronVersions.commandQueueCapacity(driver, 4096);
+
+        for (final String name : new String[] {"senderCommandQueue", "receiverCommandQueue"})
+        {
+            final Method getter = MediaDriver.Context.class.getDeclaredMethod(name);
+            getter.setAccessible(true);
+            assertEquals(4096, ((Pipe<?>)getter.invoke(driver)).capacity());
+        }
     }
 }

@@ -1,0 +1,283 @@
+package io.perigee.transport.aeron.driver;
+
+import io.perigee.transport.Sockets;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
+
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The sender and the receiver of a shared media driver, which any thread may step. A thread that finds another one at
+ * work goes on without waiting. {@link DriverLoop} steps them for the driver.
+ */
+public final class DriverSockets implements Sockets
+{
+    /** Steps of an agent in one call; each moves about one datagram for each socket or stream. */
+    static final int MAX_STEPS = 64;
+
+    private final AtomicBoolean isSending = new AtomicBoolean();
+    private final AtomicBoolean isReceiving = new AtomicBoolean();
+    private final AtomicInteger visits = new AtomicInteger();
+    private final Agent sender;
+    private final Agent receiver;
+    /** Null if the sockets are read without asking first. */
+    private final SocketSelector selector;
+    private final BooleanSupplier hasOtherWork;
+    private final ConductorRest rest;
+    private final ErrorHandler errorHandler;
+    private volatile boolean hasPeers;
+    private volatile boolean hasLeft = true;
+    private volatile boolean isPolled;
+    private volatile boolean hasUnsent;
+
+    /** @param hasOtherWork whether work can come without a datagram or a ring; called by the serving thread. */
+    DriverSockets(
+        final Agent sender,
+        final Agent receiver,
+        final SocketSelector selector,
+        final BooleanSupplier hasOtherWork,
+        final ConductorRest rest,
+        final ErrorHandler errorHandler)
+    {
+        this.sender = sender;
+        this.receiver = receiver;
+        this.selector = selector;
+        this.hasOtherWork = hasOtherWork;
+        this.rest = rest;
+        this.errorHandler = errorHandler;
+    }
+
+    @Override
+    public boolean hasPeers()
+    {
+        return hasPeers;
+    }
+
+    @Override
+    public int receive()
+    {
+        visits.setRelease(visits.getPlain() + 1);
+        if (hasLeft)
+        {
+            hasLeft = false;
+        }
+        if (null != selector)
+        {
+            selector.forgetRings();
+        }
+
+        return tryReceive();
+    }
+
+    /** While another thread sends, the result is 1: that one may have passed the caller's frames already. */
+    @Override
+    public int send()
+    {
+        final int workCount = trySend();
+        if (workCount < 0)
+        {
+            Thread.yield(); // It may be waiting for this core.
+            return 1;
+        }
+
+        return workCount;
+    }
+
+    @Override
+    public boolean isWaitable()
+    {
+        final boolean mustPoll = hasOtherWork.getAsBoolean();
+        if (mustPoll != isPolled)
+        {
+            isPolled = mustPoll;
+        }
+
+        return !mustPoll && null != selector;
+    }
+
+    @Override
+    public boolean tryAwait(final long timeoutMs)
+    {
+        if (null == selector || !tryTake(isReceiving))
+        {
+            return false;
+        }
+
+        try
+        {
+            selector.await(timeoutMs);
+            visits.setRelease(visits.getPlain() + 1);
+            return true;
+        }
+        catch (final IOException ex)
+        {
+            errorHandler.onError(ex);
+            return false;
+        }
+        finally
+        {
+            isReceiving.setRelease(false);
+        }
+    }
+
+    @Override
+    public void leave()
+    {
+        hasLeft = true;
+        rest.hurry();
+    }
+
+    /** End the current or the next wait. Any thread. */
+    public void ring()
+    {
+        if (null != selector)
+        {
+            selector.ring();
+        }
+    }
+
+    /** Send now, or have the driver's thread do it if another thread is sending. */
+    void sendNow()
+    {
+        if (trySend() < 0)
+        {
+            sendSoon();
+        }
+    }
+
+    /** Have the driver's thread send the frames that were written, unless another thread is first. */
+    void sendSoon()
+    {
+        hasUnsent = true;
+        rest.hurry();
+    }
+
+    boolean hasUnsent()
+    {
+        return hasUnsent;
+    }
+
+    /** Returns -1 if another thread is sending. */
+    int trySend()
+    {
+        if (!tryTake(isSending))
+        {
+            return -1;
+        }
+
+        try
+        {
+            if (hasUnsent)
+            {
+                hasUnsent = false;
+            }
+            return drain(sender);
+        }
+        finally
+        {
+            isSending.setRelease(false);
+        }
+    }
+
+    int tryReceive()
+    {
+        if (!tryTake(isReceiving))
+        {
+            return 0;
+        }
+
+        try
+        {
+            if (null != selector)
+            {
+                selector.select();
+            }
+            return drain(receiver);
+        }
+        catch (final IOException ex)
+        {
+            errorHandler.onError(ex);
+            return 0;
+        }
+        finally
+        {
+            isReceiving.setRelease(false);
+        }
+    }
+
+    /** Changes with each visit of a thread that serves the sockets. */
+    int visits()
+    {
+        return visits.getAcquire();
+    }
+
+    boolean hasLeft()
+    {
+        return hasLeft;
+    }
+
+    boolean isAwaited()
+    {
+        return null != selector && selector.isWaiting();
+    }
+
+    /** Whether the serving thread also polls for other work than datagrams. */
+    boolean isPolled()
+    {
+        return isPolled;
+    }
+
+    void hasPeers(final boolean hasRecentDatagrams)
+    {
+        if (hasRecentDatagrams != hasPeers)
+        {
+            hasPeers = hasRecentDatagrams;
+        }
+    }
+
+    /** Wait for the threads that are stepping; none does afterwards. Call it once. */
+    void stop()
+    {
+        hasPeers = false;
+        while (!tryTake(isSending))
+        {
+            Thread.yield();
+        }
+        while (!tryTake(isReceiving))
+        {
+            ring();
+            Thread.yield();
+        }
+    }
+
+    private static boolean tryTake(final AtomicBoolean turn)
+    {
+        return !turn.get() && turn.compareAndSet(false, true);
+    }
+
+    /** With one datagram in a duty cycle, a backlog would never become a run. */
+    private int drain(final Agent agent)
+    {
+        int steps = 0;
+        try
+        {
+            while (steps < MAX_STEPS && agent.doWork() > 0)
+            {
+                steps++;
+            }
+        }
+        catch (final Exception ex)
+        {
+            errorHandler.onError(ex);
+        }
+        if (steps > 0)
+        {
+            rest.onDatagrams();
+        }
+
+        return steps;
+    }
+}

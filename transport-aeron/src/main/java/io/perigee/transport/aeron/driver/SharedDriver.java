@@ -1,0 +1,136 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ReceiveChannelEndpointSupplier;
+import io.aeron.driver.SendChannelEndpointSupplier;
+import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.media.ReceiveChannelEndpoint;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.CountedErrorHandler;
+import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.status.CountersReader;
+
+import java.io.IOException;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Runs a media driver on one thread, and lets other threads step its sender and receiver. Aeron has no mode for that.
+ * In its dedicated mode the three agents talk through queues, so this takes them from the thread factories of that
+ * mode, and gives Aeron threads that end at once. Aeron still closes the agents.
+ */
+final class SharedDriver implements AutoCloseable
+{
+    private final MediaDriver.Context driver;
+    /** Null for a client, whose few sockets are read without it. */
+    private final SocketSelector selector;
+    private final BooleanSupplier hasOtherWork;
+    private final LongSupplier datagramBytes;
+    private final ConductorRest rest;
+    private Agent conductor;
+    private Agent sender;
+    private Agent receiver;
+    private DriverSockets sockets;
+    private AgentRunner runner;
+    private boolean isClosed;
+
+    /**
+     * Prepare the context of a driver that is not launched yet.
+     *
+     * @param hasOtherWork whether a broker has work that comes without a datagram; null for a client.
+     */
+    SharedDriver(final MediaDriver.Context driver, final LongSupplier datagramBytes, final BooleanSupplier hasOtherWork)
+        throws IOException
+    {
+        this.datagramBytes = datagramBytes;
+        this.rest = new ConductorRest(datagramBytes);
+        this.driver = driver;
+        this.selector = null == hasOtherWork ? null : new SocketSelector();
+        this.hasOtherWork = null == hasOtherWork ? () -> false : hasOtherWork;
+        driver.threadingMode(ThreadingMode.DEDICATED)
+            .conductorThreadFactory(taking((agent) -> conductor = agent))
+            .senderThreadFactory(taking((agent) -> sender = agent))
+            .receiverThreadFactory(taking((agent) -> receiver = agent));
+        // The conductor waits while such a queue is full, and its thread may be the only one that empties it. A check
+        // of its timers adds fewer commands for a stream than the stream has counters.
+        AeronVersions.commandQueueCapacity(driver, driver.counterValuesBufferLength() / CountersReader.COUNTER_LENGTH);
+        shareEndpoints();
+    }
+
+    /** Start the thread, after the driver was launched. */
+    void start()
+    {
+        final ErrorHandler counting = new CountedErrorHandler(
+            driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
+        sender.onStart();
+        receiver.onStart();
+        sockets = new DriverSockets(sender, receiver, selector, hasOtherWork, rest, counting);
+        final DriverLoop loop = new DriverLoop(conductor, sockets, rest, driver.sharedIdleStrategy(), datagramBytes,
+            new BroadcastPosition(driver), SystemNanoClock.INSTANCE);
+        runner = new AgentRunner(loop, counting, null, loop);
+        AgentRunner.startOnThread(runner, driver.sharedThreadFactory());
+    }
+
+    DriverSockets sockets()
+    {
+        return sockets;
+    }
+
+    /** Call it before the driver is closed. */
+    @Override
+    public void close()
+    {
+        if (!isClosed)
+        {
+            isClosed = true;
+            CloseHelper.close(runner);
+            if (null != sockets)
+            {
+                sockets.stop();
+            }
+            CloseHelper.close(selector);
+        }
+    }
+
+    private static ThreadFactory taking(final Consumer<Agent> taker)
+    {
+        return (runnable) ->
+        {
+            taker.accept(((AgentRunner)runnable).agent());
+            return new Thread(() -> {});
+        };
+    }
+
+    /** Endpoints of other classes, as tests have them, are read in each step. */
+    private void shareEndpoints()
+    {
+        final ReceiveChannelEndpointSupplier receiveEndpoints = driver.receiveChannelEndpointSupplier();
+        final SendChannelEndpointSupplier sendEndpoints = driver.sendChannelEndpointSupplier();
+        driver.receiveChannelEndpointSupplier((channel, dispatcher, status, context) ->
+        {
+            final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
+            return endpoint instanceof CheckedReceiveEndpoint checked ?
+                checked.share(newGate(), new GapWatch(rest::hurry)) : endpoint;
+        });
+        if (null != sendEndpoints)
+        {
+            driver.sendChannelEndpointSupplier((channel, status, context) ->
+            {
+                final SendChannelEndpoint endpoint = sendEndpoints.newInstance(channel, status, context);
+                return endpoint instanceof CheckedSendEndpoint checked ? checked.share(newGate()) : endpoint;
+            });
+        }
+    }
+
+    private SocketSelector.Gate newGate()
+    {
+        return null == selector ? null : selector.newGate();
+    }
+}

@@ -1,0 +1,210 @@
+package io.perigee.transport.aeron.driver;
+
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.CachedNanoClock;
+import org.agrona.concurrent.NoOpIdleStrategy;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** The sockets with their two users: a link's pacer, and the driver's thread. */
+class DriverSocketsTest
+{
+    private static final int FRAME_LENGTH = 128;
+
+    private final CachedNanoClock clock = new CachedNanoClock();
+    private final List<Throwable> errors = new ArrayList<>();
+    private final Backlog sender = new Backlog();
+    private final Backlog receiver = new Backlog();
+    private long datagramBytes;
+    private final ConductorRest rest = new ConductorRest(() -> datagramBytes);
+    private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
+    private final SendPacer pacer = new SendPacer(sockets, clock);
+    private final DriverLoop loop = new DriverLoop(
+        new Backlog(), sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, clock);
+
+    @Test
+    void shouldSendAFrameAfterAPauseInTheCallThatWritesIt()
+    {
+        write();
+        assertEquals(0, sender.waiting);
+
+        clock.advance(SendPacer.BURST_NS);
+        write();
+        assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldSendABurstWhenTheCallerPollsWithoutHavingWritten()
+    {
+        write();
+        for (int i = 0; i < 3 * SendPacer.BURST_POLLS; i++)
+        {
+            write();
+            pacer.onEmptyPoll();
+        }
+        assertEquals(3 * SendPacer.BURST_POLLS, sender.waiting);
+
+        pacer.onEmptyPoll();
+        assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldReceiveDuringABurst()
+    {
+        receiver.waiting = 1;
+        write();
+        for (int i = 0; i < SendPacer.BURST_POLLS; i++)
+        {
+            write();
+            pacer.onEmptyPoll();
+        }
+        assertEquals(0, receiver.waiting);
+    }
+
+    @Test
+    void shouldSendALongBurstInParts()
+    {
+        write();
+        for (int i = 0; i < 3; i++)
+        {
+            sender.waiting++;
+            pacer.onFrame(SendPacer.BURST_LENGTH / 2);
+        }
+        assertEquals(1, sender.waiting);
+    }
+
+    @Test
+    void shouldSendTheBurstOfACallerThatNeverComesBack() throws Exception
+    {
+        pacer.onEmptyPoll();
+        write();
+        write();
+        assertEquals(1, sender.waiting);
+
+        loop.doWork();
+        assertEquals(0, sender.waiting);
+
+        clock.advance(SendPacer.BURST_NS);
+        write();
+        assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldLeaveAFrameToTheDriverWhileAnotherThreadSends()
+    {
+        sender.duringStep = () ->
+        {
+            pacer.onFrame(FRAME_LENGTH);
+            assertEquals(1, sockets.send());
+        };
+        sockets.send();
+
+        assertTrue(sockets.hasUnsent());
+    }
+
+    @Test
+    void shouldReceiveInTheDriverOnlyWhileNoOtherThreadDoes() throws Exception
+    {
+        sockets.receive();
+        receiver.waiting = 1;
+        loop.doWork();
+        assertEquals(1, receiver.waiting);
+
+        clock.advance(DriverLoop.ABSENCE_NS);
+        loop.doWork();
+        assertEquals(0, receiver.waiting);
+
+        sockets.receive();
+        sockets.leave();
+        receiver.waiting = 1;
+        loop.doWork();
+        assertEquals(0, receiver.waiting);
+    }
+
+    @Test
+    void shouldHavePeersForASecondAfterADatagram() throws Exception
+    {
+        loop.doWork();
+        assertFalse(sockets.hasPeers());
+
+        datagramBytes += FRAME_LENGTH;
+        loop.doWork();
+        assertTrue(sockets.hasPeers());
+
+        clock.advance(DriverLoop.PEER_SILENCE_NS);
+        loop.doWork();
+        assertFalse(sockets.hasPeers());
+    }
+
+    @Test
+    void shouldReturnFromAFloodOfDatagrams()
+    {
+        receiver.waiting = 1000;
+        sockets.receive();
+        assertEquals(1000 - DriverSockets.MAX_STEPS, receiver.waiting);
+    }
+
+    @Test
+    void shouldKeepAFailureOfTheDriverFromTheCaller()
+    {
+        final IllegalStateException failure = new IllegalStateException();
+        sender.duringStep = () ->
+        {
+            throw failure;
+        };
+        write();
+        assertEquals(List.of(failure), errors);
+
+        sockets.send();
+        assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldStepNoAgentAfterTheStop()
+    {
+        sockets.stop();
+        receiver.waiting = 1;
+        write();
+
+        assertFalse(pacer.onEmptyPoll());
+        assertEquals(1, sender.waiting);
+        assertEquals(1, receiver.waiting);
+    }
+
+    private void write()
+    {
+        sender.waiting++;
+        pacer.onFrame(FRAME_LENGTH);
+    }
+
+    /** Moves one datagram in a step. */
+    private static final class Backlog implements Agent
+    {
+        private int waiting;
+        /** Runs once. */
+        private Runnable duringStep = () -> {};
+
+        @Override
+        public int doWork()
+        {
+            final Runnable action = duringStep;
+            duringStep = () -> {};
+            action.run();
+            final int moved = Math.min(1, waiting);
+            waiting -= moved;
+            return moved;
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "backlog";
+        }
+    }
+}
