@@ -423,7 +423,7 @@ public final class Broker implements AutoCloseable
         monitor = new BrokerMonitor(ctx, metadata, commitLog, space);
         final SearchRequestPool searchRequests = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
-        final FlushGate flushGate = new FlushGate(threads.flusherIdle());
+        final FlushGate flushGate = threads.flushGate();
         final Duty flusher = new Flusher(ctx, commitLog.flusher(), flushGate);
         final Duty ingress = new Ingress(
             ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
@@ -456,7 +456,7 @@ public final class Broker implements AutoCloseable
         checkpointer = newCheckpointer(recovery, checkpointed);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(commitLog.appender()::touch, ingress, logWriter, dispatcher, delivery, ack);
+        threads.startHot(commitLog.appender()::touch, List.of(ingress, logWriter), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, searchRequests, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher, delayed);

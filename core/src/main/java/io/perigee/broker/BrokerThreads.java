@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.JournalContext;
@@ -8,17 +9,22 @@ import io.perigee.pipeline.BackgroundIdleStrategy;
 import io.perigee.pipeline.DoorbellIdleStrategy;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.DutyAgent;
+import io.perigee.pipeline.EventLoop;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.RestingIdleStrategy;
+import io.perigee.transport.Sockets;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
@@ -41,6 +47,7 @@ final class BrokerThreads
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final SignalledIdleStrategy flusherIdle;
+    private final FlushGate flushGate;
     private final Doorbell doorbell;
     private final Lull lull;
     private final boolean isSync;
@@ -53,32 +60,54 @@ final class BrokerThreads
         lull = ctx.transport().lull();
         isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS, lull);
+        flushGate = new FlushGate(flusherIdle);
     }
 
-    SignalledIdleStrategy flusherIdle()
+    FlushGate flushGate()
     {
-        return flusherIdle;
+        return flushGate;
     }
 
-    /** @param touchLog runs on the thread of all duties, between its sleeps during a silence. */
-    void startHot(final Runnable touchLog, final Duty... duties)
+    /**
+     * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
+     * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
+     */
+    void startHot(final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            // A slave or member also polls links to other brokers, which do not ring this doorbell.
-            final DutyAgent agent = hotAgent("hot", duties);
-            final boolean maySleep = IdleStrategyKind.YIELD == ctx.get(IDLE_STRATEGY) &&
-                !ctx.replica().isSlave() && !ctx.replica().isMember();
-            scheduler.start(agent, !maySleep ? newIdleStrategy() : new DoorbellIdleStrategy(doorbell, lull,
-                ctx.positions().append()::get, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake));
+            startEventLoop(touchLog, writing, answering);
         }
         else
         {
-            for (final Duty duty : duties)
-            {
-                scheduler.start(hotAgent(duty.roleName(), duty), newIdleStrategy());
-            }
+            Stream.concat(writing.stream(), answering.stream())
+                .forEach((duty) -> scheduler.start(hotAgent(duty.roleName(), duty), newIdleStrategy()));
         }
+    }
+
+    private void startEventLoop(final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
+    {
+        final IdleStrategyKind kind = ctx.get(IDLE_STRATEGY);
+        final boolean isReplica = ctx.replica().isSlave() || ctx.replica().isMember();
+        // A slave or member also polls links to other brokers, which do not ring this doorbell.
+        final boolean usesDoorbell = IdleStrategyKind.YIELD == kind && !isReplica;
+        final LongSupplier position = ctx.positions().append()::get;
+        final EventLoop loop = new EventLoop(
+            IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : ctx.transport().sockets(), position, usesDoorbell);
+        final DutyAgent agent = hotAgent("hot", Stream.of(
+            List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
+            .flatMap(List::stream).toArray(Duty[]::new));
+        final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
+            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake);
+        scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&
+            !(isReplica && ctx.masterAccess().links().mayShareMemory()), lull, agent::onWake));
+    }
+
+    /** The end of that wait is too near for a sleep on the sockets, which counts in milliseconds. */
+    private boolean isGatheringSends()
+    {
+        final long durablePosition = ctx.positions().durable().get();
+        return flushGate.isHeld(durablePosition) && ctx.positions().append().get() > durablePosition;
     }
 
     /** Start an agent that no client waits for, so that it takes no core from the others. */
