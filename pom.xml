@@ -92,6 +92,11 @@
         <version>${aeron.version}</version>
       </dependency>
       <dependency>
+        <groupId>io.aeron</groupId>
+        <artifactId>aeron-cluster</artifactId>
+        <version>${aeron.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.agrona</groupId>
         <artifactId>agrona</artifactId>
         <version>${agrona.version}</version>

@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.BrokerCommand;
+import io.perigee.perf.load.ClusterChannels;
 import io.perigee.perf.load.DisturbanceProcess;
 import io.perigee.perf.load.LoadProcess;
 import io.perigee.perf.process.ChildProcess;
@@ -143,10 +144,9 @@ final class Rig
         {
             return switch (settings.workload())
             {
-                case FORCE, PAGE_CACHE, HANDOFF, COPY -> runLoad(settings, null);
+                case FORCE, PAGE_CACHE, HANDOFF, COPY -> runLoad(settings, List.of());
                 case ECHO, ECHO_THROUGHPUT -> runAeron(settings);
-                case E2E, ACK, THROUGHPUT, SOAK ->
-                    Peer.ARCHIVE == settings.peer() ? runAeron(settings) : runPerigee(settings);
+                case E2E, ACK, THROUGHPUT, SOAK -> runBrokerOrPeer(settings);
             };
         }
         catch (final RunException exception)
@@ -165,6 +165,16 @@ final class Rig
         }
     }
 
+    private LoadResult runBrokerOrPeer(final LoadSettings settings)
+    {
+        if (Peer.CLUSTER == settings.peer())
+        {
+            return runCluster(settings);
+        }
+
+        return Peer.ARCHIVE == settings.peer() ? runAeron(settings) : runPerigee(settings);
+    }
+
     private LoadResult runAeron(final LoadSettings settings)
     {
         final int port = FreePorts.find(BrokerCommand.HOST, AERON_PORTS);
@@ -172,14 +182,37 @@ final class Rig
             .aeronDirectory(workspace.newDriverDirectory().toString());
         if (settings.isSingleJvm())
         {
-            return runLoad(settings, null);
+            return runLoad(settings, List.of());
         }
 
         final String name = null == settings.peer() ? "echo" : settings.peer().label();
         try (ChildProcess server = start("the " + name, AeronProcess.class, false, settings, name))
         {
             server.awaitLine("ready", READY_TIMEOUT);
-            return runLoad(settings, server);
+            return runLoad(settings, List.of(server));
+        }
+    }
+
+    private LoadResult runCluster(final LoadSettings settings)
+    {
+        final int port = FreePorts.find(BrokerCommand.HOST, ClusterChannels.PORTS_PER_MEMBER * settings.replicas());
+        settings.echoPorts(port, 0).aeronDirectory(workspace.newDriverDirectory().toString());
+        final List<ChildProcess> members = new ArrayList<>();
+        try
+        {
+            for (int id = 0; id < settings.replicas(); id++)
+            {
+                final LoadSettings member = settings.copy().member(id)
+                    .dataDirectory(settings.dataDirectory().resolve("member-" + id))
+                    .aeronDirectory(workspace.newDriverDirectory().toString());
+                members.add(start("member " + id, AeronProcess.class, false, member, "member-" + id));
+            }
+            members.forEach((member) -> member.awaitLine("ready", READY_TIMEOUT));
+            return runLoad(settings, members);
+        }
+        finally
+        {
+            CloseHelper.closeAll(members);
         }
     }
 
@@ -187,7 +220,7 @@ final class Rig
     {
         if (!settings.nameserver().isEmpty())
         {
-            return runLoad(settings, null);
+            return runLoad(settings, List.of());
         }
 
         if (settings.replicas() > 0)
@@ -200,7 +233,7 @@ final class Rig
             .aeronDirectory(workspace.newDriverDirectory().toString());
         if (settings.isSingleJvm())
         {
-            return runLoad(settings, null);
+            return runLoad(settings, List.of());
         }
 
         try (ChildProcess broker = new ChildProcess(
@@ -245,10 +278,7 @@ final class Rig
                     settings.resultDirectory().resolve("server-" + id + ".log")));
             }
             servers.forEach((server) -> server.awaitLine("ready ", READY_TIMEOUT));
-            final LoadResult result = runLoad(settings, null);
-            servers.forEach(ChildProcess::checkAlive);
-
-            return result;
+            return runLoad(settings, servers);
         }
         finally
         {
@@ -284,7 +314,7 @@ final class Rig
                 slaves.get(i).awaitLine(isCopy ? "copying " : "following ", READY_TIMEOUT);
             }
 
-            final LoadResult result = runLoad(settings, broker);
+            final LoadResult result = runLoad(settings, List.of(broker));
             slaves.forEach(ChildProcess::checkAlive);
             return isCopy && slaves.get(0).hasLine("copied ") ?
                 result.judge("the copy was over before the measurement: raise --replay-bytes") : result;
@@ -308,9 +338,9 @@ final class Rig
             settings.during().brokerFlags();
     }
 
-    private LoadResult runLoad(final LoadSettings settings, final ChildProcess server)
+    private LoadResult runLoad(final LoadSettings settings, final List<ChildProcess> servers)
     {
-        settings.serverPid(null == server ? 0 : server.pid());
+        settings.serverPids(servers.stream().map(ChildProcess::pid).toList());
         try (ChildProcess load = start(
             "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
         {
@@ -319,10 +349,7 @@ final class Rig
             {
                 throw new RunException("the load failed with exit code " + exitCode + load.tail());
             }
-            if (null != server)
-            {
-                server.checkAlive();
-            }
+            servers.forEach(ChildProcess::checkAlive);
 
             return new LoadResult(MAPPER.readTree(
                 settings.resultDirectory().resolve(LoadProcess.RESULT_FILE).toFile()));

@@ -120,8 +120,9 @@ final class RigOptions
         description = "also measure the limits of the machine, in turn with Perigee, and print the ratios")
     private boolean isWithLimits;
 
-    @Option(names = "--peer", paramLabel = "archive",
-        description = "also measure Aeron Archive under the same load, in turn with Perigee, and print the ratios")
+    @Option(names = "--peer", paramLabel = "archive|cluster",
+        description = "also measure Aeron Archive, or with --replicas Aeron Cluster, under the same load, in turn " +
+        "with Perigee, and print the ratios")
     private String peer;
 
     @Option(names = "--api", paramLabel = "classic|classic-polling",
@@ -227,7 +228,8 @@ final class RigOptions
     /** What to compare with; null for nothing. */
     Peer peer()
     {
-        return null != peer ? Peer.ARCHIVE : null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
+        return null != peer ? Peer.valueOf(peer.toUpperCase(Locale.ROOT)) :
+            null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
     }
 
     boolean isJson()
@@ -263,7 +265,8 @@ final class RigOptions
         checkName("--flush", flush, List.of("async", "sync"));
         checkName("--threading", threading, List.of("shared", "dedicated"));
         checkName("--idle", null == idle ? "yield" : idle, IdleStrategies.NAMES);
-        checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer, List.of(Peer.ARCHIVE.label()));
+        checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer,
+            List.of(Peer.ARCHIVE.label(), Peer.CLUSTER.label()));
         checkName("--api", null == api ? "classic" : api, List.of("classic", "classic-polling"));
         checkName("-o", output, List.of("table", "json"));
         if (isSingleJvm && !nameserver.isEmpty())
@@ -323,6 +326,10 @@ final class RigOptions
     {
         checkRange("--replicas", replicas, 0, Members.MAX_COUNT);
         level = null != level ? level.toLowerCase(Locale.ROOT) : replicas > 0 ? "durable" : "master";
+        if (Peer.CLUSTER.label().equalsIgnoreCase(peer))
+        {
+            checkCluster(workload);
+        }
         if (replicas > 0)
         {
             checkReplicas(workload);
@@ -347,11 +354,23 @@ final class RigOptions
         {
             throw invalid("--replicas is an option of run and throughput");
         }
-        if (slaves > 0 || isSingleJvm || !nameserver.isEmpty() || null != peer)
+        if (slaves > 0 || isSingleJvm || !nameserver.isEmpty() || Peer.ARCHIVE.label().equalsIgnoreCase(peer))
         {
-            throw invalid("--replicas cannot be combined with --slaves, --single-jvm, --nameserver or --peer");
+            throw invalid("--replicas cannot be combined with --slaves, --single-jvm, --nameserver or --peer archive");
         }
-        isWithLimits = true;
+        isWithLimits |= null == peer;
+    }
+
+    private void checkCluster(final Workload workload)
+    {
+        if (Workload.ACK != workload || 0 == replicas || !"udp".equalsIgnoreCase(transport))
+        {
+            throw invalid("--peer cluster needs run ack with --replicas and --transport udp");
+        }
+        if ("leader".equals(level) || isPlaced)
+        {
+            throw invalid("--peer cluster cannot be combined with --level leader or --placed");
+        }
     }
 
     private void checkRange(final String option, final long value, final long min, final long max)

@@ -2,12 +2,14 @@ package io.perigee.perf.load;
 
 import io.perigee.perf.process.ParentWatch;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.Peer;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;
 
 /**
- * Main class of the JVM that replaces the broker in measurements of Aeron: a media driver with an echo or an Archive.
+ * Main class of the JVM that replaces the broker in measurements of Aeron: a media driver with an echo, an Archive or
+ * a member of a Cluster.
  */
 public final class AeronProcess
 {
@@ -23,7 +25,8 @@ public final class AeronProcess
     public static void main(final String[] args)
     {
         final LoadSettings settings = LoadSettings.read(Path.of(args[0]));
-        final AutoCloseable server = null == settings.peer() ? new RawEcho(settings) : new ArchiveServer(settings);
+        final AutoCloseable server = null == settings.peer() ? new RawEcho(settings) :
+            Peer.CLUSTER == settings.peer() ? new ClusterMember(settings) : new ArchiveServer(settings);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> CloseHelper.quietClose(server), "perf-aeron-close"));
         System.out.println("ready");
         ParentWatch.awaitEndOfInput();

@@ -15,6 +15,8 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentRunner;
 
+import java.util.function.UnaryOperator;
+
 /**
  * Aeron Archive in place of the broker, with Aeron's own media driver. Unless threads are dedicated, one thread runs
  * driver, recorder and replayer, which is fastest on two cores.
@@ -30,6 +32,12 @@ final class ArchiveServer implements AutoCloseable
 
     ArchiveServer(final LoadSettings settings)
     {
+        this(settings, UnaryOperator.identity());
+    }
+
+    /** @param changes of the Archive's context. */
+    ArchiveServer(final LoadSettings settings, final UnaryOperator<Archive.Context> changes)
+    {
         final CoreLayout layout = settings.has(LoadFlag.PLACED) ? ThreadPlacement.layout(CoreLayout.AUTO) : null;
         final boolean isDedicated = "dedicated".equals(settings.threading());
         // From level 1 on, the Archive forces each block before it publishes the recorded position.
@@ -40,7 +48,7 @@ final class ArchiveServer implements AutoCloseable
             .receiverIdleStrategy(IdleStrategies.byName(settings.idle())));
         try
         {
-            archive = Archive.launch(new Archive.Context()
+            archive = Archive.launch(changes.apply(new Archive.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .mediaDriverAgentInvoker(isDedicated ? null : driver.sharedAgentInvoker())
                 .maxConcurrentReplays(settings.subscribers())
@@ -54,7 +62,7 @@ final class ArchiveServer implements AutoCloseable
                 .localControlChannel(CONTROL_CHANNEL)
                 .archiveClientContext(new AeronArchive.Context().controlResponseChannel(CONTROL_CHANNEL))
                 .replicationChannel(CONTROL_CHANNEL)
-                .errorHandler(ArchiveServer::onError));
+                .errorHandler(ArchiveServer::onError)));
             runner = isDedicated ? null : start(settings, layout);
         }
         catch (final RuntimeException exception)

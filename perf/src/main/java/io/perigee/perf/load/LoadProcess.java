@@ -73,6 +73,7 @@ public final class LoadProcess
             case E2E, ACK, THROUGHPUT, SOAK ->
             {
                 try (LoadTarget target = Peer.ARCHIVE == settings.peer() ? new ArchiveTarget(settings) :
+                    Peer.CLUSTER == settings.peer() ? new ClusterTarget(settings) :
                     settings.isClassic() ? new ClassicTarget(settings) : new PerigeeTarget(settings))
                 {
                     yield new LoadRun(settings, target, new LoadControl()).run();

@@ -132,9 +132,9 @@ final class LoadRun
             // In the first half the broker may still compile, or write what the warm-up has left.
             sleep(settings.silenceNs() / 2);
             final long beginNs = System.nanoTime();
-            final long cpuBeforeNs = cpuNs(settings.serverPid());
+            final long cpuBeforeNs = serverCpuNs();
             sleep(settings.silenceNs() / 2);
-            result.idleCpuPercent(100.0 * (cpuNs(settings.serverPid()) - cpuBeforeNs) / (System.nanoTime() - beginNs));
+            result.idleCpuPercent(100.0 * (serverCpuNs() - cpuBeforeNs) / (System.nanoTime() - beginNs));
         }
     }
 
@@ -158,14 +158,14 @@ final class LoadRun
         try (IntervalLog intervalLog = settings.workload().isTimed() ?
             new IntervalLog(log, settings.workload().label()) : null)
         {
-            final long cpuBeforeNs = cpuNs(settings.serverPid());
+            final long cpuBeforeNs = serverCpuNs();
             final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
             final long beginNs = System.nanoTime();
             control.phase(Phase.MEASURE);
             awaitPublisher(Phase.MEASURE, intervalLog);
             awaitArrival();
             elapsedNs = System.nanoTime() - beginNs;
-            cpuNs = cpuNs(settings.serverPid()) - cpuBeforeNs;
+            cpuNs = serverCpuNs() - cpuBeforeNs;
             loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
             takeInterval(intervalLog);
         }
@@ -197,6 +197,11 @@ final class LoadRun
     }
 
     /** Of all threads of a process, also while they spin or yield; 0 if it is not known. */
+    private long serverCpuNs()
+    {
+        return settings.serverPids().stream().mapToLong(LoadRun::cpuNs).sum();
+    }
+
     private static long cpuNs(final long pid)
     {
         return ProcessHandle.of(pid).flatMap((process) -> process.info().totalCpuDuration())

@@ -9,8 +9,11 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The settings of one run. The command writes them to a properties file for the load process.
@@ -376,15 +379,26 @@ public final class LoadSettings
         return set("replicas", count).set("level", level.ordinal());
     }
 
-    /** Process of the broker or peer; 0 if it is not known. */
-    public long serverPid()
+    /** Which member of an Aeron Cluster a server process is, from 0 on. */
+    public int member()
     {
-        return number("server-pid");
+        return (int)number("member");
     }
 
-    public LoadSettings serverPid(final long pid)
+    public LoadSettings member(final int id)
     {
-        return set("server-pid", pid);
+        return set("member", id);
+    }
+
+    /** Processes of the broker, the group or the peer, as far as they are known. */
+    public List<Long> serverPids()
+    {
+        return Stream.of(text("server-pids").split(",")).filter((pid) -> !pid.isEmpty()).map(Long::valueOf).toList();
+    }
+
+    public LoadSettings serverPids(final List<Long> pids)
+    {
+        return set("server-pids", pids.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
     /** Takes the load for comparison; null if this load is the one to compare. */

@@ -9,6 +9,8 @@ public enum Peer
 {
     /** A recorded publication, and a replay of the recording that follows it. */
     ARCHIVE("Aeron Archive"),
+    /** A replicated service that answers each message, beside a Raft group. */
+    CLUSTER("Aeron Cluster"),
     /** Perigee through {@code Publisher} and {@code Subscriber}, beside its classic API. */
     PUBLISHER("Publisher"),
     /** Perigee without slaves, beside a master with some. */

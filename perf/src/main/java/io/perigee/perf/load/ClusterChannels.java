@@ -1,0 +1,59 @@
+package io.perigee.perf.load;
+
+import io.perigee.perf.scenario.LoadSettings;
+
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The channels of an Aeron Cluster on loopback, with datagrams as long as those of Perigee. Members count from 0, and
+ * their ports follow each other.
+ */
+public final class ClusterChannels
+{
+    /** For ingress, consensus, log, catch-up and Archive, in this order. */
+    public static final int PORTS_PER_MEMBER = 5;
+
+    private static final String UDP = "aeron:udp?mtu=" + RawAeron.UDP_MTU_LENGTH;
+
+    static final String ANY_PORT = "aeron:udp?endpoint=" + BrokerCommand.HOST + ":0";
+    static final String INGRESS = UDP + "|term-length=4m";
+    static final String EGRESS = INGRESS + "|endpoint=" + BrokerCommand.HOST + ":0";
+    static final String LOG = UDP + "|term-length=16m";
+
+    private final int firstPort;
+    private final int count;
+
+    ClusterChannels(final LoadSettings settings)
+    {
+        firstPort = settings.pingPort();
+        count = settings.replicas();
+    }
+
+    String members()
+    {
+        return join(count, "|",
+            (member) -> member + "," + join(PORTS_PER_MEMBER, ",", (index) -> endpoint(member, index)));
+    }
+
+    String ingressEndpoints()
+    {
+        return join(count, ",", (member) -> member + "=" + endpoint(member, 0));
+    }
+
+    String archiveControl(final int member)
+    {
+        return "aeron:udp?term-length=64k|endpoint=" + endpoint(member, PORTS_PER_MEMBER - 1);
+    }
+
+    private String endpoint(final int member, final int index)
+    {
+        return BrokerCommand.HOST + ":" + (firstPort + PORTS_PER_MEMBER * member + index);
+    }
+
+    private static String join(final int count, final String separator, final IntFunction<String> part)
+    {
+        return IntStream.range(0, count).mapToObj(part).collect(Collectors.joining(separator));
+    }
+}

@@ -1,0 +1,149 @@
+package io.perigee.perf.load;
+
+import io.aeron.ExclusivePublication;
+import io.aeron.Image;
+import io.aeron.Publication;
+import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.codecs.CloseReason;
+import io.aeron.cluster.service.ClientSession;
+import io.aeron.cluster.service.Cluster;
+import io.aeron.cluster.service.ClusteredService;
+import io.aeron.cluster.service.ClusteredServiceContainer;
+import io.aeron.logbuffer.Header;
+import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadSettings;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+import java.io.File;
+
+/**
+ * A member of an Aeron Cluster in place of a member of a Raft group. Its service keeps no state, and answers each
+ * committed message with 8 bytes.
+ */
+final class ClusterMember implements AutoCloseable
+{
+    private static final int MAX_REPLAYS = 20;
+
+    private final ArchiveServer archive;
+    private ConsensusModule consensus;
+    private ClusteredServiceContainer container;
+
+    ClusterMember(final LoadSettings settings)
+    {
+        final ClusterChannels channels = new ClusterChannels(settings);
+        final File directory = settings.dataDirectory().resolve("cluster").toFile();
+        archive = new ArchiveServer(settings, (context) -> context
+            .maxConcurrentReplays(MAX_REPLAYS)
+            .controlChannelEnabled(true)
+            .controlChannel(channels.archiveControl(settings.member()))
+            .archiveClientContext(new AeronArchive.Context().controlResponseChannel(ClusterChannels.ANY_PORT))
+            .replicationChannel(ClusterChannels.ANY_PORT));
+        try
+        {
+            consensus = ConsensusModule.launch(new ConsensusModule.Context()
+                .aeronDirectoryName(settings.aeronDirectory())
+                .clusterDir(directory)
+                .clusterMemberId(settings.member())
+                .clusterMembers(channels.members())
+                .ingressChannel(ClusterChannels.INGRESS)
+                .logChannel(ClusterChannels.LOG)
+                .replicationChannel(ClusterChannels.ANY_PORT)
+                .archiveContext(localArchive(settings))
+                .fileSyncLevel("sync".equals(settings.flush()) ? 1 : 0)
+                .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
+                .errorHandler(ClusterMember::onError));
+            container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
+                .aeronDirectoryName(settings.aeronDirectory())
+                .clusterDir(directory)
+                .archiveContext(localArchive(settings))
+                .clusteredService(new Acknowledger())
+                .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
+                .errorHandler(ClusterMember::onError));
+        }
+        catch (final RuntimeException exception)
+        {
+            // The threads of the other parts would keep this process alive.
+            close();
+            throw exception;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietCloseAll(container, consensus, archive);
+    }
+
+    private static AeronArchive.Context localArchive(final LoadSettings settings)
+    {
+        return new AeronArchive.Context()
+            .aeronDirectoryName(settings.aeronDirectory())
+            .controlRequestChannel(ArchiveServer.CONTROL_CHANNEL)
+            .controlResponseChannel(ArchiveServer.CONTROL_CHANNEL);
+    }
+
+    private static void onError(final Throwable throwable)
+    {
+        System.err.println("cluster: " + throwable);
+    }
+
+    private static final class Acknowledger implements ClusteredService
+    {
+        private Cluster cluster;
+
+        @Override
+        public void onStart(final Cluster newCluster, final Image snapshot)
+        {
+            cluster = newCluster;
+        }
+
+        @Override
+        public void onSessionMessage(
+            final ClientSession session,
+            final long timestamp,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length,
+            final Header header)
+        {
+            long result = session.offer(buffer, offset, Long.BYTES);
+            while (Publication.BACK_PRESSURED == result || Publication.ADMIN_ACTION == result)
+            {
+                cluster.idleStrategy().idle();
+                result = session.offer(buffer, offset, Long.BYTES);
+            }
+        }
+
+        @Override
+        public void onSessionOpen(final ClientSession session, final long timestamp)
+        {
+        }
+
+        @Override
+        public void onSessionClose(final ClientSession session, final long timestamp, final CloseReason reason)
+        {
+        }
+
+        @Override
+        public void onTimerEvent(final long correlationId, final long timestamp)
+        {
+        }
+
+        @Override
+        public void onTakeSnapshot(final ExclusivePublication snapshot)
+        {
+        }
+
+        @Override
+        public void onRoleChange(final Cluster.Role role)
+        {
+        }
+
+        @Override
+        public void onTerminate(final Cluster ending)
+        {
+        }
+    }
+}

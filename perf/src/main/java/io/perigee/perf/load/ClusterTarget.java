@@ -1,0 +1,129 @@
+package io.perigee.perf.load;
+
+import io.aeron.Publication;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.cluster.client.EgressListener;
+import io.aeron.driver.MediaDriver;
+import io.aeron.logbuffer.Header;
+import io.perigee.perf.process.RunException;
+import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadSettings;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A client of Aeron Cluster over UDP. A message is acknowledged when the service has answered it.
+ */
+final class ClusterTarget implements LoadTarget
+{
+    /** Includes the first election. */
+    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private final LoadSettings settings;
+    private final MediaDriver driver;
+
+    ClusterTarget(final LoadSettings settings)
+    {
+        this.settings = settings;
+        driver = RawAeron.launchDriver(settings.aeronDirectory(), settings.idle());
+    }
+
+    @Override
+    public LoadPublisher newPublisher(final AckListener ackListener)
+    {
+        return new ClusterPublisher(ackListener, new AeronCluster.Context()
+            .aeronDirectoryName(driver.aeronDirectoryName())
+            .ingressChannel(ClusterChannels.INGRESS)
+            .ingressEndpoints(new ClusterChannels(settings).ingressEndpoints())
+            .egressChannel(ClusterChannels.EGRESS)
+            .messageTimeoutNs(CONNECT_TIMEOUT_NS));
+    }
+
+    @Override
+    public LoadSubscriber newSubscriber()
+    {
+        throw new RunException("Aeron Cluster has no subscribers");
+    }
+
+    @Override
+    public List<String> dataPathThreads()
+    {
+        return RawAeron.DRIVER_THREADS;
+    }
+
+    @Override
+    public AllocationSnapshot brokerAllocation()
+    {
+        return AllocationSnapshot.NONE;
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.quietClose(driver);
+    }
+
+    private static final class ClusterPublisher implements LoadPublisher, EgressListener
+    {
+        private final AckListener ackListener;
+        private final AeronCluster cluster;
+        private int answers;
+
+        ClusterPublisher(final AckListener ackListener, final AeronCluster.Context context)
+        {
+            this.ackListener = ackListener;
+            this.cluster = AeronCluster.connect(context.egressListener(this));
+        }
+
+        @Override
+        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        {
+            final long result = cluster.offer(buffer, offset, length);
+            if (result <= 0 && Publication.BACK_PRESSURED != result && Publication.ADMIN_ACTION != result)
+            {
+                throw new RunException("Aeron Cluster does not take messages: " + Publication.errorString(result));
+            }
+
+            return result > 0;
+        }
+
+        @Override
+        public int poll()
+        {
+            answers = 0;
+            int workCount = 0;
+            // One poll reads only 10 fragments.
+            for (int fragments = 1; fragments > 0 && workCount < RawAeron.FRAGMENT_LIMIT; workCount += fragments)
+            {
+                fragments = cluster.pollEgress();
+            }
+            if (answers > 0)
+            {
+                ackListener.onSettled(answers, true);
+            }
+
+            return workCount;
+        }
+
+        @Override
+        public void onMessage(
+            final long sessionId,
+            final long timestamp,
+            final DirectBuffer buffer,
+            final int offset,
+            final int length,
+            final Header header)
+        {
+            answers++;
+        }
+
+        @Override
+        public void close()
+        {
+            cluster.close();
+        }
+    }
+}
