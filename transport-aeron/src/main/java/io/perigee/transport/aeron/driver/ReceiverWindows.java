@@ -1,0 +1,185 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.driver.CongestionControl;
+import org.agrona.BitUtil;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Divides the window of each socket among the streams that arrive there, so that they do not overflow its buffer
+ * together. A stream gets its part of the recent traffic, and at least an equal part. A quiet one gets less, because a
+ * window that was granted cannot be taken back. Belongs to the conductor of the media driver.
+ */
+final class ReceiverWindows
+{
+    /** The recent traffic of a stream is halved after this time. */
+    static final long HALF_LIFE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A quiet stream gets at most this part. */
+    static final int QUIET_DIVISOR = 8;
+    /** Of a window over the recent traffic: the first streams of a common burst must not each get most of it. */
+    private static final int MAX_GROWTH = 4;
+
+    private final Map<String, Socket> sockets = new HashMap<>();
+    private final int socketLength;
+    private volatile int shortestLength = Integer.MAX_VALUE;
+    private boolean hasStatus;
+
+    /** @param socketLength of the window that the streams of a socket share. */
+    ReceiverWindows(final int socketLength)
+    {
+        this.socketLength = socketLength;
+    }
+
+    /** The window of a new stream, which Aeron closes with it. */
+    CongestionControl open(final String socketName, final int termLength, final int mtuLength, final long nowNs)
+    {
+        final Window window = new Window(
+            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, 2 * mtuLength, nowNs);
+        window.socket.windows.add(window);
+        onChange();
+        return window;
+    }
+
+    /** The length that no window is below, unless its term limits it. Any thread. */
+    int shortestLength()
+    {
+        return shortestLength;
+    }
+
+    /** Whether the conductor has scheduled a status message since the last call. */
+    boolean takeStatus()
+    {
+        final boolean hadStatus = hasStatus;
+        hasStatus = false;
+        return hadStatus;
+    }
+
+    private void onChange()
+    {
+        sockets.values().removeIf((socket) -> socket.windows.isEmpty());
+        shortestLength = sockets.values().stream().flatMap((socket) -> socket.windows.stream())
+            .mapToInt(Window::quietShare).min().orElse(Integer.MAX_VALUE);
+    }
+
+    private static final class Socket
+    {
+        private final List<Window> windows = new ArrayList<>();
+        private long recentBytes;
+    }
+
+    private final class Window implements CongestionControl
+    {
+        private final Socket socket;
+        private final int maxLength;
+        private final int minLength;
+        private long lastPosition = -1;
+        private long recentBytes;
+        private long halvedNs;
+        private int length;
+
+        Window(final Socket socket, final int maxLength, final int minLength, final long nowNs)
+        {
+            this.socket = socket;
+            this.maxLength = maxLength;
+            this.minLength = minLength;
+            this.halvedNs = nowNs;
+        }
+
+        @Override
+        public long onTrackRebuild(
+            final long nowNs,
+            final long consumedPosition,
+            final long reportedPosition,
+            final long highestPosition,
+            final long startPosition,
+            final long endPosition,
+            final boolean isLoss)
+        {
+            if (nowNs - halvedNs >= HALF_LIFE_NS)
+            {
+                halvedNs = nowNs;
+                add(-(recentBytes + 1) / 2);
+            }
+            add(highestPosition - (lastPosition < 0 ? consumedPosition : lastPosition));
+            lastPosition = highestPosition;
+
+            final int newLength = dueLength();
+            hasStatus |= newLength != length ||
+                consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
+            length = newLength;
+            return CongestionControl.packOutcome(length, false);
+        }
+
+        @Override
+        public int initialWindowLength()
+        {
+            return Math.min(maxLength, quietShare());
+        }
+
+        @Override
+        public int maxWindowLength()
+        {
+            return Math.min(maxLength, share(1));
+        }
+
+        @Override
+        public boolean shouldMeasureRtt(final long nowNs)
+        {
+            return false;
+        }
+
+        @Override
+        public void onRttMeasurementSent(final long nowNs)
+        {
+        }
+
+        @Override
+        public void onRttMeasurement(final long nowNs, final long rttNs, final InetSocketAddress source)
+        {
+        }
+
+        @Override
+        public void close()
+        {
+            add(-recentBytes);
+            socket.windows.remove(this);
+            onChange();
+        }
+
+        private int dueLength()
+        {
+            final int quietLength = initialWindowLength();
+            if (recentBytes < CongestionControl.threshold(quietLength))
+            {
+                return quietLength;
+            }
+
+            // From four fifths of the traffic on, a stream has the whole window.
+            final long totalBytes = Math.max(socket.recentBytes, socketLength / MAX_GROWTH);
+            final long divisor = (totalBytes + recentBytes * 3 / 4) / recentBytes;
+            return Math.min(maxLength, share((int)Math.min(divisor, socket.windows.size())));
+        }
+
+        private int quietShare()
+        {
+            return share(Math.max(QUIET_DIVISOR, socket.windows.size()));
+        }
+
+        private void add(final long bytes)
+        {
+            recentBytes += bytes;
+            socket.recentBytes += bytes;
+        }
+
+        /** Each change of a window costs a status message, so the divisors are powers of two. */
+        private int share(final int divisor)
+        {
+            return Math.max(minLength, socketLength / BitUtil.findNextPositivePowerOfTwo(divisor));
+        }
+    }
+}
