@@ -1,0 +1,149 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.driver.FlowControl;
+import io.aeron.driver.FlowControlSupplier;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.SendChannelEndpointSupplier;
+import io.aeron.driver.UnicastFlowControl;
+import io.aeron.driver.media.SendChannelEndpoint;
+import io.aeron.driver.media.UdpChannel;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.BitUtil;
+import org.agrona.BufferUtil;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Sends an early heartbeat after the last datagram of a stream. A receiver finds a gap only when something later
+ * arrives, and Aeron's own heartbeat comes after 100 ms. Receivers of every version understand it.
+ * <p>
+ * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
+ * part of one.
+ */
+final class TailProbes implements FlowControlSupplier
+{
+    /** Streams with shorter pauses send no probes. */
+    static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(3);
+
+    /** By canonical form; of the conductor. */
+    private final Map<String, SendChannelEndpoint> endpoints = new HashMap<>();
+    /** Of the sender. */
+    private final ByteBuffer datagram =
+        BufferUtil.allocateDirectAligned(DataHeaderFlyweight.HEADER_LENGTH, BitUtil.CACHE_LINE_LENGTH);
+    private final DataHeaderFlyweight heartbeat = new DataHeaderFlyweight(datagram);
+
+    private TailProbes()
+    {
+        heartbeat.version(HeaderFlyweight.CURRENT_VERSION)
+            .flags(DataHeaderFlyweight.BEGIN_AND_END_FLAGS)
+            .headerType(HeaderFlyweight.HDR_TYPE_DATA);
+    }
+
+    /** Add the probes to the context of a driver that is not launched yet. */
+    static MediaDriver.Context addTo(final MediaDriver.Context driver)
+    {
+        final TailProbes probes = new TailProbes();
+        final SendChannelEndpointSupplier supplier = null == driver.sendChannelEndpointSupplier() ?
+            SendChannelEndpoint::new : driver.sendChannelEndpointSupplier();
+
+        return driver.unicastFlowControlSupplier(probes).sendChannelEndpointSupplier(
+            (channel, status, context) -> probes.remember(supplier.newInstance(channel, status, context)));
+    }
+
+    @Override
+    public FlowControl newInstance(final UdpChannel channel, final int streamId, final long registrationId)
+    {
+        final SendChannelEndpoint endpoint = endpoints.get(channel.canonicalForm());
+
+        return null == endpoint ? new UnicastFlowControl() : new Probe(endpoint, channel.isResponseControlMode());
+    }
+
+    private SendChannelEndpoint remember(final SendChannelEndpoint endpoint)
+    {
+        endpoints.values().removeIf(
+            (other) -> null != other.receiveDatagramChannel() && !other.receiveDatagramChannel().isOpen());
+        endpoints.put(endpoint.udpChannel().canonicalForm(), endpoint);
+        return endpoint;
+    }
+
+    private final class Probe extends UnicastFlowControl
+    {
+        private final SendChannelEndpoint endpoint;
+        private final boolean isResponse;
+        /** Null until the first status message, which has the other fields, too. */
+        private InetSocketAddress receiver;
+        private int sessionId;
+        private int streamId;
+        private int initialTermId;
+        private int termBits;
+        private long lastPosition;
+        private long dueNs;
+        private boolean isDue;
+
+        Probe(final SendChannelEndpoint endpoint, final boolean isResponse)
+        {
+            this.endpoint = endpoint;
+            this.isResponse = isResponse;
+        }
+
+        @Override
+        public long onStatusMessage(
+            final StatusMessageFlyweight status,
+            final InetSocketAddress source,
+            final long senderLimit,
+            final int firstTermId,
+            final int positionBitsToShift,
+            final long nowNs)
+        {
+            receiver = source;
+            sessionId = status.sessionId();
+            streamId = status.streamId();
+            initialTermId = firstTermId;
+            termBits = positionBitsToShift;
+
+            return super.onStatusMessage(status, source, senderLimit, firstTermId, positionBitsToShift, nowNs);
+        }
+
+        @Override
+        public long onIdle(final long nowNs, final long senderLimit, final long senderPosition, final boolean isEos)
+        {
+            if (senderPosition != lastPosition)
+            {
+                lastPosition = senderPosition;
+                dueNs = nowNs + DELAY_NS;
+                isDue = null != receiver;
+            }
+            else if (isDue && nowNs - dueNs >= 0)
+            {
+                isDue = false;
+                send();
+            }
+
+            return super.onIdle(nowNs, senderLimit, senderPosition, isEos);
+        }
+
+        private void send()
+        {
+            datagram.clear();
+            heartbeat.sessionId(sessionId)
+                .streamId(streamId)
+                .termId(LogBufferDescriptor.computeTermIdFromPosition(lastPosition, termBits, initialTermId))
+                .termOffset((int)lastPosition & (1 << termBits) - 1);
+            if (isResponse)
+            {
+                endpoint.send(datagram, receiver);
+            }
+            else
+            {
+                endpoint.send(datagram);
+            }
+        }
+    }
+}
