@@ -4,17 +4,21 @@ import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.Hashing;
+import org.agrona.collections.Long2LongHashMap;
 
 /**
  * Notices a datagram that does not follow the last one of its stream. Only Aeron's conductor asks for lost datagrams,
- * and it may be asleep. A false alarm, as at the end of a term or for streams that share a slot, costs one wake-up.
+ * and it may be asleep. A false alarm, as at the start of a stream or the end of a term, costs one wake-up.
  */
 final class GapWatch
 {
-    private static final int SLOTS = 256;
+    /** At this number all streams are forgotten, because nothing tells which ones have ended. */
+    private static final int MAX_STREAMS = 8192;
+    /** No term is that long. */
+    private static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** Term id and offset of the next datagram. */
-    private final long[] expected = new long[SLOTS];
+    /** Term id and offset of the next datagram, by stream and session. */
+    private final Long2LongHashMap expected = new Long2LongHashMap(UNKNOWN);
     private final Runnable onGap;
 
     GapWatch(final Runnable onGap)
@@ -24,13 +28,17 @@ final class GapWatch
 
     void onDatagram(final DataHeaderFlyweight header, final int length)
     {
-        final int slot = Hashing.hash(Hashing.compoundKey(header.streamId(), header.sessionId()), SLOTS - 1);
+        if (expected.size() >= MAX_STREAMS)
+        {
+            expected.clear();
+        }
+
         final long start = Hashing.compoundKey(header.termId(), header.termOffset());
         final boolean isHeartbeat = 0 == header.frameLength();
-        if (start != expected[slot])
+        final long next = isHeartbeat ? start : start + BitUtil.align(length, FrameDescriptor.FRAME_ALIGNMENT);
+        if (start != expected.put(Hashing.compoundKey(header.streamId(), header.sessionId()), next))
         {
             onGap.run();
         }
-        expected[slot] = isHeartbeat ? start : start + BitUtil.align(length, FrameDescriptor.FRAME_ALIGNMENT);
     }
 }

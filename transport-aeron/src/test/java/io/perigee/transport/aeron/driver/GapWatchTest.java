@@ -28,6 +28,17 @@ class GapWatchTest
     }
 
     @Test
+    void shouldKeepManyStreamsApart()
+    {
+        for (int i = 0; i < 2000; i++)
+        {
+            receive(i % 1000, i / 1000 * 64, 64);
+        }
+
+        assertEquals(1000, gaps);
+    }
+
+    @Test
     void shouldNoticeALossAtTheNextDatagramOrHeartbeat()
     {
         receive(1, 0, 64);
