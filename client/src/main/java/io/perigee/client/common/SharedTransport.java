@@ -76,6 +76,7 @@ final class SharedTransport
             context.get(AeronClientContext.CHANNEL),
             context.get(AeronClientContext.SEND_TERM_LENGTH),
             context.get(AeronClientContext.UDP_MTU_LENGTH),
+            context.get(AeronClientContext.UDP_THREADING),
             context.driver().get(MediaDriverContext.DIRECTORY),
             context.driver().get(MediaDriverContext.IS_EXTERNAL));
         final SharedTransport shared = TRANSPORTS.computeIfAbsent(settings, (key) -> new SharedTransport(context));

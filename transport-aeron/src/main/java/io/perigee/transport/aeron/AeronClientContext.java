@@ -32,6 +32,10 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
         "perigee.client.udp.mtu.length", "0", "0", "65504",
         "Longest datagram, a multiple of 32; 0 for 8 KiB on loopback and what fits an Ethernet frame elsewhere.");
 
+    public static final Setting<UdpThreading> UDP_THREADING = choice(
+        "perigee.client.udp.threading", UdpThreading.SHARED,
+        "Threads for UDP: shared (the callers, and two in the background) or invoker (only the callers).");
+
     /** Length of a term of the delivery lane's requests, which are short. */
     public static final Setting<Integer> PULL_TERM_LENGTH = internal(128 * 1024);
     /** Upper limit of {@link #SEND_TERM_LENGTH} for a request lane that is not opened for bulk. */
@@ -59,6 +63,10 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
         require(Limits.isMtuLength(udpMtuLength), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
         require(Limits.isTermLength(get(SEND_TERM_LENGTH), mtuLength), SEND_TERM_LENGTH,
             "at least eight of the longest frames");
+        if (UdpThreading.INVOKER == get(UDP_THREADING))
+        {
+            driver.set(MediaDriverContext.IS_INVOKED, true);
+        }
         driver.conclude();
 
         return this;

@@ -38,6 +38,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private LogBufferPreallocator requestMemory;
     private LogBufferPreallocator responseMemory;
     private boolean isReleased;
+    private boolean isRungByDriver;
     private volatile Thread owner;
     /** Read by other threads only to find an owner that has been blocked for seconds. */
     private boolean isInPoll;
@@ -88,7 +89,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
         final Image image = image();
         if (null == image)
         {
-            return connect();
+            final int workCount = connect();
+            if (null != pacer())
+            {
+                pacer().onConnecting(workCount > 0);
+            }
+            return workCount;
         }
 
         isInPoll = !image.isClosed();
@@ -130,7 +136,13 @@ final class AeronClientLink extends AeronLink implements ClientLink
     /** Whether a frame or room for one can come without a ring. */
     boolean needsPolling()
     {
-        return !isClosed() && (takeRefusal() || null == publication() || !hasOpenWire());
+        return !isClosed() && (takeRefusal() || null == publication() || !isRungByDriver && !hasOpenWire());
+    }
+
+    /** The media driver rings the doorbell for the frames of this link. Call it before the link is polled. */
+    void markRungByDriver()
+    {
+        isRungByDriver = true;
     }
 
     /** Frames received so far; wraps around. */

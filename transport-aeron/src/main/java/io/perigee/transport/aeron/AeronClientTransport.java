@@ -11,11 +11,13 @@ import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.AeronVersions;
 import io.perigee.transport.aeron.driver.DriverDirectories;
+import io.perigee.transport.aeron.driver.DriverInvoker;
 import io.perigee.transport.aeron.driver.DriverSockets;
+import io.perigee.transport.aeron.driver.DriverThreads;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
-import io.perigee.transport.aeron.driver.SendPacer;
 import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.idle.Lull;
 import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
@@ -194,7 +196,7 @@ public final class AeronClientTransport implements ClientTransport
     {
         if (null != ownDriver && !links.isEmpty())
         {
-            EmbeddedDriver.awaitLastFrames();
+            ownDriver.sendLastFrames();
         }
 
         CloseHelper.closeAll(context.errorHandler(), replaced);
@@ -231,8 +233,14 @@ public final class AeronClientTransport implements ClientTransport
             context.nanoClock(),
             context.get(CONNECT_TIMEOUT));
         hasSharedMemory |= Media.IPC == media;
-        final DriverSockets sockets = Media.UDP == media && null != ownDriver ? ownDriver.sockets() : null;
-        link.pacer(null == sockets ? null : new SendPacer(sockets, context.nanoClock()));
+        if (Media.UDP == media && null != ownDriver)
+        {
+            link.pacer(ownDriver.newPacer(context.nanoClock()));
+            if (ownDriver.isReceivingUnasked())
+            {
+                link.markRungByDriver();
+            }
+        }
         connection.register(link);
         return link;
     }
@@ -316,8 +324,11 @@ public final class AeronClientTransport implements ClientTransport
         {
             replaced.add(connectionByDirectory.remove(directory));
         }
+        final DriverInvoker invoker = isOurs ? ownDriver.invoker() : null;
+        final ConductorRunner runner =
+            null == invoker ? ConductorRunner.onThread(new Lull()) : ConductorRunner.inCalls(invoker);
         final AeronConnection connection = Uninterruptible.call(() -> new AeronConnection(
-            directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}));
+            directory, isOurs, context.driver().get(IS_PRE_TOUCHED), context.errorHandler(), () -> {}, runner));
         connectionByDirectory.put(directory, connection);
         return connection;
     }
@@ -343,10 +354,25 @@ public final class AeronClientTransport implements ClientTransport
 
         if (null == ownDriver)
         {
-            ownDriver = Uninterruptible.call(
-                () -> EmbeddedDriver.launch(context.driver(), Integer.MAX_VALUE, context.errorHandler()));
+            launchOwnDriver();
         }
 
         return connection(ownDriver.directory(), true);
+    }
+
+    private void launchOwnDriver()
+    {
+        ownDriver = Uninterruptible.call(() -> EmbeddedDriver.launch(
+            context.driver(),
+            Integer.MAX_VALUE,
+            context.errorHandler(),
+            (channel, dispatcher, status, driver) ->
+                new ResponseEndpoint(channel, dispatcher, status, driver, doorbell()),
+            new DriverThreads()));
+        final DriverSockets sockets = ownDriver.sockets();
+        if (null != sockets)
+        {
+            doorbell.doorbell().aroundSleep(sockets::leaveForSleep, sockets::onWake);
+        }
     }
 }

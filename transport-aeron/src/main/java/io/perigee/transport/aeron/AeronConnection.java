@@ -9,7 +9,6 @@ import io.aeron.exceptions.ClientTimeoutException;
 import io.aeron.exceptions.ConductorServiceTimeoutException;
 import io.aeron.exceptions.DriverTimeoutException;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.RestingIdleStrategy;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.StepLimitClock;
@@ -17,7 +16,6 @@ import io.perigee.transport.idle.Lull;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 import org.agrona.concurrent.SystemNanoClock;
@@ -25,7 +23,6 @@ import org.agrona.concurrent.SystemNanoClock;
 import java.io.File;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -41,9 +38,6 @@ final class AeronConnection implements AutoCloseable
 {
     static final long NOT_NOW = Aeron.NULL_VALUE;
 
-    private static final long IDLE_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(4);
-    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(16);
-    private static final int IDLES_BEFORE_REST = 12;
     /** Time between the end of a stream and the unmapping of its buffers, for handlers that still read a frame. */
     private static final long RESOURCE_LINGER_NS = TimeUnit.SECONDS.toNanos(10);
     /** The same after Aeron has closed the whole client. */
@@ -67,8 +61,7 @@ final class AeronConnection implements AutoCloseable
     private final Object cncFileKey;
     private final Aeron aeron;
     private final DriverHeartbeat heartbeat;
-    private final AgentRunner runner;
-    private final Thread thread;
+    private final ConductorRunner runner;
     private final boolean isPreTouched;
     private final ManyToOneConcurrentArrayQueue<LogBufferPreallocator> allocations =
         new ManyToOneConcurrentArrayQueue<>(MAX_ALLOCATIONS);
@@ -85,17 +78,16 @@ final class AeronConnection implements AutoCloseable
         final ErrorHandler errorHandler,
         final Runnable lostHandler)
     {
-        this(directory, isDriverOurs, isPreTouched, errorHandler, lostHandler, new Lull());
+        this(directory, isDriverOurs, isPreTouched, errorHandler, lostHandler, ConductorRunner.onThread(new Lull()));
     }
 
-    /** @param lull that the driver ends when it has news for this client. */
     AeronConnection(
         final String directory,
         final boolean isDriverOurs,
         final boolean isPreTouched,
         final ErrorHandler errorHandler,
         final Runnable lostHandler,
-        final Lull lull)
+        final ConductorRunner runner)
     {
         if (!isDriverOurs && !DriverDirectories.isLive(directory))
         {
@@ -126,13 +118,11 @@ final class AeronConnection implements AutoCloseable
             .errorHandler((throwable) -> onError(throwable, errorHandler, lostHandler))
             .closeHandler(() -> onLost(lostHandler)));
         heartbeat = DriverHeartbeat.of(aeron);
-        runner = new AgentRunner(
-            new RestingIdleStrategy(0, IDLE_SLEEP_NS, IDLE_SLEEP_NS, IDLES_BEFORE_REST, REST_NS, lull, Lull.REST_NS),
-            (throwable) -> onError(throwable, errorHandler, lostHandler),
-            null,
+        this.runner = runner;
+        runner.start(
             new Conductor(isDriverOurs ?
-                () -> checkDirectory(errorHandler, lostHandler) : () -> checkHeartbeat(errorHandler, lostHandler)));
-        thread = AgentRunner.startOnThread(runner);
+                () -> checkDirectory(errorHandler, lostHandler) : () -> checkHeartbeat(errorHandler, lostHandler)),
+            (throwable) -> onError(throwable, errorHandler, lostHandler));
     }
 
     String directory()
@@ -218,7 +208,7 @@ final class AeronConnection implements AutoCloseable
             return false;
         }
 
-        LockSupport.unpark(thread);
+        runner.wake();
         return true;
     }
 

@@ -10,7 +10,7 @@ import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import io.perigee.transport.aeron.doorbell.Wire;
-import io.perigee.transport.aeron.driver.SendPacer;
+import io.perigee.transport.aeron.driver.Pacer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -38,7 +38,7 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
     private Wire wire;
     private int ringCount;
     /** Null unless the calls of this link serve the sockets of its driver. Set before the first poll. */
-    private SendPacer pacer;
+    private Pacer pacer;
     /** The other end does not ring when it makes room. */
     private volatile boolean wasRefused;
 
@@ -207,13 +207,17 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         }
 
         final int frames = image.controlledPoll(this, frameLimit);
-        return 0 == frames && null != pacer && !isClosed && pacer.onEmptyPoll() ?
-            image.controlledPoll(this, frameLimit) : frames;
+        return null == pacer || isClosed ? frames : pace(image, frames, frameLimit);
     }
 
-    final void pacer(final SendPacer newPacer)
+    final void pacer(final Pacer newPacer)
     {
         pacer = newPacer;
+    }
+
+    final Pacer pacer()
+    {
+        return pacer;
     }
 
     final void wire(final Wire wire)
@@ -276,6 +280,18 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         isClosed = true;
     }
 
+    private int pace(final Image image, final int polledFrames, final int frameLimit)
+    {
+        final int frames =
+            0 == polledFrames && pacer.onEmptyPoll() ? image.controlledPoll(this, frameLimit) : polledFrames;
+        if (frames > 0)
+        {
+            pacer.onFrames();
+        }
+
+        return frames;
+    }
+
     private void onWritten(final int length)
     {
         if (null != wire)
@@ -293,6 +309,10 @@ abstract class AeronLink implements Link, ControlledFragmentHandler
         if (!wasRefused)
         {
             wasRefused = true;
+        }
+        if (null != pacer)
+        {
+            pacer.onRefusal();
         }
 
         return result;

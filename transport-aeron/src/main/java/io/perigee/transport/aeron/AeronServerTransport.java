@@ -97,7 +97,7 @@ public final class AeronServerTransport implements ServerTransport
                 driverContext.get(IS_PRE_TOUCHED),
                 context.errorHandler(),
                 context.driverLostHandler(),
-                null == driver ? new Lull() : driverThreads.lull());
+                ConductorRunner.onThread(null == driver ? new Lull() : driverThreads.lull()));
         }
         catch (final RuntimeException ex)
         {

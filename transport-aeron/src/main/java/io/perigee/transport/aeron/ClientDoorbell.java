@@ -3,7 +3,6 @@ package io.perigee.transport.aeron;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.doorbell.SelectorDoorbell;
 import io.perigee.transport.aeron.doorbell.Wire;
-import io.perigee.transport.idle.Doorbell;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.HashMap;
@@ -38,7 +37,7 @@ final class ClientDoorbell implements AutoCloseable
         this.windowStartNs = clock.nanoTime();
     }
 
-    Doorbell doorbell()
+    SelectorDoorbell doorbell()
     {
         return doorbell;
     }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -112,7 +113,21 @@ class DoorbellSystemTest
             pair.pollServer();
             return 2 == pair.recorder.frames.size();
         });
-        assertFalse(pair.client.doorbell().tryArm());
+    }
+
+    @Test
+    void shouldRingAClientForADatagram()
+    {
+        pair = new TransportPair(ChannelPreference.UDP).launch();
+        final Link accepted = connect();
+        final Doorbell client = pair.client.doorbell();
+        assertTrue(client.tryArm());
+        assertEquals(0, link.poll(TransportPair.IGNORE, 1));
+
+        write(accepted);
+        client.await(FOREVER_MS);
+
+        assertTrue(link.hasUnread());
     }
 
     private Link connect()

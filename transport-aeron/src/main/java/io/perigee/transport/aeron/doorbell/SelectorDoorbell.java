@@ -22,6 +22,8 @@ public final class SelectorDoorbell extends WiredDoorbell
     private static final int ATTEMPTS_PER_OPEN = 8192;
 
     private volatile Selector selector;
+    private volatile Runnable onSleep = () -> {};
+    private volatile Runnable onWake = () -> {};
     private int openAttempts;
 
     /**
@@ -32,9 +34,17 @@ public final class SelectorDoorbell extends WiredDoorbell
         super(needsPolling);
     }
 
+    /** Set what the polling thread runs before and after each sleep. */
+    public void aroundSleep(final Runnable before, final Runnable after)
+    {
+        onWake = after;
+        onSleep = before;
+    }
+
     @Override
     public boolean await(final long timeoutMs)
     {
+        onSleep.run();
         try
         {
             return selector.select(ON_RING, timeoutMs) > 0;
@@ -43,6 +53,10 @@ public final class SelectorDoorbell extends WiredDoorbell
         {
             isClosed = true;
             return true;
+        }
+        finally
+        {
+            onWake.run();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,17 +10,28 @@ import java.util.function.LongSupplier;
  */
 final class ConductorRest
 {
-    /** Half of the smallest window. */
-    static final int WAKING_BYTES = Limits.MIN_TERM_LENGTH / 4;
+    /** Three quarters of the window of the shortest term of a link; a shared window can be shorter. */
+    private static final int MAX_WAKING_BYTES = 48 * 1024;
 
     private final LongSupplier datagramBytes;
+    private final IntSupplier shortestWindow;
+    private final Runnable onEnd;
     private volatile Thread sleeper;
     private volatile long bytesAtBegin;
     private volatile boolean isHurried;
+    private volatile boolean hasBurst;
+    private volatile boolean isLong;
+    private volatile boolean hasSend;
+    private volatile boolean isBeyondProbe;
 
-    /** @param datagramBytes that the driver has sent and received. */
-    ConductorRest(final LongSupplier datagramBytes)
+    /**
+     * @param datagramBytes that the driver has sent and received.
+     * @param onEnd         ends a sleep that is not a park.
+     */
+    ConductorRest(final LongSupplier datagramBytes, final IntSupplier shortestWindow, final Runnable onEnd)
     {
+        this.shortestWindow = shortestWindow;
+        this.onEnd = onEnd;
         this.datagramBytes = datagramBytes;
     }
 
@@ -27,13 +39,15 @@ final class ConductorRest
      * The calling thread is about to park. It will not if it was asked for since its cycle began.
      *
      * @param cycleBytes of datagrams at the start of that cycle.
+     * @param isLongRest whether the frames of a burst cannot wait for its end.
      */
-    void begin(final long cycleBytes)
+    void begin(final long cycleBytes, final boolean isLongRest)
     {
+        isLong = isLongRest;
         bytesAtBegin = cycleBytes;
         sleeper = Thread.currentThread();
         onDatagrams();
-        if (isHurried)
+        if (isHurried || isLong && hasBurst)
         {
             end();
         }
@@ -51,6 +65,60 @@ final class ConductorRest
         return wasHurried;
     }
 
+    /** Whether {@link #onBurst()} was called since the last time. */
+    boolean takeBurst()
+    {
+        final boolean hadBurst = hasBurst;
+        if (hadBurst)
+        {
+            hasBurst = false;
+        }
+
+        return hadBurst;
+    }
+
+    /** Frames wait to be sent, so a long sleep ends. Any thread. */
+    void onBurst()
+    {
+        hasBurst = true;
+        if (isLong)
+        {
+            end();
+        }
+    }
+
+    /** Another thread has sent, so a probe is due soon. Any thread. */
+    void onSend()
+    {
+        if (!hasSend)
+        {
+            hasSend = true;
+        }
+        if (isBeyondProbe)
+        {
+            end();
+        }
+    }
+
+    /** Whether {@link #onSend()} was called since the last time. */
+    boolean takeSend()
+    {
+        final boolean hadSend = hasSend;
+        if (hadSend)
+        {
+            hasSend = false;
+        }
+
+        return hadSend;
+    }
+
+    /** Whether the sleep that has begun may last longer than a probe can wait. If so, the next send ends it. */
+    boolean trySleepBeyondProbe()
+    {
+        isBeyondProbe = true;
+        return !hasSend;
+    }
+
     /** Ask for a cycle now, and for short sleeps after it. Any thread. */
     void hurry()
     {
@@ -58,15 +126,28 @@ final class ConductorRest
         end();
     }
 
+    /** End a park, but no wait for datagrams. Any thread. */
+    void unpark()
+    {
+        LockSupport.unpark(sleeper);
+    }
+
+    /** Of datagrams after which the conductor must run. */
+    int wakingBytes()
+    {
+        return Math.min(MAX_WAKING_BYTES, shortestWindow.getAsInt() / 2);
+    }
+
     void onWoken()
     {
         sleeper = null;
+        isBeyondProbe = false;
     }
 
     /** Datagrams were sent or received. Any thread. */
     void onDatagrams()
     {
-        if (null != sleeper && datagramBytes.getAsLong() - bytesAtBegin >= WAKING_BYTES)
+        if (null != sleeper && datagramBytes.getAsLong() - bytesAtBegin >= wakingBytes())
         {
             end();
         }
@@ -79,6 +160,7 @@ final class ConductorRest
         {
             sleeper = null;
             LockSupport.unpark(thread);
+            onEnd.run();
         }
     }
 }

@@ -4,8 +4,10 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,12 +22,18 @@ final class DriverLoop implements Agent, IdleStrategy
     static final long PEER_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long SHORT_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    /** While datagrams flow. */
-    private static final long FLOWING_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** After many bytes, which the serving thread may not have consumed yet, and while a caller writes bursts. */
+    private static final long BULK_PARK_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** Streams in shared memory do not wake this thread. */
+    private static final long POLLED_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** From so many bytes in a cycle on, short sleeps are cheaper than being woken. */
-    private static final int BULK_BYTES = ConductorRest.WAKING_BYTES / 2;
+    /** Cycles that a command or a NAK takes. Some of its steps count as no work. */
+    private static final int FOLLOW_UP_CYCLES = 3;
     private static final int MAX_CONDUCTOR_STEPS = 8;
+    /** Waits for datagrams are short for this time after a loss, a command or many bytes, which have later steps. */
+    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A closed socket is freed only by a selection. */
+    private static final long SELECT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Agent conductor;
     private final DriverSockets sockets;
@@ -33,7 +41,16 @@ final class DriverLoop implements Agent, IdleStrategy
     private final IdleStrategy whenServing;
     private final LongSupplier datagramBytes;
     private final LongSupplier eventPosition;
+    private final BooleanSupplier hasStatus;
     private final NanoClock clock;
+    /** Null unless this thread sleeps on the sockets. */
+    private SocketSelector selector;
+    private long cycleNs;
+    private long alertNs;
+    private long selectedNs;
+    private long sentNs;
+    private int followUps;
+    private long rungBytes;
     private int lastVisits;
     private long lastVisitNs;
     private boolean isServing = true;
@@ -43,12 +60,14 @@ final class DriverLoop implements Agent, IdleStrategy
     private long lastEventPosition;
     private boolean hasEvent;
     private boolean isHurried;
+    private boolean hasBurst;
     private long parkNs = SHORT_PARK_NS;
 
     /**
      * @param whenServing   idles this thread while it serves the sockets.
      * @param datagramBytes that the driver has sent and received.
      * @param eventPosition moves with each answer or notice of the driver for its clients.
+     * @param hasStatus     whether the conductor has scheduled a status message since the last call.
      */
     DriverLoop(
         final Agent conductor,
@@ -57,8 +76,10 @@ final class DriverLoop implements Agent, IdleStrategy
         final IdleStrategy whenServing,
         final LongSupplier datagramBytes,
         final LongSupplier eventPosition,
+        final BooleanSupplier hasStatus,
         final NanoClock clock)
     {
+        this.hasStatus = hasStatus;
         this.conductor = conductor;
         this.sockets = sockets;
         this.rest = rest;
@@ -70,6 +91,16 @@ final class DriverLoop implements Agent, IdleStrategy
         lastDatagramNs = lastVisitNs - PEER_SILENCE_NS;
     }
 
+    /** Sleep on the sockets while serving them, in the place of the idle strategy. */
+    DriverLoop waitingOn(final SocketSelector sleepSelector)
+    {
+        selector = sleepSelector;
+        alertNs = clock.nanoTime();
+        selectedNs = alertNs;
+        sentNs = alertNs;
+        return this;
+    }
+
     @Override
     public void onStart()
     {
@@ -79,14 +110,23 @@ final class DriverLoop implements Agent, IdleStrategy
     @Override
     public int doWork() throws Exception
     {
-        observe(clock.nanoTime());
+        cycleNs = clock.nanoTime();
+        if (null != selector)
+        {
+            prepareSelector();
+        }
+        observe(cycleNs);
         final int received = isServing ? sockets.tryReceive() : 0;
         final int conducted = conduct();
         // Also beside a serving thread, which may have written a frame and not come back.
         final int sent = Math.max(0, sockets.trySend());
-        if (received + conducted > 0 || !isServing && parkNs <= 2 * SHORT_PARK_NS)
+        sentNs = rest.takeSend() || sent > 0 ? clock.nanoTime() : sentNs;
+        followUps = isHurried || hasEvent ? FOLLOW_UP_CYCLES : Math.max(0, followUps - 1);
+        final boolean mayHaveRoom = conducted > 0 && lastBytes - rungBytes >= rest.wakingBytes() / 2;
+        if (hasStatus.getAsBoolean() || received > 0 || followUps > 0 || mayHaveRoom)
         {
-            // There may be frames to read, room to write, a status message to send, or a NAK, which counts as no work.
+            // Each ring costs the serving thread a cycle. A sleep of its own is short, so it finds other work soon.
+            rungBytes = lastBytes;
             sockets.ring();
         }
 
@@ -102,19 +142,27 @@ final class DriverLoop implements Agent, IdleStrategy
     @Override
     public void idle(final int workCount)
     {
+        if (isHurried || hasEvent || isBulk())
+        {
+            alertNs = cycleNs;
+        }
+
         if (isServing)
         {
-            rest.begin(datagramBytes.getAsLong());
-            whenServing.idle(workCount);
+            rest.begin(datagramBytes.getAsLong(), true);
+            serveIdle(workCount);
         }
         else
         {
             parkNs = nextParkNs(workCount);
             if (parkNs > SHORT_PARK_NS)
             {
-                rest.begin(lastBytes);
+                rest.begin(lastBytes, parkNs > BULK_PARK_NS);
             }
-            LockSupport.parkNanos(parkNs);
+            if (!sockets.hasLeft())
+            {
+                LockSupport.parkNanos(parkNs);
+            }
         }
         rest.onWoken();
     }
@@ -137,6 +185,46 @@ final class DriverLoop implements Agent, IdleStrategy
         return whenServing.alias();
     }
 
+    private void prepareSelector() throws IOException
+    {
+        selector.forgetRings();
+        if (cycleNs - selectedNs >= SELECT_INTERVAL_NS)
+        {
+            selectedNs = cycleNs;
+            selector.select();
+        }
+    }
+
+    private void serveIdle(final int workCount)
+    {
+        if (null == selector)
+        {
+            whenServing.idle(workCount);
+        }
+        else if (workCount <= 0)
+        {
+            try
+            {
+                selector.await(waitMs());
+            }
+            catch (final IOException ignore)
+            {
+                whenServing.idle(0);
+            }
+        }
+    }
+
+    private long waitMs()
+    {
+        if (cycleNs - alertNs < ALERT_NS)
+        {
+            return 1;
+        }
+
+        final boolean isProbeDue = cycleNs - sentNs < TailProbes.DELAY_NS || !rest.trySleepBeyondProbe();
+        return isProbeDue ? TimeUnit.NANOSECONDS.toMillis(TailProbes.DELAY_NS) : PeerWait.MAX_WAIT_MS;
+    }
+
     /** A command takes several steps, which must not each wait for a sleep. */
     private int conduct() throws Exception
     {
@@ -156,6 +244,7 @@ final class DriverLoop implements Agent, IdleStrategy
     private void observe(final long nowNs)
     {
         isHurried = rest.takeHurry();
+        hasBurst = rest.takeBurst();
         final int visits = sockets.visits();
         if (visits != lastVisits || sockets.isAwaited())
         {
@@ -174,8 +263,16 @@ final class DriverLoop implements Agent, IdleStrategy
     /** Of a sleep beside a serving thread. Streams in shared memory need the conductor, too. */
     private long nextParkNs(final int workCount)
     {
-        final boolean isBusy = isHurried || hasEvent || movedBytes >= BULK_BYTES || workCount > 0 && sockets.isPolled();
-        return isBusy ? SHORT_PARK_NS :
-            Math.min(2 * parkNs, movedBytes > 0 || sockets.isPolled() ? FLOWING_PARK_NS : MAX_PARK_NS);
+        if (isHurried || hasEvent || workCount > 0 && sockets.isPolled())
+        {
+            return SHORT_PARK_NS;
+        }
+
+        return Math.min(2 * parkNs, isBulk() ? BULK_PARK_NS : sockets.isPolled() ? POLLED_PARK_NS : MAX_PARK_NS);
+    }
+
+    private boolean isBulk()
+    {
+        return hasBurst || movedBytes >= rest.wakingBytes() / 2;
     }
 }

@@ -5,6 +5,9 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 
 import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -18,6 +21,9 @@ public final class DriverSockets implements Sockets
     /** Steps of an agent in one call; each moves about one datagram for each socket or stream. */
     static final int MAX_STEPS = 64;
 
+    /** Not final: C2 would inline both agents, with the JDK's sockets, into each caller, which takes it seconds. */
+    private static MethodHandle doWork = findDoWork();
+
     private final AtomicBoolean isSending = new AtomicBoolean();
     private final AtomicBoolean isReceiving = new AtomicBoolean();
     private final AtomicInteger visits = new AtomicInteger();
@@ -30,6 +36,7 @@ public final class DriverSockets implements Sockets
     private final ErrorHandler errorHandler;
     private volatile boolean hasPeers;
     private volatile boolean hasLeft = true;
+    private volatile boolean hasSleeper;
     private volatile boolean isPolled;
     private volatile boolean hasUnsent;
 
@@ -130,6 +137,28 @@ public final class DriverSockets implements Sockets
         rest.hurry();
     }
 
+    /**
+     * As {@link #leave()}, for a thread that does so often and has left no work. Until it wakes, the driver's thread
+     * serves the sockets, because other threads may poll only rarely.
+     */
+    public void leaveForSleep()
+    {
+        hasSleeper = true;
+        hasLeft = true;
+        rest.unpark();
+    }
+
+    public void onWake()
+    {
+        hasSleeper = false;
+    }
+
+    /** The conductor has work. Any thread. */
+    void hurry()
+    {
+        rest.hurry();
+    }
+
     /** End the current or the next wait. Any thread. */
     public void ring()
     {
@@ -146,13 +175,17 @@ public final class DriverSockets implements Sockets
         {
             sendSoon();
         }
+        else
+        {
+            rest.onSend();
+        }
     }
 
     /** Have the driver's thread send the frames that were written, unless another thread is first. */
     void sendSoon()
     {
         hasUnsent = true;
-        rest.hurry();
+        rest.onBurst();
     }
 
     boolean hasUnsent()
@@ -216,7 +249,7 @@ public final class DriverSockets implements Sockets
 
     boolean hasLeft()
     {
-        return hasLeft;
+        return hasLeft || hasSleeper;
     }
 
     boolean isAwaited()
@@ -253,6 +286,18 @@ public final class DriverSockets implements Sockets
         }
     }
 
+    private static MethodHandle findDoWork()
+    {
+        try
+        {
+            return MethodHandles.lookup().findVirtual(Agent.class, "doWork", MethodType.methodType(int.class));
+        }
+        catch (final ReflectiveOperationException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
+    }
+
     private static boolean tryTake(final AtomicBoolean turn)
     {
         return !turn.get() && turn.compareAndSet(false, true);
@@ -264,14 +309,14 @@ public final class DriverSockets implements Sockets
         int steps = 0;
         try
         {
-            while (steps < MAX_STEPS && agent.doWork() > 0)
+            while (steps < MAX_STEPS && (int)doWork.invokeExact(agent) > 0)
             {
                 steps++;
             }
         }
-        catch (final Exception ex)
+        catch (final Throwable failure)
         {
-            errorHandler.onError(ex);
+            errorHandler.onError(failure);
         }
         if (steps > 0)
         {

@@ -13,6 +13,7 @@ import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.status.CountersManager;
 
@@ -45,7 +46,6 @@ public final class EmbeddedDriver implements AutoCloseable
     private static final long LAST_FRAMES_NS = TimeUnit.MILLISECONDS.toNanos(30);
     /** A UDP link opens within one or two of these intervals, and its end is detected within five. */
     private static final long STATUS_MESSAGE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int MAX_INITIAL_WINDOW_LENGTH = 256 * 1024;
     private static final int MIN_INITIAL_WINDOW_LENGTH = Limits.MAX_MTU_LENGTH;
 
     private final DirectoryLock lock;
@@ -53,10 +53,16 @@ public final class EmbeddedDriver implements AutoCloseable
     private final DriverThreads threads;
     /** Null if the driver has dedicated threads. */
     private final SharedDriver shared;
+    private final boolean hasCheckedEndpoints;
 
     private EmbeddedDriver(
-        final DirectoryLock lock, final MediaDriver driver, final DriverThreads threads, final SharedDriver shared)
+        final DirectoryLock lock,
+        final MediaDriver driver,
+        final DriverThreads threads,
+        final SharedDriver shared,
+        final boolean hasCheckedEndpoints)
     {
+        this.hasCheckedEndpoints = hasCheckedEndpoints;
         this.shared = shared;
         this.threads = threads;
         this.lock = lock;
@@ -90,11 +96,19 @@ public final class EmbeddedDriver implements AutoCloseable
         try
         {
             checkSpace(directory, context.get(MIN_SHARED_MEMORY));
-            final MediaDriver.Context settings = threads.remember(checked(
-                driverContext(context, directory, sessionLimit, errorHandler, threads), receiveEndpoints));
-            shared = DriverThreading.SHARED == context.get(THREADING) ?
-                new SharedDriver(settings, () -> datagramBytes(settings.systemCounters()), threads.hasOtherWork()) :
-                null;
+            final MediaDriver.Context settings =
+                threads.remember(driverContext(context, directory, sessionLimit, errorHandler, threads));
+            // Tests may set their own endpoints, which lose packets.
+            final boolean isChecked = null == settings.receiveChannelEndpointSupplier();
+            if (isChecked)
+            {
+                settings.receiveChannelEndpointSupplier(receiveEndpoints)
+                    .sendChannelEndpointSupplier(CheckedSendEndpoint::new);
+            }
+            final ReceiverWindows windows = addWindows(TailProbes.addTo(settings));
+            final SharedDriver.Kind kind = sharedKind(context, threads, isChecked);
+            shared = null == kind ? null : new SharedDriver(
+                settings, kind, () -> datagramBytes(settings.systemCounters()), windows, threads.hasOtherWork());
             driver = MediaDriver.launch(settings);
             if (null != shared)
             {
@@ -102,7 +116,7 @@ public final class EmbeddedDriver implements AutoCloseable
             }
             DriverDirectories.open(lock.directory(), context.get(ACCESS));
             backLossReport(directory);
-            return new EmbeddedDriver(lock, driver, threads, shared);
+            return new EmbeddedDriver(lock, driver, threads, shared, isChecked);
         }
         catch (final IOException | RuntimeException ex)
         {
@@ -131,6 +145,37 @@ public final class EmbeddedDriver implements AutoCloseable
     public DriverSockets sockets()
     {
         return null == shared ? null : shared.sockets();
+    }
+
+    /** Null if the driver has threads. */
+    public DriverInvoker invoker()
+    {
+        return null == shared ? null : shared.invoker();
+    }
+
+    /** For a link of a client; null if the driver has dedicated threads. */
+    public Pacer newPacer(final NanoClock clock)
+    {
+        return null == shared ? null : null != invoker() ? invoker() : new SendPacer(sockets(), clock);
+    }
+
+    /** Whether datagrams reach the endpoints that it was launched with, although no link is polled. */
+    public boolean isReceivingUnasked()
+    {
+        return hasCheckedEndpoints && null == invoker();
+    }
+
+    /** As {@link #awaitLastFrames()}, also without a thread. */
+    public void sendLastFrames()
+    {
+        if (null == invoker())
+        {
+            awaitLastFrames();
+        }
+        else
+        {
+            invoker().invokeFor(LAST_FRAMES_NS);
+        }
     }
 
     public CountersManager counters()
@@ -169,8 +214,9 @@ public final class EmbeddedDriver implements AutoCloseable
     {
         final int receiveBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), true);
         final int sendBufferLength = grantedBufferLength(context.get(SOCKET_BUFFER_LENGTH), false);
-        final int windowLength = Math.max(
-            MIN_INITIAL_WINDOW_LENGTH, Math.min(receiveBufferLength / 2, MAX_INITIAL_WINDOW_LENGTH));
+        final int wantedLength = context.get(MediaDriverContext.WINDOW_LENGTH);
+        final int windowLength = Math.max(MIN_INITIAL_WINDOW_LENGTH,
+            0 == wantedLength ? receiveBufferLength / 2 : Math.min(wantedLength, receiveBufferLength));
 
         final MediaDriver.Context driver = context.mediaDriverContext().get();
         final Function<PeerWait, IdleStrategy> idleStrategies = (wait) -> IdleStrategies.named(
@@ -208,13 +254,34 @@ public final class EmbeddedDriver implements AutoCloseable
             .errorHandler((throwable) -> onError(throwable, errorHandler));
     }
 
-    /** Tests may set their own endpoints, which lose packets. */
-    private static MediaDriver.Context checked(
-        final MediaDriver.Context driver, final ReceiveChannelEndpointSupplier receiveEndpoints)
+    private static ReceiverWindows addWindows(final MediaDriver.Context driver)
     {
-        return null != driver.receiveChannelEndpointSupplier() ? driver : driver
-            .receiveChannelEndpointSupplier(receiveEndpoints)
-            .sendChannelEndpointSupplier(CheckedSendEndpoint::new);
+        final ReceiverWindows windows = new ReceiverWindows(driver.initialWindowLength());
+        driver.congestControlSupplier(
+            (id, channel, streamId, sessionId, termLength, mtuLength, control, source, clock, context, counters) ->
+            windows.open(channel.canonicalForm(), termLength, mtuLength, clock.nanoTime()));
+        return windows;
+    }
+
+    /** Returns null for dedicated threads. */
+    private static SharedDriver.Kind sharedKind(
+        final MediaDriverContext context, final DriverThreads threads, final boolean isChecked)
+    {
+        if (context.get(MediaDriverContext.IS_INVOKED))
+        {
+            return SharedDriver.Kind.INVOKED_CLIENT;
+        }
+        if (DriverThreading.SHARED != context.get(THREADING))
+        {
+            return null;
+        }
+        if (null != threads.hasOtherWork())
+        {
+            return SharedDriver.Kind.BROKER;
+        }
+
+        final boolean maySleep = isChecked && IDLE_STRATEGY.defaultText().equals(context.get(IDLE_STRATEGY));
+        return maySleep ? SharedDriver.Kind.WAITING_CLIENT : SharedDriver.Kind.POLLING_CLIENT;
     }
 
     /**

@@ -1,9 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.Configuration;
-import io.aeron.driver.DefaultCongestionControlSupplier;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.UnicastFlowControl;
 
 /**
  * The context of a client's media driver. Aeron fills a context from the system properties {@code aeron.*}, which an
@@ -36,8 +34,6 @@ public final class IsolatedDriver
             .errorBufferLength(Configuration.ERROR_BUFFER_LENGTH_DEFAULT)
             .lossReportBufferLength(Configuration.LOSS_REPORT_BUFFER_LENGTH_DEFAULT)
             .reliableStream(true)
-            .tetherSubscriptions(true)
-            .unicastFlowControlSupplier((channel, streamId, registrationId) -> new UnicastFlowControl())
-            .congestControlSupplier(new DefaultCongestionControlSupplier());
+            .tetherSubscriptions(true);
     }
 }

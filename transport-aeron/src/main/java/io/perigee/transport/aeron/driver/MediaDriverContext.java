@@ -32,6 +32,12 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
         "perigee.driver.socket.buffer.length", "2m", "64k", "64m",
         "Length of the socket buffers that the driver requests; the system may grant less.");
 
+    public static final Setting<Integer> WINDOW_LENGTH = size(
+        "perigee.driver.window.length", "0", "0", "64m",
+        "Bytes that may be on their way to a UDP socket, at most its granted buffer; 0 for half of that buffer.");
+
+    /** Whether an embedded driver has no thread, and runs in the calls of a client's links. */
+    public static final Setting<Boolean> IS_INVOKED = internal(false);
     /** Threads of an embedded driver. */
     public static final Setting<DriverThreading> THREADING = internal(DriverThreading.SHARED);
     /** Idle strategy of driver threads: {@code spin}, {@code yield} or {@code backoff}. */
@@ -71,6 +77,8 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
         {
             checkSettings();
             IdleStrategies.check(get(IDLE_STRATEGY));
+            require(get(WINDOW_LENGTH) <= get(SOCKET_BUFFER_LENGTH), WINDOW_LENGTH, "at most " +
+                SOCKET_BUFFER_LENGTH.format(get(SOCKET_BUFFER_LENGTH)) + ", as " + SOCKET_BUFFER_LENGTH + " is");
             require(!get(IS_EXTERNAL) || !get(DIRECTORY).isEmpty(), "an external media driver needs its directory");
         }
 

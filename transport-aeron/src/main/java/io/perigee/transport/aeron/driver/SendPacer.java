@@ -5,16 +5,19 @@ import org.agrona.concurrent.NanoClock;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Serves the sockets of a client's media driver in the calls of one link. A frame after a pause leaves in the call that
- * writes it. The frames of a burst share datagrams: they leave when there are many, when the caller polls without
- * having written, or with the next cycle of the driver's thread, which is woken for them.
+ * Serves the sockets of a client's media driver in the calls of one link. A frame after a pause, or after an answer,
+ * leaves in the call that writes it. The frames of a burst share datagrams: they leave when there are many, when the
+ * caller polls without having written and the pause is over, or with the next cycle of the driver's thread.
  * <p>
  * Writer and poller may be different threads. The fields are only hints: the driver's thread sends in each cycle.
  */
-public final class SendPacer
+final class SendPacer implements Pacer
 {
-    /** A frame that follows a send within this time belongs to a burst. */
-    static final long BURST_NS = TimeUnit.MICROSECONDS.toNanos(40);
+    /** A frame that follows a send within the pause belongs to a burst. */
+    static final long MIN_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(10);
+    static final long MAX_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+    /** A pause is as long as so many of the quicker sends: a datagram costs the broker about as much. */
+    static final int SENDS_PER_PAUSE = 16;
     static final int BURST_LENGTH = 32 * 1024;
     /** A caller that polls after each frame of a burst reads the sockets in one of so many polls. */
     static final int BURST_POLLS = 16;
@@ -24,18 +27,35 @@ public final class SendPacer
     private final DriverSockets sockets;
     private final NanoClock clock;
     private long sentNs;
+    private long pauseNs = MIN_PAUSE_NS;
+    private boolean isAnswered;
     private int unsentLength;
     private boolean hasWritten;
     private int polls;
 
-    public SendPacer(final DriverSockets sockets, final NanoClock clock)
+    SendPacer(final DriverSockets sockets, final NanoClock clock)
     {
         this.sockets = sockets;
         this.clock = clock;
-        this.sentNs = clock.nanoTime() - BURST_NS;
+        this.sentNs = clock.nanoTime() - pauseNs;
     }
 
-    /** A frame was written to the link. */
+    @Override
+    public void onConnecting(final boolean hasProgress)
+    {
+        if (hasProgress)
+        {
+            sockets.hurry();
+        }
+    }
+
+    @Override
+    public void onRefusal()
+    {
+        // The driver's thread makes room.
+    }
+
+    @Override
     public void onFrame(final int length)
     {
         hasWritten = true;
@@ -47,7 +67,7 @@ public final class SendPacer
                 send();
             }
         }
-        else if (clock.nanoTime() - sentNs >= BURST_NS)
+        else if (isPauseOver())
         {
             send();
         }
@@ -58,11 +78,7 @@ public final class SendPacer
         }
     }
 
-    /**
-     * The link has no frames to read.
-     *
-     * @return whether it may have some now.
-     */
+    @Override
     public boolean onEmptyPoll()
     {
         final boolean hasUnsent = sockets.hasUnsent();
@@ -74,21 +90,37 @@ public final class SendPacer
             return 0 == polls % BURST_POLLS && sockets.receive() > 0;
         }
 
-        if (hasUnsent)
+        if (hasUnsent && isPauseOver())
         {
             send();
         }
-        else if (0 == polls % POLLS_PER_SEND)
+        else if (!hasUnsent && 0 == polls % POLLS_PER_SEND)
         {
             sockets.trySend();
         }
         return sockets.receive() > 0;
     }
 
+    @Override
+    public void onFrames()
+    {
+        isAnswered = true;
+    }
+
+    private boolean isPauseOver()
+    {
+        return isAnswered || clock.nanoTime() - sentNs >= pauseNs;
+    }
+
     private void send()
     {
+        final long startNs = clock.nanoTime();
         sockets.sendNow();
-        unsentLength = 0;
         sentNs = clock.nanoTime();
+        unsentLength = 0;
+        isAnswered = false;
+        // A send that was long, or interrupted, says little about the next one.
+        pauseNs = Math.max(MIN_PAUSE_NS,
+            Math.min(Math.min(MAX_PAUSE_NS, pauseNs + pauseNs / 4), SENDS_PER_PAUSE * (sentNs - startNs)));
     }
 }

@@ -10,6 +10,7 @@ import io.aeron.driver.status.SystemCounterDescriptor;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CountedErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
@@ -28,17 +29,33 @@ import java.util.function.LongSupplier;
  */
 final class SharedDriver implements AutoCloseable
 {
+    /** Who waits for datagrams, and how. */
+    enum Kind
+    {
+        /** The hot thread selects the sockets, and sleeps on them. */
+        BROKER,
+        /** The driver's thread sleeps on the sockets while it serves them. Callers read them without selecting. */
+        WAITING_CLIENT,
+        /** The driver's thread idles as its strategy says. */
+        POLLING_CLIENT,
+        /** There is no thread. */
+        INVOKED_CLIENT
+    }
+
     private final MediaDriver.Context driver;
-    /** Null for a client, whose few sockets are read without it. */
+    private final Kind kind;
+    /** Null if no thread sleeps on the sockets. */
     private final SocketSelector selector;
     private final BooleanSupplier hasOtherWork;
     private final LongSupplier datagramBytes;
+    private final ReceiverWindows windows;
     private final ConductorRest rest;
     private Agent conductor;
     private Agent sender;
     private Agent receiver;
     private DriverSockets sockets;
     private AgentRunner runner;
+    private DriverInvoker invoker;
     private boolean isClosed;
 
     /**
@@ -46,13 +63,20 @@ final class SharedDriver implements AutoCloseable
      *
      * @param hasOtherWork whether a broker has work that comes without a datagram; null for a client.
      */
-    SharedDriver(final MediaDriver.Context driver, final LongSupplier datagramBytes, final BooleanSupplier hasOtherWork)
-        throws IOException
+    SharedDriver(
+        final MediaDriver.Context driver,
+        final Kind kind,
+        final LongSupplier datagramBytes,
+        final ReceiverWindows windows,
+        final BooleanSupplier hasOtherWork) throws IOException
     {
         this.datagramBytes = datagramBytes;
-        this.rest = new ConductorRest(datagramBytes);
         this.driver = driver;
-        this.selector = null == hasOtherWork ? null : new SocketSelector();
+        this.kind = kind;
+        this.windows = windows;
+        selector = Kind.BROKER == kind || Kind.WAITING_CLIENT == kind ? new SocketSelector(Kind.BROKER == kind) : null;
+        rest = new ConductorRest(
+            datagramBytes, windows::shortestLength, Kind.WAITING_CLIENT == kind ? selector::ring : () -> {});
         this.hasOtherWork = null == hasOtherWork ? () -> false : hasOtherWork;
         driver.threadingMode(ThreadingMode.DEDICATED)
             .conductorThreadFactory(taking((agent) -> conductor = agent))
@@ -71,11 +95,25 @@ final class SharedDriver implements AutoCloseable
             driver.errorHandler(), driver.systemCounters().get(SystemCounterDescriptor.ERRORS));
         sender.onStart();
         receiver.onStart();
-        sockets = new DriverSockets(sender, receiver, selector, hasOtherWork, rest, counting);
+        sockets = new DriverSockets(
+            sender, receiver, Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
         final DriverLoop loop = new DriverLoop(conductor, sockets, rest, driver.sharedIdleStrategy(), datagramBytes,
-            new BroadcastPosition(driver), SystemNanoClock.INSTANCE);
-        runner = new AgentRunner(loop, counting, null, loop);
+            new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE);
+        if (Kind.INVOKED_CLIENT == kind)
+        {
+            invoker = new DriverInvoker(new AgentInvoker(counting, null, loop), sockets, SystemNanoClock.INSTANCE);
+            return;
+        }
+
+        runner = new AgentRunner(
+            Kind.WAITING_CLIENT == kind ? loop.waitingOn(selector) : loop, counting, null, loop);
         AgentRunner.startOnThread(runner, driver.sharedThreadFactory());
+    }
+
+    /** Null if the driver has a thread. */
+    DriverInvoker invoker()
+    {
+        return invoker;
     }
 
     DriverSockets sockets()
@@ -91,6 +129,10 @@ final class SharedDriver implements AutoCloseable
         {
             isClosed = true;
             CloseHelper.close(runner);
+            if (null != invoker)
+            {
+                invoker.close();
+            }
             if (null != sockets)
             {
                 sockets.stop();
@@ -119,14 +161,11 @@ final class SharedDriver implements AutoCloseable
             return endpoint instanceof CheckedReceiveEndpoint checked ?
                 checked.share(newGate(), new GapWatch(rest::hurry)) : endpoint;
         });
-        if (null != sendEndpoints)
+        driver.sendChannelEndpointSupplier((channel, status, context) ->
         {
-            driver.sendChannelEndpointSupplier((channel, status, context) ->
-            {
-                final SendChannelEndpoint endpoint = sendEndpoints.newInstance(channel, status, context);
-                return endpoint instanceof CheckedSendEndpoint checked ? checked.share(newGate()) : endpoint;
-            });
-        }
+            final SendChannelEndpoint endpoint = sendEndpoints.newInstance(channel, status, context);
+            return endpoint instanceof CheckedSendEndpoint checked ? checked.share(newGate()) : endpoint;
+        });
     }
 
     private SocketSelector.Gate newGate()

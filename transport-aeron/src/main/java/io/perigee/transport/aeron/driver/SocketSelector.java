@@ -9,7 +9,7 @@ import java.nio.channels.Selector;
 import java.util.function.Consumer;
 
 /**
- * Finds the sockets of a broker's media driver that have datagrams, with one system call for all, and lets a thread
+ * Finds the sockets of a media driver that have datagrams, with one system call for all, and lets a thread
  * sleep until there is one. One thread at a time may select.
  */
 final class SocketSelector implements AutoCloseable
@@ -17,12 +17,15 @@ final class SocketSelector implements AutoCloseable
     private static final Consumer<SelectionKey> ON_READABLE = (key) -> ((Gate)key.attachment()).isOpen = true;
 
     private final Selector selector;
+    private final boolean isGating;
     private volatile boolean isRung;
     private volatile boolean isWaiting;
     private boolean hasWaited;
 
-    SocketSelector() throws IOException
+    /** @param isGating whether a socket is read only after it was selected. */
+    SocketSelector(final boolean isGating) throws IOException
     {
+        this.isGating = isGating;
         selector = Selector.open();
     }
 
@@ -115,7 +118,7 @@ final class SocketSelector implements AutoCloseable
             {
                 register(socket);
             }
-            if (null == source)
+            if (null == source && isGating)
             {
                 isOpen = false;
             }
@@ -129,6 +132,7 @@ final class SocketSelector implements AutoCloseable
             try
             {
                 socket.register(selector, SelectionKey.OP_READ, this);
+                ring(); // A wait that has begun does not know the socket.
             }
             catch (final ClosedChannelException ignore)
             {

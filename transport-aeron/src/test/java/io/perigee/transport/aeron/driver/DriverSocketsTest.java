@@ -22,11 +22,12 @@ class DriverSocketsTest
     private final Backlog sender = new Backlog();
     private final Backlog receiver = new Backlog();
     private long datagramBytes;
-    private final ConductorRest rest = new ConductorRest(() -> datagramBytes);
+    private int wakeUps;
+    private final ConductorRest rest = new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, () -> wakeUps++);
     private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
     private final SendPacer pacer = new SendPacer(sockets, clock);
     private final DriverLoop loop = new DriverLoop(
-        new Backlog(), sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, clock);
+        new Backlog(), sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, () -> false, clock);
 
     @Test
     void shouldSendAFrameAfterAPauseInTheCallThatWritesIt()
@@ -34,7 +35,7 @@ class DriverSocketsTest
         write();
         assertEquals(0, sender.waiting);
 
-        clock.advance(SendPacer.BURST_NS);
+        clock.advance(SendPacer.MAX_PAUSE_NS);
         write();
         assertEquals(0, sender.waiting);
     }
@@ -51,7 +52,36 @@ class DriverSocketsTest
         assertEquals(3 * SendPacer.BURST_POLLS, sender.waiting);
 
         pacer.onEmptyPoll();
+        assertEquals(3 * SendPacer.BURST_POLLS, sender.waiting);
+        clock.advance(SendPacer.MIN_PAUSE_NS);
+        pacer.onEmptyPoll();
         assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldSendAtOnceAfterAnAnswer()
+    {
+        write();
+        pacer.onFrames();
+        write();
+
+        assertEquals(0, sender.waiting);
+    }
+
+    @Test
+    void shouldPauseForLongerWhereSendsAreSlow()
+    {
+        for (int i = 0; i < 20; i++)
+        {
+            clock.advance(SendPacer.MAX_PAUSE_NS);
+            sender.duringStep = () -> clock.advance(SendPacer.MAX_PAUSE_NS);
+            write();
+            assertEquals(0, sender.waiting);
+        }
+
+        clock.advance(SendPacer.MAX_PAUSE_NS - 1);
+        write();
+        assertEquals(1, sender.waiting);
     }
 
     @Test
@@ -90,7 +120,7 @@ class DriverSocketsTest
         loop.doWork();
         assertEquals(0, sender.waiting);
 
-        clock.advance(SendPacer.BURST_NS);
+        clock.advance(SendPacer.MAX_PAUSE_NS);
         write();
         assertEquals(0, sender.waiting);
     }
@@ -125,6 +155,38 @@ class DriverSocketsTest
         receiver.waiting = 1;
         loop.doWork();
         assertEquals(0, receiver.waiting);
+    }
+
+    @Test
+    void shouldReceiveInTheDriverForASleeperAlthoughAnotherThreadPolls() throws Exception
+    {
+        sockets.leaveForSleep();
+        sockets.receive();
+        receiver.waiting = 1;
+        loop.doWork();
+        assertEquals(0, receiver.waiting);
+
+        sockets.onWake();
+        receiver.waiting = 1;
+        loop.doWork();
+        assertEquals(1, receiver.waiting);
+    }
+
+    @Test
+    void shouldEndOnlyALongSleepForTheProbeOfALoneFrame()
+    {
+        rest.begin(0, true);
+        write();
+        assertEquals(0, wakeUps);
+        assertFalse(rest.trySleepBeyondProbe());
+        rest.onWoken();
+
+        assertTrue(rest.takeSend());
+        rest.begin(0, true);
+        assertTrue(rest.trySleepBeyondProbe());
+        clock.advance(SendPacer.MAX_PAUSE_NS);
+        write();
+        assertEquals(1, wakeUps);
     }
 
     @Test

@@ -1,0 +1,30 @@
+package io.perigee.transport.aeron.driver;
+
+/**
+ * Does work of a client's media driver in the calls of a link, so that its frames wait for no other thread.
+ */
+public interface Pacer
+{
+    /**
+     * The link was polled while it connects.
+     *
+     * @param hasProgress whether it may have given the driver a command.
+     */
+    void onConnecting(boolean hasProgress);
+
+    /** A frame was written to the link. */
+    void onFrame(int length);
+
+    /** Frames were read from the link. */
+    void onFrames();
+
+    /** The link had no room for a frame. */
+    void onRefusal();
+
+    /**
+     * The link has no frames to read.
+     *
+     * @return whether it may have some now.
+     */
+    boolean onEmptyPoll();
+}
