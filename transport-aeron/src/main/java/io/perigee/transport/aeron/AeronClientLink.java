@@ -210,6 +210,13 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
         catch (final RuntimeException ex)
         {
+            if (Failures.isTemporary(ex))
+            {
+                subscriptionId = null == subscription ? AeronConnection.NOT_NOW : subscriptionId;
+                publicationId = AeronConnection.NOT_NOW;
+                return 0;
+            }
+
             onRefused(ex);
             errorHandler.onError(ex);
             return 0;

@@ -162,7 +162,11 @@ final class AeronServerLink extends AeronLink
         }
         catch (final RuntimeException ex)
         {
-            if (Failures.isClientGone(ex))
+            if (Failures.isTemporary(ex))
+            {
+                publicationId = AeronConnection.NOT_NOW;
+            }
+            else if (Failures.isClientGone(ex))
             {
                 close();
             }

@@ -8,6 +8,7 @@ import io.perigee.transport.TransportResult;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -239,6 +240,31 @@ class LinkSystemTest
         final ClientLink next = pair.connect(Lane.REQUEST);
         assertTrue(next.isConnected());
         assertEquals(1, pair.recorder.closed.size());
+    }
+
+    @Test
+    void shouldConnectWhileTheSocketsOfTheLastLinkAreClosing()
+    {
+        pair = new TransportPair(ChannelPreference.UDP).launch();
+        try (TransportPair other = new TransportPair(ChannelPreference.UDP).launch())
+        {
+            // While this link is polled, the driver's thread runs several commands between two steps of the sockets.
+            final ClientLink polled = pair.connect(Lane.REQUEST);
+            for (int i = 1; i <= 4; i++)
+            {
+                // The other server is not polled, so no stream of responses keeps the client's socket open.
+                final int streams = i;
+                final ClientLink link = pair.client.connect(other.server.address(), Lane.REQUEST);
+                pair.await("a stream", () ->
+                {
+                    link.poll(TransportPair.IGNORE, 1);
+                    assertEquals("", link.explanation());
+                    return other.logs("images") >= streams;
+                });
+                polled.poll(TransportPair.IGNORE, 1);
+                link.close();
+            }
+        }
     }
 
     @ParameterizedTest

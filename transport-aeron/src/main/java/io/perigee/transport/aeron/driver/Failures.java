@@ -67,6 +67,13 @@ public final class Failures
         return firstLine(failure).matches(".*image\\.correlationId=\\d+ not found.*");
     }
 
+    /** Whether the driver asks for a command again, because it is still closing the socket of an earlier link. */
+    public static boolean isTemporary(final Throwable failure)
+    {
+        return failure instanceof RegistrationException refusal &&
+            io.aeron.ErrorCode.RESOURCE_TEMPORARILY_UNAVAILABLE == refusal.errorCode();
+    }
+
     public static String firstLine(final Throwable failure)
     {
         final String message = String.valueOf(failure.getMessage());
