@@ -18,6 +18,10 @@ final class FetchSession
     boolean isSuperseded;
     /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
     boolean isLearner;
+    /** Of a follower, as {@link FollowerPace} decides: whether it gets each record at once, and whether none now. */
+    boolean isEager = true;
+    boolean isHeld;
+    long releasedNs;
     /** Highest version of the records that the replica supports, and its id as of {@link KnownSlaves}. */
     int formatVersion;
     int replicaId = KnownSlaves.MEMBER;

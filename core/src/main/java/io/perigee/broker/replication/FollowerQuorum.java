@@ -21,12 +21,16 @@ final class FollowerQuorum implements FetchRule
     private final CommitLog commitLog;
     private final Position append;
     private final LogCutter cutter;
+    private final boolean isPaced;
+    private final FollowerPace pace = new FollowerPace();
     private long announcedPosition;
     private long lastEndPosition;
     private long lastEndNs;
 
-    FollowerQuorum(final RaftReplica raft, final CommitLog commitLog, final Position append)
+    /** @param isPaced whether only the followers that a majority needs get each record at once. */
+    FollowerQuorum(final RaftReplica raft, final CommitLog commitLog, final Position append, final boolean isPaced)
     {
+        this.isPaced = isPaced;
         this.raft = raft;
         this.node = raft.node();
         this.log = raft.log();
@@ -88,6 +92,11 @@ final class FollowerQuorum implements FetchRule
                 node.leadership().onProgress(fetch.brokerId, fetch.acknowledgedPosition, fetch.durablePosition);
             }
         }
+        if (isPaced && null != node.leadership())
+        {
+            pace.update(fetches, eagerCount(), endPosition, log.commitPosition(), nowNs);
+        }
+
         if (endPosition != lastEndPosition || nowNs - lastEndNs >= ANNOUNCE_NS)
         {
             lastEndPosition = endPosition;
@@ -100,5 +109,17 @@ final class FollowerQuorum implements FetchRule
     public long visiblePosition(final FetchSession fetch)
     {
         return announcedPosition;
+    }
+
+    /** The followers that make a majority with the leader; all while the leadership starts, ends or changes members. */
+    private int eagerCount()
+    {
+        int voters = 0;
+        for (int i = 0; i < log.members().all().size(); i++)
+        {
+            voters += log.members().all().get(i).isVoter() ? 1 : 0;
+        }
+
+        return node.leadership().mayChangeMembers() ? voters / 2 : Integer.MAX_VALUE;
     }
 }

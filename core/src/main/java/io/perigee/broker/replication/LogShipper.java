@@ -165,7 +165,8 @@ public final class LogShipper
             }
             else if (ErrorCode.OK == status)
             {
-                workCount += null == fetch.start ? sendSnapshot(fetch) : sendLog(fetch, durablePosition);
+                workCount +=
+                    null == fetch.start ? sendSnapshot(fetch) : fetch.isHeld ? 0 : sendLog(fetch, durablePosition);
             }
             else if (null != status)
             {

@@ -9,6 +9,8 @@ import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
+import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.AckLevel;
 import io.perigee.raft.Members;
 import io.perigee.raft.RaftLog;
@@ -74,8 +76,11 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
             log, vote, ctx.masterAccess().random(), this, ctx.nanoClock().nanoTime());
         conductor = new RaftConductor(ctx, repairs);
         cutter = new LogCutter(commitLog, positions, flushGate);
+        // A member with cores to spare prefers the shorter tail of a race between all followers.
+        final boolean isPaced = ThreadingMode.DEDICATED != ctx.get(BrokerContext.THREADING) &&
+            IdleStrategyKind.SPIN != ctx.get(BrokerContext.IDLE_STRATEGY);
         shipper = new LogShipper(
-            ctx, commitLog, new FollowerQuorum(this, commitLog, positions.append()), repairs::onDamage, null);
+            ctx, commitLog, new FollowerQuorum(this, commitLog, positions.append(), isPaced), repairs::onDamage, null);
         fetcher = new LeaderFetcher(ctx, this, commitLog, writer, records);
         acceptor = ctx.transport().listen(Lane.PEER);
         receiver = new PeerReceiver(ctx, acceptor, this, logId);
