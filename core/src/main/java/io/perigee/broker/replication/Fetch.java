@@ -30,7 +30,7 @@ import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
  */
 final class Fetch implements AutoCloseable
 {
-    private static final int MAX_CREDIT_LENGTH = 2 * 1024 * 1024;
+    private static final int MAX_CREDIT_LENGTH = 8 * 1024 * 1024;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
