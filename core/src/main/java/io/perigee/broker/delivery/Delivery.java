@@ -112,8 +112,9 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             pulls.release();
             publisher.closeLingering(nowNs);
             checkSessions();
-            for (final DeliverySession session : sessions())
+            for (int i = 0; i < sessions().size(); i++)
             {
+                final DeliverySession session = sessions().get(i);
                 if (session.isReplying)
                 {
                     direct.sendWindowReply(session);
