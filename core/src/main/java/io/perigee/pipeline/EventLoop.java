@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 public final class EventLoop
 {
     /** Timers of the duties are late by up to the short wait, or by the long one after a silence. */
-    static final long SHORT_WAIT_MS = 1;
+    static final long SHORT_WAIT_MS = 2;
     static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
 

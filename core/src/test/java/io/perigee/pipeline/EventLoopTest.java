@@ -29,13 +29,13 @@ class EventLoopTest implements Sockets, IdleStrategy
         start(false);
 
         assertEquals("receive send", cycle(1));
-        assertEquals("receive send await-1 wake", cycle(0));
+        assertEquals("receive send await-2 wake", cycle(0));
         nowNs += EventLoop.LONG_WAIT_SILENCE_NS - 1;
-        assertEquals("receive send await-1 wake", cycle(0));
+        assertEquals("receive send await-2 wake", cycle(0));
         nowNs++;
         assertEquals("receive send await-4 wake", cycle(0));
         assertEquals("receive send", cycle(1));
-        assertEquals("receive send await-1 wake", cycle(0));
+        assertEquals("receive send await-2 wake", cycle(0));
     }
 
     @Test
@@ -73,7 +73,7 @@ class EventLoopTest implements Sockets, IdleStrategy
         assertFalse(lull.isOn());
 
         nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS - 1;
-        assertEquals("receive send await-1 wake", cycle(0));
+        assertEquals("receive send await-4 wake", cycle(0));
         nowNs++;
         assertEquals("leave poll", cycle(0));
     }
