@@ -212,6 +212,7 @@
             <systemPropertyVariables>
               <!-- Each fork has 1,000 ports of its own. -->
               <free.ports.first>1${surefire.forkNumber}000</free.ports.first>
+              <perigee.broker.warm.up>0</perigee.broker.warm.up>
             </systemPropertyVariables>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excluded.groups}</excludedGroups>

@@ -33,6 +33,7 @@
       <includes>
         <include>perigee</include>
         <include>java.sh</include>
+        <include>compiler-commands</include>
       </includes>
     </fileSet>
   </fileSets>

@@ -375,12 +375,13 @@ public final class PerigeeServer implements AutoCloseable
 
     private BrokerContext brokerContext()
     {
+        final long logId = context.get(JournalContext.NEW_LOG_ID);
         final BrokerContext brokerContext = new BrokerContext()
             .setAll(context)
             .set(BrokerContext.INCARNATION, System.currentTimeMillis())
             .journal(new JournalContext()
                 .setAll(context)
-                .set(JournalContext.NEW_LOG_ID, new SecureRandom().nextLong(1, Long.MAX_VALUE)))
+                .set(JournalContext.NEW_LOG_ID, 0 != logId ? logId : new SecureRandom().nextLong(1, Long.MAX_VALUE)))
             .transport(new MuxServerTransport(transport, SystemNanoClock.INSTANCE, log))
             .errorHandler(log)
             .terminationHook((code) -> onFault(code, code.sentence()));

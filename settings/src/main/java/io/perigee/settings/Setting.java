@@ -324,6 +324,11 @@ public final class Setting<T>
         }
     }
 
+    T defaultValue()
+    {
+        return defaultValue;
+    }
+
     /** The value of the system property, else the default. */
     T configuredValue()
     {

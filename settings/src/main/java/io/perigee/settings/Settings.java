@@ -93,6 +93,14 @@ public abstract class Settings<C extends Settings<C>>
         return (C)this;
     }
 
+    /** Use the default, and not the system property, of each setting that the program does not set. */
+    @SuppressWarnings("unchecked")
+    public final C ignoreProperties()
+    {
+        declared.forEach((setting) -> values.putIfAbsent(setting, setting.defaultValue()));
+        return (C)this;
+    }
+
     /** Whether all settings have been checked. */
     public final boolean isConcluded()
     {

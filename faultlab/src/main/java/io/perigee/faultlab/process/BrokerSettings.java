@@ -146,6 +146,10 @@ public final class BrokerSettings
         final List<String> flags = new ArrayList<>(List.of(
             "-Xms64m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
             "-XX:ErrorFile=" + errorFile, "-Dperigee.stack.traces=true"));
+        if (OWN_CLASS_PATH.equals(classPath))
+        {
+            flags.add("-Dperigee.broker.warm.up=0");
+        }
         flags.addAll(jvmOptions);
         properties.forEach((name, value) -> flags.add("-D" + name + "=" + value));
         if (keepsFirstVersion && OWN_CLASS_PATH.equals(classPath))

@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 
 import static io.perigee.journal.JournalContext.ACCEPT_LOSS_FROM;
 import static io.perigee.server.PerigeeServerContext.PORT;
+import static io.perigee.server.PerigeeServerContext.WARM_UP;
 
 /**
  * {@code perigee dev}: runs a server until it is interrupted.
@@ -73,6 +74,7 @@ final class DevCommand implements Callable<Integer>
         ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, ACCEPT_LOSS_FROM, acceptLossFrom);
+        ServerOptions.apply(context, WARM_UP, WARM_UP.isConfigured() ? null : 0L);
         acceptAnyFileSystem(context, terminal);
 
         if (null == consolePort && consoleOptions.areGiven())

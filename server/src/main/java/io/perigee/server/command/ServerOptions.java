@@ -16,6 +16,8 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.server.warmup.CompilerLimit;
+import io.perigee.server.warmup.WarmUp;
 import io.perigee.settings.Setting;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
@@ -215,9 +217,13 @@ final class ServerOptions
                 0 == context.get(BrokerContext.MEMBER_ID) ? notice :
                 Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + notice))
             .warningHandler((warning) -> terminal.err().println("warning " + warning));
+        // Placing the threads takes cores away.
+        final int cores = Runtime.getRuntime().availableProcessors();
         try (PerigeeServer server = PerigeeServer.launch(context))
         {
+            CompilerLimit.apply(server.context(), cores);
             awaitReady(server);
+            warmUp(server, end);
             printReady(server, terminal.out(), startedMs);
             Systemd.notifyReady(terminal.err());
             final AutoCloseable dependent = onReady.apply(server);
@@ -225,6 +231,19 @@ final class ServerOptions
             CloseHelper.quietClose(dependent);
             checkFault(server);
         }
+    }
+
+    private static void warmUp(final PerigeeServer server, final ShutdownSignal end)
+    {
+        new WarmUp(server.context(), Path.of(System.getProperty("java.io.tmpdir")), end::isRequested).run();
+        checkFault(server);
+        if (end.isRequested())
+        {
+            throw new CancellationException("the start was interrupted");
+        }
+
+        // The code stays compiled when the role changes.
+        server.context().set(PerigeeServerContext.WARM_UP, 0L);
     }
 
     private static void printReady(final PerigeeServer server, final PrintStream out, final long startedMs)

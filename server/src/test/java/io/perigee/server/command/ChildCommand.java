@@ -60,6 +60,7 @@ final class ChildCommand implements AutoCloseable
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
             "-Xmx128m",
+            "-Dperigee.broker.warm.up=0",
             "-cp",
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))));
         properties.forEach((property) -> command.add("-D" + property));

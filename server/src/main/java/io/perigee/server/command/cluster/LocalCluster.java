@@ -4,6 +4,7 @@ import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.StorageLock;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.FreePorts;
+import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Terminal;
@@ -195,6 +196,9 @@ public final class LocalCluster implements AutoCloseable
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log(server).toFile()));
         // This command has built a checkout already.
         builder.environment().put("PERIGEE_NO_BUILD", "1");
+        // As in dev, a quick start counts. An option of the user comes later, and wins.
+        builder.environment().merge(
+            "PERIGEE_JVM_OPTS", "-D" + PerigeeServerContext.WARM_UP + "=0", (theirs, ours) -> ours + " " + theirs);
         try
         {
             return builder.start().pid();
