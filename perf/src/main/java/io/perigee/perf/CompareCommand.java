@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 @Command(
     name = "compare",
     mixinStandardHelpOptions = true,
-    description = "Compare Perigee with Aeron Archive and an earlier version, and print the table as Markdown.",
-    footer = {"", "All rows take about two and a half hours with the defaults. A missed bound is no failure."})
+    description = "Compare Perigee with Aeron Archive, Aeron Cluster and an earlier version; prints Markdown.",
+    footer = {"", "All rows take about four hours with the defaults. A missed bound is no failure."})
 final class CompareCommand implements Callable<Integer>
 {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -45,11 +45,13 @@ final class CompareCommand implements Callable<Integer>
 
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
         description = "rows to measure, in this order: throughput, large, forces, forces-256, ack, subscribers, " +
-        "live, mixed, placed, tail, latency, classic, polling, idle, sync, classic-async, classic-sync (default: all)")
+        "live, mixed, placed, tail, latency, classic, polling, idle, sync, classic-async, classic-sync, " +
+        "raft, raft-throughput, raft-large, raft-durable, raft-cold, slave, loss, mirror (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "distribution or built checkout of version 0.2, for the rows mixed, tail, classic and polling")
+        description = "distribution or built checkout of version 0.2, for the rows mixed, tail, classic, " +
+        "polling and mirror")
     private Path baseline;
 
     @Option(names = "--pairs", paramLabel = "N", defaultValue = "9",
@@ -103,7 +105,8 @@ final class CompareCommand implements Callable<Integer>
         }
 
         final Comparison comparison = new Comparison(table, outDirectory, this::run, spec.commandLine().getErr());
-        comparison.measure(chosen.stream().filter((row) -> !leftOut.contains(row.name())).toList(),
+        comparison.measure(
+            chosen.stream().filter((row) -> !leftOut.contains(row.name()) && isPossible(row)).toList(),
             new Method(warmupNs, durationNs, build()), pairs);
 
         final PrintWriter out = spec.commandLine().getOut();
@@ -113,8 +116,18 @@ final class CompareCommand implements Callable<Integer>
         {
             out.println("Not measured: " + note + ".");
         }
+        if (!chosen.stream().allMatch(this::isPossible))
+        {
+            out.println("Not measured: the rows with a delay need root.");
+        }
         out.flush();
         return comparison.isFailed() ? 1 : 0;
+    }
+
+    /** A row that the user has named is tried, and fails with the reason. */
+    private boolean isPossible(final Row row)
+    {
+        return null != names || !row.subject().settings().isImpaired() || Shell.isRoot();
     }
 
     private void check()
@@ -182,7 +195,7 @@ final class CompareCommand implements Callable<Integer>
             Shell.execute(List.of("sync", "-f", dataPlace().toString()), SYNC_TIMEOUT);
         }
 
-        final JvmFlags jvmFlags = new JvmFlags("", side.isBaseline() ? baselineClassPath : CLASS_PATH, List.of());
+        final JvmFlags jvmFlags = side.isBaseline() ? new JvmFlags("", baselineClassPath, List.of()) : new JvmFlags("");
         try (Workspace workspace = new Workspace())
         {
             final LoadResult result = new Rig(workspace, jvmFlags, dataParent, null).run(settings);

@@ -72,7 +72,7 @@ public final class Converters
     }
 
     /** Durations, in nanoseconds. */
-    static final class Duration implements ITypeConverter<Long>
+    public static final class Duration implements ITypeConverter<Long>
     {
         @Override
         public Long convert(final String text)

@@ -1,12 +1,16 @@
 package io.perigee.perf;
 
+import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.process.JavaCommand;
 
 import java.util.List;
 import java.util.stream.Stream;
 
+import static io.perigee.server.PerigeeServerContext.WARM_UP;
+
 /**
- * Flags of the measured JVMs. Perigee and raw Aeron get the same, and those of {@code scripts/perigee dev} come first.
+ * Flags of the measured JVMs. Those of {@code scripts/perigee dev} come first. Perigee and its peers get the same,
+ * except for the class archive and the compiler commands of Perigee's servers.
  */
 final class JvmFlags
 {
@@ -22,10 +26,11 @@ final class JvmFlags
     private final List<String> userFlags;
     private final String classPath;
     private final List<String> launcher;
+    private final boolean isOwnBuild;
 
     JvmFlags(final String userFlags)
     {
-        this(userFlags, System.getProperty("java.class.path"), List.of());
+        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true);
     }
 
     /**
@@ -35,9 +40,38 @@ final class JvmFlags
      */
     JvmFlags(final String userFlags, final String classPath, final List<String> launcher)
     {
+        this(split(userFlags), classPath, launcher, false);
+    }
+
+    private JvmFlags(
+        final List<String> userFlags, final String classPath, final List<String> launcher, final boolean isOwnBuild)
+    {
+        this.isOwnBuild = isOwnBuild;
         this.classPath = classPath;
         this.launcher = launcher;
-        this.userFlags = userFlags.isBlank() ? List.of() : List.of(userFlags.trim().split("\\s+"));
+        this.userFlags = userFlags;
+    }
+
+    /** The same with further words before {@code java}, and further flags; those of the user win. */
+    JvmFlags within(final List<String> prefix, final List<String> flags)
+    {
+        return new JvmFlags(Stream.concat(flags.stream(), userFlags.stream()).toList(), classPath,
+            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild);
+    }
+
+    /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */
+    private List<String> startFlags()
+    {
+        return isOwnBuild ? System.getProperty("perf.server.flags", "").lines().toList() : List.of();
+    }
+
+    /** Command line of a Perigee server. It warms up as this process is set to. */
+    List<String> server(final boolean isEpsilon, final List<String> own, final List<String> arguments)
+    {
+        final List<String> warmUp = isOwnBuild && WARM_UP.isConfigured() ?
+            List.of("-D" + WARM_UP + "=" + System.getProperty(WARM_UP.name())) : List.of();
+        return command(isEpsilon, Stream.of(startFlags(), warmUp, own).flatMap(List::stream).toList(),
+            BrokerCommand.MAIN_CLASS, arguments);
     }
 
     /** Flags of all JVMs of a run. */
@@ -59,5 +93,10 @@ final class JvmFlags
             Stream.of(COMMON, isEpsilon ? EPSILON : SERIAL, own, userFlags).flatMap(List::stream).toList();
         return Stream.of(launcher, JavaCommand.of(classPath, flags, mainClass, arguments))
             .flatMap(List::stream).toList();
+    }
+
+    private static List<String> split(final String flags)
+    {
+        return flags.isBlank() ? List.of() : List.of(flags.trim().split("\\s+"));
     }
 }

@@ -5,7 +5,6 @@ import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.ClusterChannels;
 import io.perigee.perf.load.DisturbanceProcess;
-import io.perigee.perf.load.LoadProcess;
 import io.perigee.perf.process.ChildProcess;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Shutdown;
@@ -14,12 +13,10 @@ import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.server.FreePorts;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
-import tools.jackson.databind.json.JsonMapper;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,23 +27,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs load processes, each against a fresh broker, peer or echo, and collects their results.
  */
 final class Rig
 {
-    private static final JsonMapper MAPPER = JsonMapper.builder().build();
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
-    private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(120);
-    /** Lower bound of a closed loop, which limits the time of a fixed number of messages. */
-    private static final long MIN_THROUGHPUT = 10_000;
+    static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
+
     private static final int AERON_PORTS = 2;
     private static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
 
     private final Workspace workspace;
     private final JvmFlags jvmFlags;
+    private final LoadLauncher launcher;
     private final Path dataParent;
     private final Path outDirectory;
     private Path longLogDirectory;
@@ -64,6 +58,7 @@ final class Rig
     {
         this.workspace = workspace;
         this.jvmFlags = jvmFlags;
+        this.launcher = new LoadLauncher(jvmFlags);
         this.dataParent = dataParent;
         this.outDirectory = outDirectory;
     }
@@ -144,7 +139,7 @@ final class Rig
         {
             return switch (settings.workload())
             {
-                case FORCE, PAGE_CACHE, HANDOFF, COPY -> runLoad(settings, List.of());
+                case FORCE, PAGE_CACHE, HANDOFF, COPY -> launcher.runLoad(settings, List.of());
                 case ECHO, ECHO_THROUGHPUT -> runAeron(settings);
                 case E2E, ACK, THROUGHPUT, SOAK -> runBrokerOrPeer(settings);
             };
@@ -167,6 +162,13 @@ final class Rig
 
     private LoadResult runBrokerOrPeer(final LoadSettings settings)
     {
+        if (settings.isImpaired())
+        {
+            try (NetworkRig rig = new NetworkRig(workspace, jvmFlags, settings))
+            {
+                return rig.run();
+            }
+        }
         if (Peer.CLUSTER == settings.peer())
         {
             return runCluster(settings);
@@ -182,14 +184,14 @@ final class Rig
             .aeronDirectory(workspace.newDriverDirectory().toString());
         if (settings.isSingleJvm())
         {
-            return runLoad(settings, List.of());
+            return launcher.runLoad(settings, List.of());
         }
 
         final String name = null == settings.peer() ? "echo" : settings.peer().label();
-        try (ChildProcess server = start("the " + name, AeronProcess.class, false, settings, name))
+        try (ChildProcess server = launcher.start("the " + name, AeronProcess.class, false, settings, name))
         {
             server.awaitLine("ready", READY_TIMEOUT);
-            return runLoad(settings, List.of(server));
+            return launcher.runLoad(settings, List.of(server));
         }
     }
 
@@ -205,10 +207,10 @@ final class Rig
                 final LoadSettings member = settings.copy().member(id)
                     .dataDirectory(settings.dataDirectory().resolve("member-" + id))
                     .aeronDirectory(workspace.newDriverDirectory().toString());
-                members.add(start("member " + id, AeronProcess.class, false, member, "member-" + id));
+                members.add(launcher.start("member " + id, AeronProcess.class, false, member, "member-" + id));
             }
             members.forEach((member) -> member.awaitLine("ready", READY_TIMEOUT));
-            return runLoad(settings, members);
+            return launcher.runLoad(settings, members);
         }
         finally
         {
@@ -220,7 +222,7 @@ final class Rig
     {
         if (!settings.nameserver().isEmpty())
         {
-            return runLoad(settings, List.of());
+            return launcher.runLoad(settings, List.of());
         }
 
         if (settings.replicas() > 0)
@@ -233,13 +235,12 @@ final class Rig
             .aeronDirectory(workspace.newDriverDirectory().toString());
         if (settings.isSingleJvm())
         {
-            return runLoad(settings, List.of());
+            return launcher.runLoad(settings, List.of());
         }
 
         try (ChildProcess broker = new ChildProcess(
             "the broker",
-            jvmFlags.command(settings.isEpsilon(), brokerFlags(settings), BrokerCommand.MAIN_CLASS,
-                BrokerCommand.arguments(settings, port)),
+            jvmFlags.server(settings.isEpsilon(), brokerFlags(settings), BrokerCommand.arguments(settings, port)),
             settings.resultDirectory().resolve("broker.log")))
         {
             broker.awaitLine("ready ", READY_TIMEOUT);
@@ -272,13 +273,14 @@ final class Rig
             for (int id = 0; id <= settings.replicas(); id++)
             {
                 final List<String> arguments = 0 == id ? List.of("nameserver", "--port", Integer.toString(port)) :
-                    BrokerCommand.memberArguments(settings, port, id, workspace.newDriverDirectory());
+                    BrokerCommand.memberArguments(
+                    settings, (member) -> BrokerCommand.HOST, port, id, workspace.newDriverDirectory());
                 servers.add(new ChildProcess(0 == id ? "the NameServer" : "member " + id,
-                    jvmFlags.command(false, List.of(), BrokerCommand.MAIN_CLASS, arguments),
+                    jvmFlags.server(false, List.of(), arguments),
                     settings.resultDirectory().resolve("server-" + id + ".log")));
             }
             servers.forEach((server) -> server.awaitLine("ready ", READY_TIMEOUT));
-            return runLoad(settings, servers);
+            return launcher.runLoad(settings, servers);
         }
         finally
         {
@@ -288,7 +290,8 @@ final class Rig
 
     private LoadResult runBesideClients(final LoadSettings settings, final ChildProcess broker)
     {
-        try (ChildProcess clients = start("the disturbance", DisturbanceProcess.class, false, settings, "clients"))
+        try (ChildProcess clients =
+            launcher.start("the disturbance", DisturbanceProcess.class, false, settings, "clients"))
         {
             clients.awaitLine("ready", FILL_TIMEOUT);
             final LoadResult result = runBesideSlaves(settings, broker);
@@ -308,13 +311,14 @@ final class Rig
             {
                 final List<String> arguments =
                     BrokerCommand.slaveArguments(settings, data.resolve("slave-" + i), workspace.newDriverDirectory());
-                slaves.add(new ChildProcess("the slave", jvmFlags.command(
-                    false, List.of("-Dperigee.client.transport=udp"), BrokerCommand.MAIN_CLASS, arguments),
+                slaves.add(new ChildProcess("the slave",
+                    jvmFlags.server(false, List.of("-Dperigee.client.transport=udp"), arguments),
                     settings.resultDirectory().resolve("slave-" + i + ".log")));
                 slaves.get(i).awaitLine(isCopy ? "copying " : "following ", READY_TIMEOUT);
+                slaves.get(i).awaitLine(isCopy ? "copying " : "ready ", READY_TIMEOUT);
             }
 
-            final LoadResult result = runLoad(settings, List.of(broker));
+            final LoadResult result = launcher.runLoad(settings, List.of(broker));
             slaves.forEach(ChildProcess::checkAlive);
             return isCopy && slaves.get(0).hasLine("copied ") ?
                 result.judge("the copy was over before the measurement: raise --replay-bytes") : result;
@@ -336,40 +340,6 @@ final class Rig
         return null == settings.during() ?
             List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.requiredSlaves()) :
             settings.during().brokerFlags();
-    }
-
-    private LoadResult runLoad(final LoadSettings settings, final List<ChildProcess> servers)
-    {
-        settings.serverPids(servers.stream().map(ChildProcess::pid).toList());
-        try (ChildProcess load = start(
-            "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
-        {
-            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)));
-            if (0 != exitCode)
-            {
-                throw new RunException("the load failed with exit code " + exitCode + load.tail());
-            }
-            servers.forEach(ChildProcess::checkAlive);
-
-            return new LoadResult(MAPPER.readTree(
-                settings.resultDirectory().resolve(LoadProcess.RESULT_FILE).toFile()));
-        }
-    }
-
-    /** Start a JVM that takes its settings from a file. */
-    private ChildProcess start(
-        final String name,
-        final Class<?> mainClass,
-        final boolean isEpsilon,
-        final LoadSettings settings,
-        final String fileName)
-    {
-        final Path settingsFile = settings.resultDirectory().resolve(fileName + ".properties");
-        settings.write(settingsFile);
-        return new ChildProcess(
-            name,
-            jvmFlags.command(isEpsilon, List.of(), mainClass.getName(), List.of(settingsFile.toString())),
-            settings.resultDirectory().resolve(fileName + ".log"));
     }
 
     private void keep(final Path file, final String name)
@@ -399,13 +369,5 @@ final class Rig
         return settings.workload().label() + "-" + settings.carrier().name().toLowerCase(Locale.ROOT) +
             (null == settings.peer() ? "" : "-" + settings.peer().label()) +
             (null == settings.during() ? "" : "-" + settings.during().label());
-    }
-
-    private static long timeoutNs(final LoadSettings settings)
-    {
-        final long messagesNs = settings.messages() * TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT;
-        final int steps = LoadStep.split(settings).size();
-        // A closed or late loop may exceed its duration; only a hanging one is ended.
-        return 3 * (steps * settings.durationNs() + settings.warmupNs()) + settings.silenceNs() + messagesNs + SPARE_NS;
     }
 }

@@ -29,6 +29,8 @@ final class RigOptions
     private static final long DEFAULT_RATE = 50_000;
     private static final long MAX_WINDOW = 1L << 16;
     private static final long MAX_SUBSCRIBERS = 64;
+    private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int MAX_LOSS_PERCENT = 20;
     private static final long QUICK_DURATION_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long QUICK_WARMUP_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -142,6 +144,13 @@ final class RigOptions
         "(default), replicated or leader with --replicas")
     private String level;
 
+    @Option(names = "--round-trip", paramLabel = "TIME", converter = Converters.Duration.class,
+        description = "run brokers and clients in network namespaces, with this round trip between them; needs root")
+    private long roundTripNs;
+
+    @Option(names = "--loss", paramLabel = "PERCENT", description = "the same, and lose this part of all packets")
+    private double lossPercent;
+
     @Option(names = "--out", paramLabel = "DIR", description = "directory for result.json, .hlog and .hgrm files")
     private Path outDirectory;
 
@@ -157,6 +166,7 @@ final class RigOptions
     LoadSettings toSettings(final Workload workload)
     {
         check();
+        checkNetwork(workload);
         checkSlaves(workload);
         checkLoad(workload);
         checkPlaced(workload);
@@ -188,6 +198,7 @@ final class RigOptions
             .isScaled(isScaled)
             .slaves(slaves, "replicated".equalsIgnoreCase(level) ? slaves : 0)
             .replicas(replicas, replicas > 0 ? BrokerContext.LEVEL.parse(level) : AckLevel.DURABLE)
+            .network(roundTripNs, lossPercent)
             .isClassic(null != api)
             .flush(0 == replicas ? flush.toLowerCase(Locale.ROOT) : "durable".equals(level) ? "sync" : "async")
             .threading(threading.toLowerCase(Locale.ROOT));
@@ -358,7 +369,23 @@ final class RigOptions
         {
             throw invalid("--replicas cannot be combined with --slaves, --single-jvm, --nameserver or --peer archive");
         }
-        isWithLimits |= null == peer;
+        isWithLimits |= null == peer && 0 == roundTripNs && 0 == lossPercent;
+    }
+
+    private void checkNetwork(final Workload workload)
+    {
+        if (roundTripNs > MAX_ROUND_TRIP_NS || !(lossPercent >= 0 && lossPercent <= MAX_LOSS_PERCENT))
+        {
+            throw invalid("--round-trip must be 0 to 500ms, and --loss 0 to " + MAX_LOSS_PERCENT);
+        }
+        final boolean isPlain = null == peer && 0 == slaves && !isWithLimits && !isSingleJvm && nameserver.isEmpty() &&
+            Workload.SOAK != workload && Workload.ECHO != workload &&
+            !spec.commandLine().getParseResult().hasMatchedOption("--during");
+        if ((roundTripNs > 0 || lossPercent > 0) && !(isPlain && "udp".equalsIgnoreCase(transport)))
+        {
+            throw invalid("--round-trip and --loss need run or throughput with --transport udp, and no comparison, " +
+                "--single-jvm or --nameserver");
+        }
     }
 
     private void checkCluster(final Workload workload)

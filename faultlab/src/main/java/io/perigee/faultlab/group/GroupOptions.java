@@ -25,6 +25,10 @@ public final class GroupOptions
         description = "durable, replicated or leader; a loss fails the run at each level (default: ${DEFAULT-VALUE})")
     private AckLevel level;
 
+    @Option(names = "--round-trip", paramLabel = "TIME", converter = Converters.Duration.class,
+        description = "between the members and the clients, in network namespaces (default: none)")
+    private long roundTripNs;
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -37,6 +41,11 @@ public final class GroupOptions
     long rate()
     {
         return ratePerSecond;
+    }
+
+    long roundTripNs()
+    {
+        return roundTripNs;
     }
 
     String level()

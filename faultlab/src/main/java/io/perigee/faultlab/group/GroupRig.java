@@ -70,7 +70,8 @@ final class GroupRig implements AutoCloseable
     {
         final int nodes = options.nodes(fault.minNodes());
         jvmOptions = fault.jvmOptions();
-        network = fault.needsNetwork() ? new GroupNetwork(directory.path(), nodes) : null;
+        network = fault.needsNetwork() || options.roundTripNs() > 0 ?
+            new GroupNetwork(directory.path(), nodes, options.roundTripNs()) : null;
         final String host = host(GroupNetwork.CLIENTS);
         final int port = FreePorts.find(host, 2 * nodes + 2);
         nameServer = BrokerCluster.startNameServer(host, port, directory.resolve("nameserver.out"));

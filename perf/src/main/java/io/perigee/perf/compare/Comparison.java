@@ -1,6 +1,7 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.gate.TextFiles;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
@@ -122,8 +123,11 @@ public final class Comparison
         final Map<Side, LoadResult> runs = new HashMap<>();
         for (final Side side : order)
         {
-            final LoadSettings settings =
-                side.settings().copy().warmupNs(method.warmupNs()).durationNs(method.durationNs());
+            final LoadSettings settings = side.settings().copy();
+            if (!settings.has(LoadFlag.COLD))
+            {
+                settings.warmupNs(method.warmupNs()).durationNs(method.durationNs());
+            }
             runs.put(side, runner.apply(side, LoadStep.combine(settings, stepsBySide.get(side))));
         }
 

@@ -11,6 +11,11 @@ enum Figure
     P50("p50, us", "/latencyUs/p50", 1),
     P99("p99, us", "/latencyUs/p99", 1),
     P999("p99.9, us", "/latencyUs/p999", 1),
+    THOUSANDS("thousand messages/s", "/throughput", 1e3),
+    /** Of a mirror. */
+    MEGABYTES("MB/s", "/throughput", 1e6),
+    /** At 1,000 messages a second. */
+    CORES("cores of the servers", "/serverCpuUs", 1e3),
     IDLE_CPU("% of a core", "/idleCpuPercent", 1),
     /** The only message of a run. */
     FIRST_MESSAGE("us", "/latencyUs/max", 1);
@@ -33,7 +38,7 @@ enum Figure
 
     boolean isHigherBetter()
     {
-        return THROUGHPUT == this;
+        return THROUGHPUT.pointer.equals(pointer);
     }
 
     double of(final LoadResult result)

@@ -7,17 +7,21 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
+import io.perigee.protocol.AckLevel;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
+import static io.perigee.perf.compare.Figure.CORES;
 import static io.perigee.perf.compare.Figure.FIRST_MESSAGE;
 import static io.perigee.perf.compare.Figure.IDLE_CPU;
+import static io.perigee.perf.compare.Figure.MEGABYTES;
 import static io.perigee.perf.compare.Figure.P50;
 import static io.perigee.perf.compare.Figure.P99;
 import static io.perigee.perf.compare.Figure.P999;
+import static io.perigee.perf.compare.Figure.THOUSANDS;
 import static io.perigee.perf.compare.Figure.THROUGHPUT;
 
 /**
@@ -29,6 +33,8 @@ public final class Rows
     static final LoadStep FULL_LOAD = new LoadStep(LoadSettings.MAX_RATE, 4096);
     static final LoadStep RATE_10K = new LoadStep(10_000, 4096);
 
+    private static final LoadStep RATE_1K = new LoadStep(1_000, 4096);
+    private static final LoadStep RATE_20K = new LoadStep(20_000, 4096);
     private static final LoadStep RATE_100K = new LoadStep(100_000, 4096);
     private static final LoadStep WINDOW_256 = new LoadStep(LoadSettings.MAX_RATE, 256);
     private static final LoadStep WINDOW_1 = new LoadStep(LoadSettings.MAX_RATE, 1);
@@ -57,6 +63,8 @@ public final class Rows
         table.addClassic();
         table.addIdle(silenceNs);
         table.addWithoutBounds();
+        table.addGroups();
+        table.addNetworks();
         return List.copyOf(table.rows);
     }
 
@@ -133,6 +141,53 @@ public final class Rows
         addPercentiles("classic-sync", "classic API, sync", perigee(classic), ratedSyncArchive);
     }
 
+    private void addGroups()
+    {
+        final LoadSettings replicated = overUdp().replicas(3, AckLevel.REPLICATED);
+        final Side rated = perigee(replicated);
+        final Side ratedCluster = cluster(replicated);
+        for (final LoadStep rate : List.of(RATE_1K, RATE_20K))
+        {
+            add("raft", "replicated, " + text(rate), rate, P50, rated, ratedCluster, new Bound(0.5, 0.3));
+            add("raft", "replicated, " + text(rate), rate, P99, rated, ratedCluster, new Bound(1, 0.5));
+        }
+        add("raft", "replicated, " + text(RATE_1K), RATE_1K, CORES, rated, ratedCluster, new Bound(0.35, 0.35));
+
+        final Side full = perigee(replicated);
+        final Side fullCluster = cluster(replicated);
+        add("raft-throughput", "replicated, window 256", WINDOW_256, THOUSANDS, full, fullCluster, new Bound(1.3, 2));
+        add("raft-throughput", "replicated, window 4,096", FULL_LOAD, THOUSANDS, full, fullCluster, new Bound(1.2, 2));
+        final LoadSettings large = replicated.copy().sizeBytes(1024);
+        add("raft-large", "replicated, 1 KiB", FULL_LOAD, THOUSANDS, perigee(large), cluster(large), new Bound(1, 1));
+
+        final LoadSettings durable = overUdp().replicas(3, AckLevel.DURABLE).flush("sync");
+        add("raft-durable", "durable, " + text(RATE_1K), RATE_1K, P50, perigee(durable), cluster(durable),
+            new Bound(0.7, 0.4));
+        add("raft-durable", "durable, window 256", WINDOW_256, THOUSANDS, perigee(durable), cluster(durable),
+            new Bound(1.3, 2));
+
+        final LoadSettings cold = replicated.copy().with(LoadFlag.COLD, true).durationNs(TimeUnit.SECONDS.toNanos(5));
+        add("raft-cold", "replicated, " + text(RATE_1K) + ", the first 5 s", RATE_1K, P50, perigee(cold), cluster(cold),
+            new Bound(1, 0.5));
+    }
+
+    private void addNetworks()
+    {
+        add("slave", "one slave, " + text(RATE_10K), RATE_10K, P50, perigee(overUdp().slaves(1, 0)),
+            new Side(overUdp().peer(Peer.ALONE), false), new Bound(1.3, 1.3));
+
+        // A p99.9 needs more messages than a few seconds have.
+        final LoadSettings lossy = overUdp().replicas(3, AckLevel.REPLICATED).messages(10_000)
+            .network(TimeUnit.MILLISECONDS.toNanos(1), 0.1);
+        add("loss", "replicated, window 1, round trip 1 ms, 0.1 % loss", WINDOW_1, P999, perigee(lossy), null,
+            new Bound(10_000, 10_000));
+
+        final LoadSettings far = async().workload(Workload.ACK).sizeBytes(1024).messages(256 * 1024)
+            .with(LoadFlag.COLD, true).with(LoadFlag.MIRRORED, true).network(TimeUnit.MILLISECONDS.toNanos(20), 0);
+        add("mirror", "first copy, round trip 20 ms", FULL_LOAD, MEGABYTES, perigee(far), baseline(far),
+            new Bound(5, 5));
+    }
+
     private void addPercentiles(final String name, final String load, final Side subject, final Side reference)
     {
         add(name, load + ", " + text(RATE_10K), RATE_10K, P50, subject, reference, null);
@@ -175,6 +230,16 @@ public final class Rows
     private static Side archive(final LoadSettings settings)
     {
         return new Side(settings.copy().peer(Peer.ARCHIVE), false);
+    }
+
+    private static LoadSettings overUdp()
+    {
+        return async().workload(Workload.ACK).carrier(Carrier.UDP);
+    }
+
+    private static Side cluster(final LoadSettings settings)
+    {
+        return new Side(settings.copy().peer(Peer.CLUSTER), false);
     }
 
     private static Side baseline(final LoadSettings settings)

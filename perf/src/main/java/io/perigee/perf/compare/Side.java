@@ -1,7 +1,6 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.Peer;
 
 /**
  * A system under a load. Rows with the same instance share its runs.
@@ -13,6 +12,16 @@ public record Side(LoadSettings settings, boolean isBaseline)
 {
     public String title()
     {
-        return isBaseline ? "baseline" : Peer.ARCHIVE == settings.peer() ? "Archive" : "Perigee";
+        if (isBaseline || null == settings.peer())
+        {
+            return isBaseline ? "baseline" : "Perigee";
+        }
+
+        return switch (settings.peer())
+        {
+            case ARCHIVE -> "Archive";
+            case CLUSTER -> "Cluster";
+            default -> settings.peer().title();
+        };
     }
 }

@@ -13,6 +13,7 @@ import io.perigee.transport.thread.CoreLayout;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -63,12 +64,12 @@ public final class BrokerCommand
 
     /** The arguments of a member of a Raft group, whose ports follow that of the NameServer. */
     public static List<String> memberArguments(
-        final LoadSettings settings, final int port, final int id, final Path driver)
+        final LoadSettings settings, final IntFunction<String> hosts, final int port, final int id, final Path driver)
     {
         return withThreads(settings, List.of(
             "broker", "--id", Integer.toString(id),
             "--members", IntStream.rangeClosed(1, settings.replicas())
-                .mapToObj((member) -> member + "=" + HOST + ":" + (port + 2 * member - 1))
+                .mapToObj((member) -> member + "=" + hosts.apply(member) + ":" + (port + 2 * member - 1))
                 .collect(Collectors.joining(",")),
             "--level", BrokerContext.LEVEL.format(settings.level()),
             "--nameserver", settings.nameserver(),

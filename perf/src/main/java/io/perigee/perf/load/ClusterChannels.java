@@ -1,5 +1,6 @@
 package io.perigee.perf.load;
 
+import io.aeron.Aeron;
 import io.perigee.perf.scenario.LoadSettings;
 
 import java.util.function.IntFunction;
@@ -15,7 +16,7 @@ public final class ClusterChannels
     /** For ingress, consensus, log, catch-up and Archive, in this order. */
     public static final int PORTS_PER_MEMBER = 5;
 
-    private static final String UDP = "aeron:udp?mtu=" + RawAeron.UDP_MTU_LENGTH;
+    private static final String UDP = "aeron:udp?sparse=false|mtu=" + RawAeron.UDP_MTU_LENGTH;
 
     static final String ANY_PORT = "aeron:udp?endpoint=" + BrokerCommand.HOST + ":0";
     static final String INGRESS = UDP + "|term-length=4m";
@@ -29,6 +30,12 @@ public final class ClusterChannels
     {
         firstPort = settings.pingPort();
         count = settings.replicas();
+    }
+
+    /** Perigee's buffers cause no page faults either. Call it before the first Aeron client of the process starts. */
+    static void preTouchBuffers()
+    {
+        System.setProperty(Aeron.Configuration.PRE_TOUCH_MAPPED_MEMORY_PROP_NAME, "true");
     }
 
     String members()

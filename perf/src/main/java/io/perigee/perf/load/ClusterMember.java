@@ -32,6 +32,7 @@ final class ClusterMember implements AutoCloseable
 
     ClusterMember(final LoadSettings settings)
     {
+        ClusterChannels.preTouchBuffers();
         final ClusterChannels channels = new ClusterChannels(settings);
         final File directory = settings.dataDirectory().resolve("cluster").toFile();
         archive = new ArchiveServer(settings, (context) -> context

@@ -28,6 +28,7 @@ final class ClusterTarget implements LoadTarget
     ClusterTarget(final LoadSettings settings)
     {
         this.settings = settings;
+        ClusterChannels.preTouchBuffers();
         driver = RawAeron.launchDriver(settings.aeronDirectory(), settings.idle());
     }
 

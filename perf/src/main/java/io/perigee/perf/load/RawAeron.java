@@ -42,7 +42,6 @@ final class RawAeron
     static final List<String> DRIVER_THREADS = List.of("driver-conductor", "sender", "receiver");
 
     private static final int MIN_WINDOW_LENGTH = 64 * 1024;
-    private static final int MAX_WINDOW_LENGTH = 256 * 1024;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private RawAeron()
@@ -75,8 +74,7 @@ final class RawAeron
             .publicationUnblockTimeoutNs(product.get(CLIENT_LIVENESS_TIMEOUT) * 3 / 2)
             .socketRcvbufLength(receiveBufferLength)
             .socketSndbufLength(sendBufferLength)
-            .initialWindowLength(
-                Math.max(MIN_WINDOW_LENGTH, Math.min(receiveBufferLength / 2, MAX_WINDOW_LENGTH)))
+            .initialWindowLength(Math.max(MIN_WINDOW_LENGTH, receiveBufferLength / 2))
             .useConcurrentCountersManager(true)
             .errorHandler((throwable) -> System.err.println("driver: " + throwable));
     }

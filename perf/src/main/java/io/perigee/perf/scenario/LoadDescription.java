@@ -5,6 +5,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The settings of a run as a report shows them.
@@ -27,6 +28,11 @@ final class LoadDescription
         if (settings.replicas() > 0)
         {
             node.put("replicas", settings.replicas()).put("level", BrokerContext.LEVEL.format(settings.level()));
+        }
+        if (settings.isImpaired())
+        {
+            node.put("roundTripUs", TimeUnit.NANOSECONDS.toMicros(settings.roundTripNs()))
+                .put("lossPercent", settings.lossPercent());
         }
         if (settings.slaves() > 0)
         {

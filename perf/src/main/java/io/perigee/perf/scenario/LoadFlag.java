@@ -13,6 +13,10 @@ public enum LoadFlag
     LIVE,
     /** The threads that carry messages have the hot cores, in both processes. */
     PLACED,
+    /** The measurement is the first load after the servers are ready, and has a length of its own. */
+    COLD,
+    /** The load only fills the log, and the throughput is that of a mirror which copies it, in bytes. */
+    MIRRORED,
     /** The classic API runs callbacks and listeners on its polling thread. */
     POLLING,
     /** The run does not wait for the broker to publish its allocations, and reports none. */

@@ -379,6 +379,29 @@ public final class LoadSettings
         return set("replicas", count).set("level", level.ordinal());
     }
 
+    /** Between any two hosts of the run. */
+    public long roundTripNs()
+    {
+        return number("round-trip");
+    }
+
+    /** Of the packets in each direction. */
+    public double lossPercent()
+    {
+        return Double.parseDouble(properties.getProperty("loss", "0"));
+    }
+
+    /** Whether the hosts are network namespaces, with a delay or a loss between them. */
+    public boolean isImpaired()
+    {
+        return roundTripNs() > 0 || lossPercent() > 0;
+    }
+
+    public LoadSettings network(final long roundTripNs, final double lossPercent)
+    {
+        return set("round-trip", roundTripNs).set("loss", lossPercent);
+    }
+
     /** Which member of an Aeron Cluster a server process is, from 0 on. */
     public int member()
     {

@@ -1,0 +1,74 @@
+package io.perigee.perf;
+
+import io.perigee.perf.load.LoadProcess;
+import io.perigee.perf.process.ChildProcess;
+import io.perigee.perf.process.RunException;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Starts the JVMs that take their settings from a file, above all the load.
+ */
+final class LoadLauncher
+{
+    private static final JsonMapper MAPPER = JsonMapper.builder().build();
+    private static final long SPARE_NS = TimeUnit.SECONDS.toNanos(120);
+    /** Lower bound of a closed loop, which limits the time of a fixed number of messages. */
+    private static final long MIN_THROUGHPUT = 10_000;
+
+    private final JvmFlags jvmFlags;
+
+    LoadLauncher(final JvmFlags jvmFlags)
+    {
+        this.jvmFlags = jvmFlags;
+    }
+
+    /** Run the load to its end, against servers that must outlive it. */
+    LoadResult runLoad(final LoadSettings settings, final List<ChildProcess> servers)
+    {
+        settings.serverPids(servers.stream().map(ChildProcess::pid).toList());
+        try (ChildProcess load = start(
+            "the load", LoadProcess.class, settings.isSingleJvm() && settings.isEpsilon(), settings, "load"))
+        {
+            final int exitCode = load.awaitExit(Duration.ofNanos(timeoutNs(settings)));
+            if (0 != exitCode)
+            {
+                throw new RunException("the load failed with exit code " + exitCode + load.tail());
+            }
+            servers.forEach(ChildProcess::checkAlive);
+
+            return new LoadResult(MAPPER.readTree(
+                settings.resultDirectory().resolve(LoadProcess.RESULT_FILE).toFile()));
+        }
+    }
+
+    ChildProcess start(
+        final String name,
+        final Class<?> mainClass,
+        final boolean isEpsilon,
+        final LoadSettings settings,
+        final String fileName)
+    {
+        final Path settingsFile = settings.resultDirectory().resolve(fileName + ".properties");
+        settings.write(settingsFile);
+        return new ChildProcess(
+            name,
+            jvmFlags.command(isEpsilon, List.of(), mainClass.getName(), List.of(settingsFile.toString())),
+            settings.resultDirectory().resolve(fileName + ".log"));
+    }
+
+    private static long timeoutNs(final LoadSettings settings)
+    {
+        final long messagesNs = settings.messages() * TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT;
+        final int steps = LoadStep.split(settings).size();
+        // A closed or late loop may exceed its duration; only a hanging one is ended.
+        return 3 * (steps * settings.durationNs() + settings.warmupNs()) + settings.silenceNs() + messagesNs + SPARE_NS;
+    }
+}

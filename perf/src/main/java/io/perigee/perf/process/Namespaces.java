@@ -1,0 +1,141 @@
+package io.perigee.perf.process;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/**
+ * Hosts in network namespaces, each with a link to a router in another one. Needs root and iproute2. Everything
+ * disappears when this process ends.
+ */
+public final class Namespaces implements AutoCloseable
+{
+    public static final int ROUTER = 254;
+    /** Of the router: packets come from this device for a second time, after their delay. */
+    public static final String DELAY_DEVICE = "delay";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** Java cannot create a TUN device. This does so (TUNSETIFF, without a packet header) on the standard output. */
+    private static final String WITH_TUN_DEVICE = "use POSIX; open(my $tun, '+<', '/dev/net/tun') or die $!; " +
+        "my $request = pack('Z16 s x22', '" + DELAY_DEVICE + "', 0x1001); " +
+        "ioctl($tun, 0x400454ca, $request) or die $!; POSIX::dup2(fileno($tun), 1); exec @ARGV";
+
+    private final Map<Integer, Long> pids = new HashMap<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
+    /** Within the range that RFC 2544 reserves for tests. */
+    private final String subnet = "198.18." + ThreadLocalRandom.current().nextInt(256) + ".";
+    private final Path directory;
+
+    /**
+     * Create the router, and hosts with the ids 1 to a count.
+     *
+     * @param directory for the output of the processes.
+     * @throws RunException if that is not possible.
+     */
+    public Namespaces(final Path directory, final int count)
+    {
+        this.directory = directory;
+        try
+        {
+            create(ROUTER);
+            run(ROUTER, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward");
+            for (int id = 1; id <= count; id++)
+            {
+                create(id);
+                link(id);
+            }
+        }
+        catch (final RunException ex)
+        {
+            close();
+            throw ex;
+        }
+    }
+
+    /** Give the namespace of this process a link to the router, and a route over it. */
+    public void join(final int id)
+    {
+        pids.put(id, ProcessHandle.current().pid());
+        link(id);
+    }
+
+    /**
+     * Delay and lose packets between all hosts from now on. Needs perl and /dev/net/tun, but not the kernel's netem,
+     * which many virtual machines lack.
+     *
+     * @param lossPercent in each direction.
+     */
+    public void impair(final long roundTripNs, final double lossPercent)
+    {
+        final List<String> java = JavaCommand.of(List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+            DelayLine.class.getName(), List.of(Long.toString(roundTripNs / 2), Double.toString(lossPercent / 100)));
+        start("the delay", Stream.of(prefix(ROUTER), List.of(Shell.path("perl"), "-e", WITH_TUN_DEVICE, "--"), java)
+            .flatMap(List::stream).toList(), "delay");
+        run(ROUTER, "sh", "-c", "for file in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 > $file; done");
+        ip(ROUTER, "link set " + DELAY_DEVICE + " txqueuelen " + DelayLine.CAPACITY + " up");
+        ip(ROUTER, "route add default dev " + DELAY_DEVICE + " table 1");
+        ip(ROUTER, "rule add not iif " + DELAY_DEVICE + " table 1");
+    }
+
+    public String host(final int id)
+    {
+        return subnet + id;
+    }
+
+    /** Words before a command that is to run in a namespace. */
+    public List<String> prefix(final int id)
+    {
+        final long pid = pids.get(id);
+        return ProcessHandle.current().pid() == pid ? List.of() :
+            List.of(Shell.path("nsenter"), "--net=/proc/" + pid + "/ns/net", "--");
+    }
+
+    /** Run a command that must succeed, and return its output. */
+    public String run(final int id, final String... command)
+    {
+        return Shell.run(Stream.concat(prefix(id).stream(), Shell.found(List.of(command)).stream()).toList());
+    }
+
+    @Override
+    public void close()
+    {
+        processes.forEach(ChildProcess::kill);
+    }
+
+    private void create(final int id)
+    {
+        // The command reads a pipe that stays empty and ends with this process.
+        pids.put(id, start("a network namespace",
+            Shell.inOwnSession(List.of(Shell.path("unshare"), "--net", "sh", "-c", "echo ready; exec cat")),
+            "namespace-" + id).pid());
+        ip(id, "link set lo up");
+    }
+
+    private ChildProcess start(final String name, final List<String> command, final String fileName)
+    {
+        final ChildProcess process = new ChildProcess(name, command, directory.resolve(fileName + ".out"));
+        processes.add(process);
+        process.awaitLine("ready", TIMEOUT);
+        return process;
+    }
+
+    private void link(final int id)
+    {
+        final String device = "perigee" + pids.get(ROUTER);
+        ip(ROUTER, "link add name to" + id + " up type veth peer name " + device + " netns " + pids.get(id));
+        ip(ROUTER, "address add " + host(ROUTER) + " peer " + host(id) + " dev to" + id);
+        ip(id, "address add " + host(id) + " peer " + host(ROUTER) + " dev " + device);
+        ip(id, "link set " + device + " up");
+        ip(id, "route add " + host(0) + "/24 via " + host(ROUTER));
+    }
+
+    private void ip(final int id, final String arguments)
+    {
+        run(id, ("ip " + arguments).split(" "));
+    }
+}
