@@ -52,6 +52,22 @@ class LauncherTest
         assertTrue(start("jmh", "-v").endsWith(" org.openjdk.jmh.Main -v"));
     }
 
+    @Test
+    void shouldEndAndKeepNoArchiveWhenItsCreationIsInterrupted() throws IOException
+    {
+        install();
+        // A JVM that gets a signal still writes the classes that it has.
+        Files.writeString(directory.resolve("java/bin/java"), """
+            #!/usr/bin/env bash
+            for flag; do [[ $flag == -XX:ArchiveClassesAtExit=* ]] && touch "${flag#*=}" && exit 130; done
+            echo started
+            """);
+
+        assertEquals("", start(130, "broker"));
+        assertEquals("", start(130, "topics"));
+        assertEquals(List.of(), List.of(directory.resolve("lib").toFile().list()));
+    }
+
     /** The verbs that start a media driver. */
     private static List<String> serverVerbs()
     {
@@ -81,6 +97,11 @@ class LauncherTest
 
     private String start(final String... arguments) throws IOException
     {
+        return start(0, arguments);
+    }
+
+    private String start(final int exitCode, final String... arguments) throws IOException
+    {
         final ProcessBuilder builder =
             new ProcessBuilder("bash", directory.resolve("scripts/perigee").toString()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
@@ -89,7 +110,7 @@ class LauncherTest
         builder.environment().remove("PERIGEE_JVM_OPTS");
         final Process process = builder.start();
         final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        assertEquals(0, process.onExit().join().exitValue(), output);
+        assertEquals(exitCode, process.onExit().join().exitValue(), output);
         return output;
     }
 }
