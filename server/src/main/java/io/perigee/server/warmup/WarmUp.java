@@ -87,8 +87,10 @@ public final class WarmUp
                 return warn(parent + " (java.io.tmpdir) has less than " + MIN_FREE_MIB + " MiB free");
             }
 
-            return run(directory.path(), hasRound,
+            final long messages = run(directory.path(), hasRound,
                 () -> isCancelled.getAsBoolean() || System.nanoTime() - startNs > limitNs);
+            return messages > 0 || isCancelled.getAsBoolean() ? messages :
+                warn("no message has passed within " + PerigeeServerContext.WARM_UP.format(limitNs));
         }
         catch (final IOException ex)
         {

@@ -69,6 +69,13 @@ class WarmUpSystemTest
     }
 
     @Test
+    void shouldWarnIfNoMessageHasPassed()
+    {
+        assertEquals(0, new WarmUp(real.set(PerigeeServerContext.WARM_UP, 1L), directory, () -> false).runOnce());
+        assertTrue(warnings.get(0).contains("no message has passed within 1ns"), warnings.toString());
+    }
+
+    @Test
     void shouldOnlyWarnWithoutADirectoryUnlessItIsOff()
     {
         final WarmUp warmUp = new WarmUp(real, directory.resolve("missing"), () -> false);
