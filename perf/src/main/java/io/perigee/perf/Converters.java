@@ -61,6 +61,20 @@ public final class Converters
         }
     }
 
+    /** A number of percent, with or without the sign. */
+    static final class Percent implements ITypeConverter<Double>
+    {
+        @Override
+        public Double convert(final String text)
+        {
+            if (!text.matches("[0-9]*\\.?[0-9]+ ?%?"))
+            {
+                throw new TypeConversionException("'" + text + "' is not a percentage such as 0.1%");
+            }
+            return Double.parseDouble(text.replace("%", ""));
+        }
+    }
+
     /** Sizes. */
     static final class Bytes implements ITypeConverter<Long>
     {

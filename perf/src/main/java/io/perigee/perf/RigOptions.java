@@ -148,7 +148,8 @@ final class RigOptions
         description = "run brokers and clients in network namespaces, with this round trip between them; needs root")
     private long roundTripNs;
 
-    @Option(names = "--loss", paramLabel = "PERCENT", description = "the same, and lose this part of all packets")
+    @Option(names = "--loss", paramLabel = "PERCENT", converter = Converters.Percent.class,
+        description = "the same, and lose this part of all packets")
     private double lossPercent;
 
     @Option(names = "--out", paramLabel = "DIR", description = "directory for result.json, .hlog and .hgrm files")
@@ -374,9 +375,10 @@ final class RigOptions
 
     private void checkNetwork(final Workload workload)
     {
-        if (roundTripNs > MAX_ROUND_TRIP_NS || !(lossPercent >= 0 && lossPercent <= MAX_LOSS_PERCENT))
+        if (roundTripNs > MAX_ROUND_TRIP_NS || lossPercent > MAX_LOSS_PERCENT)
         {
-            throw invalid("--round-trip must be 0 to 500ms, and --loss 0 to " + MAX_LOSS_PERCENT);
+            throw invalid("--round-trip must be at most 500ms, such as 1ms, and --loss at most " +
+                MAX_LOSS_PERCENT + "%");
         }
         final boolean isPlain = null == peer && 0 == slaves && !isWithLimits && !isSingleJvm && nameserver.isEmpty() &&
             Workload.SOAK != workload && Workload.ECHO != workload &&
