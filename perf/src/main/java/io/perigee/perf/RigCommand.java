@@ -102,6 +102,8 @@ abstract class RigCommand implements Callable<Integer>
         return (null == settings.peer() ? "" : settings.peer().title() + " ") +
             settings.workload().label() + "  " + load +
             "  " + settings.carrier().name().toLowerCase(Locale.ROOT) +
+            (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
+            settings.roundTripNs() / 1000, settings.lossPercent())) +
             (isEcho ? "" : "  flush " + settings.flush() + "  threading " + settings.threading()) +
             "  window " + settings.window() + "  idle " + settings.idle() + (settings.isScaled() ? "  scaled" : "") +
             "  " + Runtime.getRuntime().availableProcessors() + " cores";
