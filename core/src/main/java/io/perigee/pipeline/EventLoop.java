@@ -19,6 +19,11 @@ public final class EventLoop
     static final long SHORT_WAIT_MS = 2;
     static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
+    /** While the log grows by this length in each interval, the next datagram comes sooner than a sleep pays. */
+    static final int BUSY_LENGTH = 64 * 1024;
+    static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
+    /** The thread then yields for this time after its last work, before it sleeps. */
+    static final long BUSY_YIELD_NS = TimeUnit.MICROSECONDS.toNanos(300);
 
     private final Sockets sockets;
     private final LongSupplier position;
@@ -146,6 +151,9 @@ public final class EventLoop
         private final Lull lull;
         private final Runnable onWake;
         private long lastWorkNs;
+        private long intervalNs;
+        private long intervalPosition = position.getAsLong();
+        private boolean isBusy;
 
         Waiting(final IdleStrategy polling, final BooleanSupplier mayWait, final Lull lull, final Runnable onWake)
         {
@@ -169,6 +177,10 @@ public final class EventLoop
             if (workCount > 0)
             {
                 lastWorkNs = cycleNs;
+            }
+            else if (isBusy() && cycleNs - lastWorkNs < BUSY_YIELD_NS)
+            {
+                Thread.yield();
             }
             else if (sockets.tryAwait(cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS))
             {
@@ -205,6 +217,21 @@ public final class EventLoop
             {
                 CloseHelper.close(closeable);
             }
+        }
+
+        private boolean isBusy()
+        {
+            // The clock's origin may lie after the first cycle.
+            final long intervals = Math.abs(cycleNs - intervalNs) / BUSY_INTERVAL_NS;
+            if (intervals > 0)
+            {
+                final long newPosition = position.getAsLong();
+                isBusy = (newPosition - intervalPosition) / intervals >= BUSY_LENGTH;
+                intervalPosition = newPosition;
+                intervalNs = cycleNs;
+            }
+
+            return isBusy;
         }
     }
 }

@@ -39,6 +39,23 @@ class EventLoopTest implements Sockets, IdleStrategy
     }
 
     @Test
+    void shouldYieldBeforeASleepOnlyWhileTheLogGrowsQuickly()
+    {
+        start(false);
+        position += EventLoop.BUSY_LENGTH;
+        nowNs += EventLoop.BUSY_INTERVAL_NS;
+        cycle(1);
+        assertEquals("receive send", cycle(0));
+        nowNs += EventLoop.BUSY_YIELD_NS;
+        assertEquals("receive send await-2 wake", cycle(0));
+
+        position += EventLoop.BUSY_LENGTH - 1;
+        nowNs += EventLoop.BUSY_INTERVAL_NS;
+        cycle(1);
+        assertEquals("receive send await-2 wake", cycle(0));
+    }
+
+    @Test
     void shouldNotTouchTheSocketsWithoutPeers()
     {
         start(false);
