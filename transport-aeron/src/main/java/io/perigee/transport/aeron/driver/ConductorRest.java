@@ -12,12 +12,15 @@ final class ConductorRest
 {
     /** Three quarters of the window of the shortest term of a link; a shared window can be shorter. */
     private static final int MAX_WAKING_BYTES = 48 * 1024;
+    /** Less than a third of the window of a default term. */
+    private static final int MAX_BULK_WAKING_BYTES = 160 * 1024;
 
     private final LongSupplier datagramBytes;
     private final IntSupplier shortestWindow;
+    private final int socketWindow;
     private final Runnable onEnd;
     private volatile Thread sleeper;
-    private volatile long bytesAtBegin;
+    private volatile long wakingPosition;
     private volatile boolean isHurried;
     private volatile boolean hasBurst;
     private volatile boolean isLong;
@@ -28,8 +31,13 @@ final class ConductorRest
      * @param datagramBytes that the driver has sent and received.
      * @param onEnd         ends a sleep that is not a park.
      */
-    ConductorRest(final LongSupplier datagramBytes, final IntSupplier shortestWindow, final Runnable onEnd)
+    ConductorRest(
+        final LongSupplier datagramBytes,
+        final IntSupplier shortestWindow,
+        final int socketWindow,
+        final Runnable onEnd)
     {
+        this.socketWindow = socketWindow;
         this.shortestWindow = shortestWindow;
         this.onEnd = onEnd;
         this.datagramBytes = datagramBytes;
@@ -38,13 +46,13 @@ final class ConductorRest
     /**
      * The calling thread is about to park. It will not if it was asked for since its cycle began.
      *
-     * @param cycleBytes of datagrams at the start of that cycle.
+     * @param untilBytes of datagrams in all, at which the sleep ends.
      * @param isLongRest whether the frames of a burst cannot wait for its end.
      */
-    void begin(final long cycleBytes, final boolean isLongRest)
+    void begin(final long untilBytes, final boolean isLongRest)
     {
         isLong = isLongRest;
-        bytesAtBegin = cycleBytes;
+        wakingPosition = untilBytes;
         sleeper = Thread.currentThread();
         onDatagrams();
         if (isHurried || isLong && hasBurst)
@@ -138,6 +146,12 @@ final class ConductorRest
         return Math.min(MAX_WAKING_BYTES, shortestWindow.getAsInt() / 2);
     }
 
+    /** The same for a sleep that is short anyway, so that a stream with a short window loses little. */
+    int bulkWakingBytes()
+    {
+        return Math.max(wakingBytes(), Math.min(MAX_BULK_WAKING_BYTES, socketWindow / 4));
+    }
+
     void onWoken()
     {
         sleeper = null;
@@ -147,7 +161,7 @@ final class ConductorRest
     /** Datagrams were sent or received. Any thread. */
     void onDatagrams()
     {
-        if (null != sleeper && datagramBytes.getAsLong() - bytesAtBegin >= wakingBytes())
+        if (null != sleeper && datagramBytes.getAsLong() >= wakingPosition)
         {
             end();
         }

@@ -22,8 +22,10 @@ final class DriverLoop implements Agent, IdleStrategy
     static final long PEER_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long SHORT_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
-    /** After many bytes, which the serving thread may not have consumed yet, and while a caller writes bursts. */
-    private static final long BULK_PARK_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** While a caller writes bursts. */
+    private static final long BURST_PARK_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** After many bytes, which the serving thread may not have consumed yet. */
+    private static final long BULK_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     /** Streams in shared memory do not wake this thread. */
     private static final long POLLED_PARK_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(8);
@@ -149,7 +151,7 @@ final class DriverLoop implements Agent, IdleStrategy
 
         if (isServing)
         {
-            rest.begin(datagramBytes.getAsLong(), true);
+            rest.begin(datagramBytes.getAsLong() + rest.wakingBytes(), true);
             serveIdle(workCount);
         }
         else
@@ -157,7 +159,8 @@ final class DriverLoop implements Agent, IdleStrategy
             parkNs = nextParkNs(workCount);
             if (parkNs > SHORT_PARK_NS)
             {
-                rest.begin(lastBytes, parkNs > BULK_PARK_NS);
+                rest.begin(
+                    lastBytes + (isBulk() ? rest.bulkWakingBytes() : rest.wakingBytes()), parkNs > BURST_PARK_NS);
             }
             if (!sockets.hasLeft())
             {
@@ -268,7 +271,8 @@ final class DriverLoop implements Agent, IdleStrategy
             return SHORT_PARK_NS;
         }
 
-        return Math.min(2 * parkNs, isBulk() ? BULK_PARK_NS : sockets.isPolled() ? POLLED_PARK_NS : MAX_PARK_NS);
+        return Math.min(2 * parkNs,
+            hasBurst ? BURST_PARK_NS : isBulk() ? BULK_PARK_NS : sockets.isPolled() ? POLLED_PARK_NS : MAX_PARK_NS);
     }
 
     private boolean isBulk()

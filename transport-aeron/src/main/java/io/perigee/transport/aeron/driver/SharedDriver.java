@@ -75,8 +75,8 @@ final class SharedDriver implements AutoCloseable
         this.kind = kind;
         this.windows = windows;
         selector = Kind.BROKER == kind || Kind.WAITING_CLIENT == kind ? new SocketSelector(Kind.BROKER == kind) : null;
-        rest = new ConductorRest(
-            datagramBytes, windows::shortestLength, Kind.WAITING_CLIENT == kind ? selector::ring : () -> {});
+        rest = new ConductorRest(datagramBytes, windows::shortestLength, driver.initialWindowLength(),
+            Kind.WAITING_CLIENT == kind ? selector::ring : () -> {});
         this.hasOtherWork = null == hasOtherWork ? () -> false : hasOtherWork;
         driver.threadingMode(ThreadingMode.DEDICATED)
             .conductorThreadFactory(taking((agent) -> conductor = agent))

@@ -23,7 +23,8 @@ class DriverSocketsTest
     private final Backlog receiver = new Backlog();
     private long datagramBytes;
     private int wakeUps;
-    private final ConductorRest rest = new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, () -> wakeUps++);
+    private final ConductorRest rest =
+        new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, Integer.MAX_VALUE, () -> wakeUps++);
     private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
     private final SendPacer pacer = new SendPacer(sockets, clock);
     private final DriverLoop loop = new DriverLoop(
@@ -175,14 +176,14 @@ class DriverSocketsTest
     @Test
     void shouldEndOnlyALongSleepForTheProbeOfALoneFrame()
     {
-        rest.begin(0, true);
+        rest.begin(Long.MAX_VALUE, true);
         write();
         assertEquals(0, wakeUps);
         assertFalse(rest.trySleepBeyondProbe());
         rest.onWoken();
 
         assertTrue(rest.takeSend());
-        rest.begin(0, true);
+        rest.begin(Long.MAX_VALUE, true);
         assertTrue(rest.trySleepBeyondProbe());
         clock.advance(SendPacer.MAX_PAUSE_NS);
         write();
