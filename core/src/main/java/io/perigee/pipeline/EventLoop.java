@@ -19,11 +19,9 @@ public final class EventLoop
     static final long SHORT_WAIT_MS = 2;
     static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** While the log grows by this length in each interval, the next datagram comes sooner than a sleep pays. */
+    /** While the log grows by this length in each interval, the thread yields, which costs less than its wake-ups. */
     static final int BUSY_LENGTH = 64 * 1024;
     static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** The thread then yields for this time after its last work, before it sleeps. */
-    static final long BUSY_YIELD_NS = TimeUnit.MICROSECONDS.toNanos(300);
 
     private final Sockets sockets;
     private final LongSupplier position;
@@ -178,7 +176,7 @@ public final class EventLoop
             {
                 lastWorkNs = cycleNs;
             }
-            else if (isBusy() && cycleNs - lastWorkNs < BUSY_YIELD_NS)
+            else if (isBusy())
             {
                 Thread.yield();
             }

@@ -39,18 +39,18 @@ class EventLoopTest implements Sockets, IdleStrategy
     }
 
     @Test
-    void shouldYieldBeforeASleepOnlyWhileTheLogGrowsQuickly()
+    void shouldNotSleepWhileTheLogGrowsQuickly()
     {
         start(false);
         position += EventLoop.BUSY_LENGTH;
         nowNs += EventLoop.BUSY_INTERVAL_NS;
         cycle(1);
         assertEquals("receive send", cycle(0));
-        nowNs += EventLoop.BUSY_YIELD_NS;
-        assertEquals("receive send await-2 wake", cycle(0));
+        nowNs += EventLoop.BUSY_INTERVAL_NS - 1;
+        assertEquals("receive send", cycle(0));
 
         position += EventLoop.BUSY_LENGTH - 1;
-        nowNs += EventLoop.BUSY_INTERVAL_NS;
+        nowNs++;
         cycle(1);
         assertEquals("receive send await-2 wake", cycle(0));
     }
