@@ -60,9 +60,10 @@ final class JvmFlags
     }
 
     /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */
-    private List<String> startFlags()
+    private List<String> startFlags(final boolean isMember)
     {
-        return isOwnBuild ? System.getProperty("perf.server.flags", "").lines().toList() : List.of();
+        return !isOwnBuild ? List.of() : Stream.concat(System.getProperty("perf.server.flags", "").lines(),
+            isMember ? System.getProperty("perf.member.flags", "").lines() : Stream.empty()).toList();
     }
 
     /** Command line of a Perigee server. It warms up as this process is set to. */
@@ -70,7 +71,8 @@ final class JvmFlags
     {
         final List<String> warmUp = isOwnBuild && WARM_UP.isConfigured() ?
             List.of("-D" + WARM_UP + "=" + System.getProperty(WARM_UP.name())) : List.of();
-        return command(isEpsilon, Stream.of(startFlags(), warmUp, own).flatMap(List::stream).toList(),
+        final List<String> start = startFlags(arguments.contains("--members"));
+        return command(isEpsilon, Stream.of(start, warmUp, own).flatMap(List::stream).toList(),
             BrokerCommand.MAIN_CLASS, arguments);
     }
 

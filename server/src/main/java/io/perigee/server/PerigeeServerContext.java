@@ -22,7 +22,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import static io.perigee.settings.Setting.count;
-import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.list;
 import static io.perigee.settings.Setting.text;
@@ -53,10 +52,6 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     public static final Setting<Long> WARM_UP = duration(
         "perigee.broker.warm.up", "10s", "0", "600s",
         "Longest time that the verb broker runs scratch messages before it reports ready; 0 for none, as in dev.");
-    public static final Setting<Compilation> COMPILATION = choice(
-        "perigee.broker.compilation", Compilation.AUTO,
-        "What the optimizing compiler may compile: full, limited (the code of each record) or auto (limited for a " +
-        "Raft member on up to four cores).");
 
     private static final int PORT_COUNT = 3;
     private static final int BROKER_PORT_COUNT = 2;

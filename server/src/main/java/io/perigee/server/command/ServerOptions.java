@@ -16,7 +16,6 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
-import io.perigee.server.warmup.CompilerLimit;
 import io.perigee.server.warmup.WarmUp;
 import io.perigee.settings.Setting;
 import io.perigee.transport.aeron.AeronServerContext;
@@ -217,11 +216,8 @@ final class ServerOptions
                 0 == context.get(BrokerContext.MEMBER_ID) ? notice :
                 Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + notice))
             .warningHandler((warning) -> terminal.err().println("warning " + warning));
-        // Placing the threads takes cores away.
-        final int cores = Runtime.getRuntime().availableProcessors();
         try (PerigeeServer server = PerigeeServer.launch(context))
         {
-            CompilerLimit.apply(server.context(), cores);
             awaitReady(server);
             warmUp(server, end);
             printReady(server, terminal.out(), startedMs);

@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class LauncherTest
 {
     private static final Path SCRIPTS = Path.of("..", "scripts");
+    private static final String INLINE_LIMIT = " -XX:MaxInlineLevel=";
 
     @TempDir
     private Path directory;
@@ -42,6 +44,25 @@ class LauncherTest
             assertTrue(started.contains(" -Dsun.net.inetaddr.ttl=5 "), started);
             assertTrue(started.endsWith(" " + PerigeeCommand.class.getName() + " " + verb), started);
         }
+    }
+
+    @Test
+    void shouldLimitInliningOnlyForAMemberOnFewCores() throws IOException
+    {
+        install();
+        final Path nproc = Files.writeString(directory.resolve("java/bin/nproc"), "#!/bin/sh\necho 4\n");
+        Files.setPosixFilePermissions(nproc, PosixFilePermissions.fromString("rwx------"));
+        final String member =
+            Files.writeString(directory.resolve("a b"), "\uFEFFperigee.raft { members : \"1=h:1\" }\r\n").toString();
+        final String alone = Files.writeString(directory.resolve("c"), "#perigee.raft.members = 1=h:1\n").toString();
+
+        assertTrue(start("broker", "--members", "1=h:1").contains(INLINE_LIMIT));
+        assertTrue(start("broker", "--config", member).contains(INLINE_LIMIT));
+        assertTrue(start("broker", "--config=" + member).contains(INLINE_LIMIT));
+        assertFalse(start("broker", "--config", alone).contains(INLINE_LIMIT));
+        assertFalse(start("broker", "--config", "missing").contains(INLINE_LIMIT));
+        Files.writeString(nproc, "#!/bin/sh\necho 5\n");
+        assertFalse(start("broker", "--members", "1=h:1").contains(INLINE_LIMIT));
     }
 
     @Test
@@ -106,6 +127,7 @@ class LauncherTest
             new ProcessBuilder("bash", directory.resolve("scripts/perigee").toString()).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
         builder.environment().put("JAVA_HOME", directory.resolve("java").toString());
+        builder.environment().put("PATH", directory.resolve("java/bin") + ":" + System.getenv("PATH"));
         builder.environment().put("PERIGEE_ACCESS", "group");
         builder.environment().remove("PERIGEE_JVM_OPTS");
         final Process process = builder.start();
