@@ -20,7 +20,7 @@ public final class EventLoop
     static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
     /** While the log grows by this length in each interval, the thread yields, which costs less than its wake-ups. */
-    static final int BUSY_LENGTH = 64 * 1024;
+    static final int BUSY_LENGTH = 8 * 1024;
     static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
     private final Sockets sockets;
