@@ -11,8 +11,9 @@ final class FollowerPace
 {
     /** A commit that takes longer is late. A stall of the fastest follower costs about this time. */
     static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** After two late commits in a row, as when the leader's own disk is slow, no follower is held for this time. */
-    static final long RACE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** After so many late commits in a row, as when the leader's own disk is slow, no follower is held for a while. */
+    static final int RACE_COMMITS = 5;
+    static final long RACE_NS = TimeUnit.SECONDS.toNanos(1);
     static final long BATCH_NS = TimeUnit.MILLISECONDS.toNanos(20);
     static final int BATCH_LENGTH = 64 * 1024;
 
@@ -64,9 +65,9 @@ final class FollowerPace
         {
             if (isAwaiting)
             {
-                lateCommits = nowNs - awaitedNs >= LATE_NS ? Math.min(2, lateCommits + 1) : 0;
-                isRacing |= 2 == lateCommits;
-                raceStartNs = 2 == lateCommits ? nowNs : raceStartNs;
+                lateCommits = nowNs - awaitedNs >= LATE_NS ? Math.min(RACE_COMMITS, lateCommits + 1) : 0;
+                isRacing |= RACE_COMMITS == lateCommits;
+                raceStartNs = RACE_COMMITS == lateCommits ? nowNs : raceStartNs;
             }
             isAwaiting = endPosition > commitPosition;
             awaitedPosition = endPosition;

@@ -62,7 +62,7 @@ class FollowerPaceTest
     {
         append(64);
         acknowledge(2, 1);
-        for (int i = 0; i < 2; i++)
+        for (int i = 0; i < FollowerPace.RACE_COMMITS; i++)
         {
             assertEquals(1, append(64).size());
             nowNs += FollowerPace.LATE_NS;
