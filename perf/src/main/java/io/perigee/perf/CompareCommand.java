@@ -46,7 +46,7 @@ final class CompareCommand implements Callable<Integer>
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
         description = "rows to measure, in this order: throughput, large, forces, forces-256, ack, subscribers, " +
         "live, mixed, placed, tail, latency, classic, polling, idle, sync, classic-async, classic-sync, " +
-        "raft, raft-throughput, raft-large, raft-durable, raft-cold, slave, loss, mirror (default: all)")
+        "raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-merged, slave, loss, mirror (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",

@@ -145,18 +145,8 @@ public final class Rows
     {
         final LoadSettings replicated = overUdp().replicas(3, AckLevel.REPLICATED);
         final Side rated = perigee(replicated);
-        final Side ratedCluster = cluster(replicated);
-        for (final LoadStep rate : List.of(RATE_1K, RATE_20K))
-        {
-            add("raft", "replicated, " + text(rate), rate, P50, rated, ratedCluster, new Bound(0.5, 0.3));
-            add("raft", "replicated, " + text(rate), rate, P99, rated, ratedCluster, new Bound(1, 0.5));
-        }
-        add("raft", "replicated, " + text(RATE_1K), RATE_1K, CORES, rated, ratedCluster, new Bound(0.35, 0.35));
-
         final Side full = perigee(replicated);
-        final Side fullCluster = cluster(replicated);
-        add("raft-throughput", "replicated, window 256", WINDOW_256, THOUSANDS, full, fullCluster, new Bound(1.3, 2));
-        add("raft-throughput", "replicated, window 4,096", FULL_LOAD, THOUSANDS, full, fullCluster, new Bound(1.2, 2));
+        addReplicated("raft", "raft-throughput", rated, full, replicated);
         final LoadSettings large = replicated.copy().sizeBytes(1024);
         add("raft-large", "replicated, 1 KiB", FULL_LOAD, THOUSANDS, perigee(large), cluster(large), new Bound(1, 1));
 
@@ -169,6 +159,23 @@ public final class Rows
         final LoadSettings cold = replicated.copy().with(LoadFlag.COLD, true).durationNs(TimeUnit.SECONDS.toNanos(5));
         add("raft-cold", "replicated, " + text(RATE_1K) + ", the first 5 s", RATE_1K, P50, perigee(cold), cluster(cold),
             new Bound(1, 0.5));
+        addReplicated("raft-merged", "raft-merged", rated, full, replicated.copy().with(LoadFlag.MERGED, true));
+    }
+
+    private void addReplicated(
+        final String ratedName, final String fullName, final Side rated, final Side full, final LoadSettings peer)
+    {
+        final Side ratedPeer = cluster(peer);
+        for (final LoadStep rate : List.of(RATE_1K, RATE_20K))
+        {
+            add(ratedName, "replicated, " + text(rate), rate, P50, rated, ratedPeer, new Bound(0.5, 0.3));
+            add(ratedName, "replicated, " + text(rate), rate, P99, rated, ratedPeer, new Bound(1, 0.5));
+        }
+        add(ratedName, "replicated, " + text(RATE_1K), RATE_1K, CORES, rated, ratedPeer, new Bound(0.35, 0.35));
+
+        final Side fullPeer = cluster(peer);
+        add(fullName, "replicated, window 256", WINDOW_256, THOUSANDS, full, fullPeer, new Bound(1.3, 2));
+        add(fullName, "replicated, window 4,096", FULL_LOAD, THOUSANDS, full, fullPeer, new Bound(1.2, 2));
     }
 
     private void addNetworks()

@@ -1,5 +1,6 @@
 package io.perigee.perf.compare;
 
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 
 /**
@@ -20,7 +21,7 @@ public record Side(LoadSettings settings, boolean isBaseline)
         return switch (settings.peer())
         {
             case ARCHIVE -> "Archive";
-            case CLUSTER -> "Cluster";
+            case CLUSTER -> settings.has(LoadFlag.MERGED) ? "Cluster, merged" : "Cluster";
             default -> settings.peer().title();
         };
     }

@@ -12,9 +12,12 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.CloseHelper;
+import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
@@ -26,6 +29,7 @@ final class ArchiveServer implements AutoCloseable
     /** The Archive and its clients share a media driver for requests, whatever carries the messages. */
     static final String CONTROL_CHANNEL = "aeron:ipc?term-length=64k";
 
+    private final AtomicReference<AgentInvoker[]> guests = new AtomicReference<>(new AgentInvoker[0]);
     private final MediaDriver driver;
     private final Archive archive;
     private final AgentRunner runner;
@@ -73,6 +77,12 @@ final class ArchiveServer implements AutoCloseable
         }
     }
 
+    /** From now on the one thread runs this too. It does not close it. */
+    void alsoRun(final AgentInvoker guest)
+    {
+        guests.updateAndGet((others) -> ArrayUtil.add(others, guest));
+    }
+
     @Override
     public void close()
     {
@@ -83,7 +93,7 @@ final class ArchiveServer implements AutoCloseable
     private AgentRunner start(final LoadSettings settings, final CoreLayout layout)
     {
         final AgentRunner started = new AgentRunner(IdleStrategies.byName(settings.idle()),
-            ArchiveServer::onError, null, new ArchiveAgent(archive, driver, layout));
+            ArchiveServer::onError, null, new ArchiveAgent(archive, driver, layout, guests));
         AgentRunner.startOnThread(started);
         return started;
     }
@@ -94,7 +104,8 @@ final class ArchiveServer implements AutoCloseable
     }
 
     // The conductor of the Archive invokes the driver. Both must be closed by the thread that runs them.
-    private record ArchiveAgent(Archive archive, MediaDriver driver, CoreLayout layout) implements Agent
+    private record ArchiveAgent(
+        Archive archive, MediaDriver driver, CoreLayout layout, AtomicReference<AgentInvoker[]> guests) implements Agent
     {
         @Override
         public void onStart()
@@ -108,7 +119,13 @@ final class ArchiveServer implements AutoCloseable
         @Override
         public int doWork()
         {
-            return archive.invoker().invoke();
+            int workCount = archive.invoker().invoke();
+            for (final AgentInvoker guest : guests.get())
+            {
+                workCount += guest.invoke();
+            }
+
+            return workCount;
         }
 
         @Override

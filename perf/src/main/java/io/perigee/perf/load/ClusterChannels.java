@@ -21,7 +21,8 @@ public final class ClusterChannels
     static final String ANY_PORT = "aeron:udp?endpoint=" + BrokerCommand.HOST + ":0";
     static final String INGRESS = UDP + "|term-length=4m";
     static final String EGRESS = INGRESS + "|endpoint=" + BrokerCommand.HOST + ":0";
-    static final String LOG = UDP + "|term-length=16m";
+    /** Aeron's default. With shorter terms, a follower that lags at full load loses the log. */
+    static final String LOG = UDP + "|term-length=64m";
 
     private final int firstPort;
     private final int count;

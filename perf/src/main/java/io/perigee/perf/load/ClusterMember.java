@@ -5,6 +5,7 @@ import io.aeron.Image;
 import io.aeron.Publication;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.ElectionState;
 import io.aeron.cluster.codecs.CloseReason;
 import io.aeron.cluster.service.ClientSession;
 import io.aeron.cluster.service.Cluster;
@@ -12,11 +13,14 @@ import io.aeron.cluster.service.ClusteredService;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.logbuffer.Header;
 import io.perigee.perf.scenario.IdleStrategies;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 import java.io.File;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 
 /**
  * A member of an Aeron Cluster in place of a member of a Raft group. Its service keeps no state, and answers each
@@ -25,7 +29,10 @@ import java.io.File;
 final class ClusterMember implements AutoCloseable
 {
     private static final int MAX_REPLAYS = 20;
+    /** Of ingress and log. With Aeron's 50, a member sends and writes in small pieces. */
+    private static final int FRAGMENT_LIMIT = 1024;
 
+    private final boolean isMerged;
     private final ArchiveServer archive;
     private ConsensusModule consensus;
     private ClusteredServiceContainer container;
@@ -33,6 +40,7 @@ final class ClusterMember implements AutoCloseable
     ClusterMember(final LoadSettings settings)
     {
         ClusterChannels.preTouchBuffers();
+        isMerged = settings.has(LoadFlag.MERGED);
         final ClusterChannels channels = new ClusterChannels(settings);
         final File directory = settings.dataDirectory().resolve("cluster").toFile();
         archive = new ArchiveServer(settings, (context) -> context
@@ -41,9 +49,18 @@ final class ClusterMember implements AutoCloseable
             .controlChannel(channels.archiveControl(settings.member()))
             .archiveClientContext(new AeronArchive.Context().controlResponseChannel(ClusterChannels.ANY_PORT))
             .replicationChannel(ClusterChannels.ANY_PORT));
+        final ConsensusModule.Context consensusContext = new ConsensusModule.Context();
+        final Acknowledger service = new Acknowledger();
+        final BooleanSupplier isSettled = () ->
+            service.hasSession && ElectionState.CLOSED == ElectionState.get(consensusContext.electionStateCounter());
+        final ThreadFactory threads = !isMerged ? Thread::new :
+            new MemberThreads(isSettled, () -> IdleStrategies.byName(settings.idle()), archive::alsoRun);
         try
         {
-            consensus = ConsensusModule.launch(new ConsensusModule.Context()
+            consensus = ConsensusModule.launch(consensusContext
+                .threadFactory(threads)
+                .ingressFragmentLimit(FRAGMENT_LIMIT)
+                .logFragmentLimit(FRAGMENT_LIMIT)
                 .aeronDirectoryName(settings.aeronDirectory())
                 .clusterDir(directory)
                 .clusterMemberId(settings.member())
@@ -56,10 +73,12 @@ final class ClusterMember implements AutoCloseable
                 .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
                 .errorHandler(ClusterMember::onError));
             container = ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
+                .threadFactory(threads)
+                .logFragmentLimit(FRAGMENT_LIMIT)
                 .aeronDirectoryName(settings.aeronDirectory())
                 .clusterDir(directory)
                 .archiveContext(localArchive(settings))
-                .clusteredService(new Acknowledger())
+                .clusteredService(service)
                 .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
                 .errorHandler(ClusterMember::onError));
         }
@@ -74,7 +93,12 @@ final class ClusterMember implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(container, consensus, archive);
+        // On one thread, these two would wait for the Archive in vain. They end with the process.
+        if (!isMerged)
+        {
+            CloseHelper.quietCloseAll(container, consensus);
+        }
+        archive.close();
     }
 
     private static AeronArchive.Context localArchive(final LoadSettings settings)
@@ -85,13 +109,14 @@ final class ClusterMember implements AutoCloseable
             .controlResponseChannel(ArchiveServer.CONTROL_CHANNEL);
     }
 
-    private static void onError(final Throwable throwable)
+    static void onError(final Throwable throwable)
     {
         System.err.println("cluster: " + throwable);
     }
 
     private static final class Acknowledger implements ClusteredService
     {
+        private volatile boolean hasSession;
         private Cluster cluster;
 
         @Override
@@ -120,6 +145,7 @@ final class ClusterMember implements AutoCloseable
         @Override
         public void onSessionOpen(final ClientSession session, final long timestamp)
         {
+            hasSession = true;
         }
 
         @Override

@@ -1,21 +1,25 @@
 package io.perigee.perf.load;
 
+import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.cluster.client.EgressListener;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.AgentInvoker;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client of Aeron Cluster over UDP. A message is acknowledged when the service has answered it.
+ * A client of Aeron Cluster over UDP. A message is acknowledged when the service has answered it. The thread of the
+ * publisher runs the media driver too.
  */
 final class ClusterTarget implements LoadTarget
 {
@@ -29,14 +33,21 @@ final class ClusterTarget implements LoadTarget
     {
         this.settings = settings;
         ClusterChannels.preTouchBuffers();
-        driver = RawAeron.launchDriver(settings.aeronDirectory(), settings.idle());
+        driver = MediaDriver.launch(
+            RawAeron.driverContext(settings.aeronDirectory(), settings.idle()).threadingMode(ThreadingMode.INVOKER));
     }
 
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
-        return new ClusterPublisher(ackListener, new AeronCluster.Context()
+        final Aeron aeron = Aeron.connect(new Aeron.Context()
             .aeronDirectoryName(driver.aeronDirectoryName())
+            .useConductorAgentInvoker(true)
+            .driverAgentInvoker(driver.sharedAgentInvoker()));
+        return new ClusterPublisher(ackListener, new AeronCluster.Context()
+            .aeron(aeron)
+            .ownsAeronClient(true)
+            .agentInvoker(driver.sharedAgentInvoker())
             .ingressChannel(ClusterChannels.INGRESS)
             .ingressEndpoints(new ClusterChannels(settings).ingressEndpoints())
             .egressChannel(ClusterChannels.EGRESS)
@@ -52,7 +63,7 @@ final class ClusterTarget implements LoadTarget
     @Override
     public List<String> dataPathThreads()
     {
-        return RawAeron.DRIVER_THREADS;
+        return List.of();
     }
 
     @Override
@@ -71,12 +82,16 @@ final class ClusterTarget implements LoadTarget
     {
         private final AckListener ackListener;
         private final AeronCluster cluster;
+        private final AgentInvoker driver;
+        private final AgentInvoker conductor;
         private int answers;
 
         ClusterPublisher(final AckListener ackListener, final AeronCluster.Context context)
         {
             this.ackListener = ackListener;
             this.cluster = AeronCluster.connect(context.egressListener(this));
+            this.driver = context.agentInvoker();
+            this.conductor = context.aeron().conductorAgentInvoker();
         }
 
         @Override
@@ -94,6 +109,7 @@ final class ClusterTarget implements LoadTarget
         @Override
         public int poll()
         {
+            final int driverWorkCount = driver.invoke() + conductor.invoke();
             answers = 0;
             int workCount = 0;
             // One poll reads only 10 fragments.
@@ -106,7 +122,7 @@ final class ClusterTarget implements LoadTarget
                 ackListener.onSettled(answers, true);
             }
 
-            return workCount;
+            return driverWorkCount + workCount;
         }
 
         @Override

@@ -17,6 +17,8 @@ public enum LoadFlag
     COLD,
     /** The load only fills the log, and the throughput is that of a mirror which copies it, in bytes. */
     MIRRORED,
+    /** One thread runs each member of Aeron Cluster, which then survives no election. */
+    MERGED,
     /** The classic API runs callbacks and listeners on its polling thread. */
     POLLING,
     /** The run does not wait for the broker to publish its allocations, and reports none. */
