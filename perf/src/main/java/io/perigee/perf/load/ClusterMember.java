@@ -20,6 +20,8 @@ import org.agrona.DirectBuffer;
 
 import java.io.File;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -51,8 +53,9 @@ final class ClusterMember implements AutoCloseable
             .replicationChannel(ClusterChannels.ANY_PORT));
         final ConsensusModule.Context consensusContext = new ConsensusModule.Context();
         final Acknowledger service = new Acknowledger();
-        final BooleanSupplier isSettled = () ->
-            service.hasSession && ElectionState.CLOSED == ElectionState.get(consensusContext.electionStateCounter());
+        final BooleanSupplier isElected =
+            () -> ElectionState.CLOSED == ElectionState.get(consensusContext.electionStateCounter());
+        final BooleanSupplier isSettled = () -> service.hasSession && isElected.getAsBoolean();
         final ThreadFactory threads = !isMerged ? Thread::new :
             new MemberThreads(isSettled, () -> IdleStrategies.byName(settings.idle()), archive::alsoRun);
         try
@@ -81,6 +84,7 @@ final class ClusterMember implements AutoCloseable
                 .clusteredService(service)
                 .idleStrategySupplier(() -> IdleStrategies.byName(settings.idle()))
                 .errorHandler(ClusterMember::onError));
+            awaitElection(isElected);
         }
         catch (final RuntimeException exception)
         {
@@ -99,6 +103,15 @@ final class ClusterMember implements AutoCloseable
             CloseHelper.quietCloseAll(container, consensus);
         }
         archive.close();
+    }
+
+    /** A client that connects during the election may get no answer. The rig limits this wait. */
+    private static void awaitElection(final BooleanSupplier isElected)
+    {
+        while (!isElected.getAsBoolean())
+        {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+        }
     }
 
     private static AeronArchive.Context localArchive(final LoadSettings settings)

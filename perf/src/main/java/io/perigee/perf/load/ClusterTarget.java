@@ -23,8 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class ClusterTarget implements LoadTarget
 {
-    /** Includes the first election. */
-    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final LoadSettings settings;
     private final MediaDriver driver;
