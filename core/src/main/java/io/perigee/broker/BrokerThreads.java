@@ -92,8 +92,10 @@ final class BrokerThreads
         // A slave or member also polls links to other brokers, which do not ring this doorbell.
         final boolean usesDoorbell = IdleStrategyKind.YIELD == kind && !isReplica;
         final LongSupplier position = ctx.positions().append()::get;
+        // A slave always sleeps: it gets whole forces of its master, and may share cores with it.
         final EventLoop loop = new EventLoop(
-            IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : ctx.transport().sockets(), position, usesDoorbell);
+            IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : ctx.transport().sockets(),
+            ctx.replica().isSlave() ? () -> 0 : position, usesDoorbell);
         final DutyAgent agent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
