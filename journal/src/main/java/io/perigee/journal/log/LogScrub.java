@@ -66,6 +66,7 @@ public final class LogScrub
             passStartNs = nowNs;
             lastNs = nowNs;
             budget = 0;
+            scanner.refresh();
             cursor = segments.minPosition();
             isInDamage = false;
         }

@@ -70,6 +70,23 @@ class LogScrubTest
     }
 
     @Test
+    void shouldReadTheOnlyFullSegmentAgainInEachPass()
+    {
+        final SimulatedStorageIo disk = new SimulatedStorageIo();
+        final LogFixture small = new LogFixture(LogFixture.context(disk, SEGMENT_LENGTH)
+            .set(SCRUB_RATE, RATE).set(SCRUB_INTERVAL, PAUSE_NS));
+        for (int i = 0; small.appender.appendPosition() < 3 * SEGMENT_LENGTH / 2; i++)
+        {
+            small.append(i, PAYLOAD_LENGTH);
+        }
+        pass(small, TimeUnit.SECONDS.toNanos(2));
+
+        disk.flipBit(file(0), 300, 1);
+        pass(small, PAUSE_NS);
+        assertEquals(List.of("0 commitlog/" + PositionName.of(0) + " has a wrong checksum"), damages);
+    }
+
+    @Test
     void shouldContinueAfterDamage()
     {
         final List<Long> positions = fixture.positions.stream().filter(
@@ -145,11 +162,16 @@ class LogScrubTest
 
     private void pass(final long durationNs)
     {
+        pass(fixture, durationNs);
+    }
+
+    private void pass(final LogFixture scrubbed, final long durationNs)
+    {
         final long endNs = nowNs + durationNs;
         while (nowNs < endNs)
         {
             nowNs += STEP_NS;
-            looked += fixture.log.scrub().doWork(nowNs, this::onDamage);
+            looked += scrubbed.log.scrub().doWork(nowNs, this::onDamage);
         }
     }
 
