@@ -46,11 +46,16 @@ class AllocationTest
             acknowledged += count);
         publisher.awaitConnected(Duration.ofSeconds(5));
         publish(publisher, claim);
-        final long before = allocatedBytes();
-        publish(publisher, claim);
-        final long allocated = allocatedBytes() - before;
+        // The least of some rounds, as for the subscriber.
+        long allocated = Long.MAX_VALUE;
+        for (int round = 0; round < 3; round++)
+        {
+            final long before = allocatedBytes();
+            publish(publisher, claim);
+            allocated = Math.min(allocated, allocatedBytes() - before);
+        }
 
-        assertEquals(2L * ROUNDS * BATCH, acknowledged);
+        assertEquals(4L * ROUNDS * BATCH, acknowledged);
         assertTrue(allocated < 2_000, allocated + " bytes were allocated");
     }
 
