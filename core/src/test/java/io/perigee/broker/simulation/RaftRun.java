@@ -207,7 +207,16 @@ class RaftRun implements SeedRunner.Run
     /** As an operator does it, in either order, while leaders die. */
     private void replace(final SimulatedReplica old)
     {
-        if (hasRot || random.nextBoolean() || old == set.leader() || weakenedCount() > 0)
+        if (hasRot || random.nextBoolean())
+        {
+            return;
+        }
+        if (swarm.hasRetention())
+        {
+            // A member that an earlier fault keeps away can fall behind the retention, and then does not count.
+            set.pass(2 * MAX_FAULT_NS);
+        }
+        if (old == set.leader() || weakenedCount() > 0)
         {
             return;
         }
