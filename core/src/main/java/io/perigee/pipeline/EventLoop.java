@@ -19,7 +19,7 @@ public final class EventLoop
     static final long SHORT_WAIT_MS = 2;
     static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
-    /** While the log grows by this length in each interval, the thread yields, which costs less than its wake-ups. */
+    /** While the log grows by this length in each interval, the thread polls, which costs less than its wake-ups. */
     static final int BUSY_LENGTH = 8 * 1024;
     static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
 
@@ -176,11 +176,8 @@ public final class EventLoop
             {
                 lastWorkNs = cycleNs;
             }
-            else if (isBusy())
-            {
-                Thread.yield();
-            }
-            else if (sockets.tryAwait(cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS))
+            else if (!isBusy() &&
+                sockets.tryAwait(cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS))
             {
                 onWake.run();
             }

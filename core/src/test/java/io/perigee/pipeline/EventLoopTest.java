@@ -45,9 +45,9 @@ class EventLoopTest implements Sockets, IdleStrategy
         position += EventLoop.BUSY_LENGTH;
         nowNs += EventLoop.BUSY_INTERVAL_NS;
         cycle(1);
-        assertEquals("receive send", cycle(0));
+        assertEquals("receive send poll", cycle(0));
         nowNs += EventLoop.BUSY_INTERVAL_NS - 1;
-        assertEquals("receive send", cycle(0));
+        assertEquals("receive send poll", cycle(0));
 
         position += EventLoop.BUSY_LENGTH - 1;
         nowNs++;
