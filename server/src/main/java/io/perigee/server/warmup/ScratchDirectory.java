@@ -1,13 +1,15 @@
 package io.perigee.server.warmup;
 
+import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.journal.storage.JournalException;
+import io.perigee.journal.storage.StorageIo;
+import io.perigee.journal.storage.StorageLock;
 import io.perigee.transport.PrivateDirectory;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * The directory of one warm-up. Its process holds a lock in it, so that a later one can tell what a kill has left.
@@ -17,8 +19,10 @@ final class ScratchDirectory implements AutoCloseable
     static final String PREFIX = "perigee-warm-up-";
     static final String LOCK_FILE = "lock";
 
+    private static final StorageIo STORAGE = new FileStorageIo();
+
     private final Path path;
-    private final FileChannel lock;
+    private final StorageLock lock;
 
     /** Create a directory, and delete those of processes that have ended. */
     ScratchDirectory(final Path parent) throws IOException
@@ -27,10 +31,9 @@ final class ScratchDirectory implements AutoCloseable
         path = Files.createTempDirectory(parent, PREFIX);
         // The file gets its name when it is locked.
         final Path file = path.resolve(LOCK_FILE + ".new");
-        lock = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        lock = STORAGE.lock(file);
         try
         {
-            lock.lock();
             Files.move(file, path.resolve(LOCK_FILE));
         }
         catch (final IOException ex)
@@ -60,7 +63,7 @@ final class ScratchDirectory implements AutoCloseable
         {
             for (final Path directory : directories)
             {
-                if (PrivateDirectory.isPrivate(directory))
+                if (PrivateDirectory.isPrivate(directory) && Files.exists(directory.resolve(LOCK_FILE)))
                 {
                     deleteIfAbandoned(directory);
                 }
@@ -70,16 +73,14 @@ final class ScratchDirectory implements AutoCloseable
 
     private static void deleteIfAbandoned(final Path directory)
     {
-        try (FileChannel channel = FileChannel.open(directory.resolve(LOCK_FILE), StandardOpenOption.WRITE))
+        try
         {
-            if (null != channel.tryLock())
-            {
-                PrivateDirectory.delete(directory);
-            }
+            STORAGE.lock(directory.resolve(LOCK_FILE)).close();
+            PrivateDirectory.delete(directory);
         }
-        catch (final IOException ignore)
+        catch (final IOException | JournalException ignore)
         {
-            // Another process is creating or deleting it.
+            // Another process uses or deletes it.
         }
     }
 }
