@@ -14,6 +14,10 @@ import java.util.function.Supplier;
  * Threads for the consensus module and the service of an Aeron Cluster. Until the election is over and the client has
  * its session, these wait for each other and for the driver. Then the threads end and hand their agents over, so that
  * one thread runs the whole member. Such a member can serve neither a second election nor a second session.
+ *
+ * @param isSettled      whether the agents no longer wait for each other.
+ * @param idleStrategies of the threads until then.
+ * @param heir           runs each agent afterwards.
  */
 record MemberThreads(BooleanSupplier isSettled, Supplier<IdleStrategy> idleStrategies, Consumer<AgentInvoker> heir)
     implements ThreadFactory
