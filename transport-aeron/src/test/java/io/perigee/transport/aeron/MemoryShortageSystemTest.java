@@ -112,7 +112,9 @@ class MemoryShortageSystemTest
             links.add(other.connect(pair.server.address(), Lane.REQUEST));
         }
         final Path ballast = directory.resolve("ballast");
-        Files.write(ballast, new byte[(int)(directory.toFile().getUsableSpace() - 4 * 1024 * 1024)]);
+        // Not from this heap: on a busy machine that stops the clients for longer than their timeout.
+        final long ballastLength = directory.toFile().getUsableSpace() - 4 * 1024 * 1024;
+        assertTrue(run("fallocate", "--length", Long.toString(ballastLength), ballast.toString()));
         pair.await("decided", () -> poll(links));
         assertTrue(links.stream().allMatch(ClientLink::isClosed));
         for (final ClientLink link : links)
