@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Sends real frames through scratch servers in this process. They have their own directory, ports, media drivers and
- * counters, and share only the compiled code with the real server, which serves its clients meanwhile.
+ * counters, and share only the compiled code with the real server, which already accepts clients.
  */
 public final class WarmUp
 {
