@@ -17,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -35,9 +36,21 @@ class TailLossSystemTest
     @ValueSource(booleans = {false, true})
     void shouldRepairTheLastDatagramBeforeAHeartbeat(final boolean isResponse)
     {
+        echoAfterLoss(isResponse, this::losing);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRepairAShortLastDatagramWithoutANak(final boolean isRequest)
+    {
+        echoAfterLoss(isRequest, this::deaf);
+    }
+
+    private void echoAfterLoss(final boolean isAtServer, final Supplier<MediaDriver.Context> driver)
+    {
         try (TransportPair pair = new TransportPair(ChannelPreference.UDP))
         {
-            (isResponse ? pair.serverContext.driver() : pair.clientContext.driver()).mediaDriverContext(this::losing);
+            (isAtServer ? pair.serverContext.driver() : pair.clientContext.driver()).mediaDriverContext(driver);
             final ClientLink link = pair.launch().connect(Lane.REQUEST);
             pair.recorder.isEcho = true;
 
@@ -52,6 +65,31 @@ class TailLossSystemTest
             assertFalse(losesNext.get());
             lossNs = 0;
         }
+    }
+
+    /** A driver that misses a datagram, and whose NAKs are never due. */
+    private MediaDriver.Context deaf()
+    {
+        return new MediaDriver.Context().nakUnicastDelayNs(TimeUnit.HOURS.toNanos(1)).receiveChannelEndpointSupplier(
+            (channel, dispatcher, status, context) -> new ReceiveChannelEndpoint(channel, dispatcher, status, context)
+            {
+                @Override
+                public int onDataPacket(
+                    final DataHeaderFlyweight header,
+                    final UnsafeBuffer buffer,
+                    final int length,
+                    final InetSocketAddress source,
+                    final int transportIndex)
+                {
+                    final boolean isLost = isOfFrame(buffer, length) && losesNext.getAndSet(false);
+                    return isLost ? length : super.onDataPacket(header, buffer, length, source, transportIndex);
+                }
+            });
+    }
+
+    private static boolean isOfFrame(final UnsafeBuffer datagram, final int length)
+    {
+        return datagram.getStringWithoutLengthAscii(0, length).contains("frame");
     }
 
     private long nanoTime()

@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
  */
 final class CheckedSendEndpoint extends SendChannelEndpoint
 {
+    private final LastDatagrams lastDatagrams = new LastDatagrams();
     private final AtomicCounter invalidPackets;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
@@ -41,6 +43,39 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
         }
 
         return gate.isOpen() ? gate.onRead(receiveDatagramChannel(), super.receive(buffer)) : null;
+    }
+
+    @Override
+    public void registerForSend(final NetworkPublication publication)
+    {
+        super.registerForSend(publication);
+        lastDatagrams.open(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public void unregisterForSend(final NetworkPublication publication)
+    {
+        super.unregisterForSend(publication);
+        lastDatagrams.close(publication.sessionId(), publication.streamId());
+    }
+
+    @Override
+    public int send(final ByteBuffer datagram)
+    {
+        lastDatagrams.onSend(datagram);
+        return super.send(datagram);
+    }
+
+    @Override
+    public int send(final ByteBuffer datagram, final InetSocketAddress address)
+    {
+        lastDatagrams.onSend(datagram);
+        return super.send(datagram, address);
+    }
+
+    LastDatagrams lastDatagrams()
+    {
+        return lastDatagrams;
     }
 
     CheckedSendEndpoint share(final SocketSelector.Gate newGate)

@@ -36,7 +36,9 @@ final class GapWatch
         final long start = Hashing.compoundKey(header.termId(), header.termOffset());
         final boolean isHeartbeat = 0 == header.frameLength();
         final long next = isHeartbeat ? start : start + BitUtil.align(length, FrameDescriptor.FRAME_ALIGNMENT);
-        if (start != expected.put(Hashing.compoundKey(header.streamId(), header.sessionId()), next))
+        final long known = expected.put(Hashing.compoundKey(header.streamId(), header.sessionId()), next);
+        // A probe may repeat the last datagram.
+        if (start != known && next != known)
         {
             onGap.run();
         }

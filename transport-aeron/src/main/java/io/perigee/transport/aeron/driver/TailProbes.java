@@ -21,8 +21,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends an early heartbeat after the last datagram of a stream. A receiver finds a gap only when something later
- * arrives, and Aeron's own heartbeat comes after 100 ms. Receivers of every version understand it.
+ * Repeats the last datagram of a stream after a short pause, or follows a long one with an early heartbeat. A receiver
+ * finds a gap only when something later arrives, and Aeron's own heartbeat comes after 100 ms. A repeat also saves the
+ * round trip of the NAK. Receivers of every version understand both.
  * <p>
  * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
  * part of one.
@@ -30,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 final class TailProbes implements FlowControlSupplier
 {
     /** Streams with shorter pauses send no probes. */
-    static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(3);
+    static final long DELAY_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** By canonical form; of the conductor. */
     private final Map<String, SendChannelEndpoint> endpoints = new HashMap<>();
@@ -131,19 +132,27 @@ final class TailProbes implements FlowControlSupplier
 
         private void send()
         {
-            datagram.clear();
-            heartbeat.sessionId(sessionId)
-                .streamId(streamId)
-                .termId(LogBufferDescriptor.computeTermIdFromPosition(lastPosition, termBits, initialTermId))
-                .termOffset((int)lastPosition & (1 << termBits) - 1);
+            final int termOffset = (int)lastPosition & (1 << termBits) - 1;
+            final ByteBuffer last = endpoint instanceof CheckedSendEndpoint checked ?
+                checked.lastDatagrams().endingAt(sessionId, streamId, termOffset) : null;
+            final ByteBuffer probe = null == last ? heartbeatAt(termOffset) : last;
             if (isResponse)
             {
-                endpoint.send(datagram, receiver);
+                endpoint.send(probe, receiver);
             }
             else
             {
-                endpoint.send(datagram);
+                endpoint.send(probe);
             }
+        }
+
+        private ByteBuffer heartbeatAt(final int termOffset)
+        {
+            heartbeat.sessionId(sessionId)
+                .streamId(streamId)
+                .termId(LogBufferDescriptor.computeTermIdFromPosition(lastPosition, termBits, initialTermId))
+                .termOffset(termOffset);
+            return datagram.clear();
         }
     }
 }

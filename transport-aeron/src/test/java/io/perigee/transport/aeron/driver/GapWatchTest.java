@@ -28,6 +28,17 @@ class GapWatchTest
     }
 
     @Test
+    void shouldStayQuietForARepeatOfTheLastDatagram()
+    {
+        receive(1, 0, 100);
+        gaps = 0;
+
+        receive(1, 0, 100);
+        receive(1, 128, 64);
+        assertEquals(0, gaps);
+    }
+
+    @Test
     void shouldKeepManyStreamsApart()
     {
         for (int i = 0; i < 2000; i++)
