@@ -17,10 +17,8 @@ import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.CloseHelper;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +26,6 @@ import java.util.stream.Stream;
  */
 final class NetworkRig implements AutoCloseable
 {
-    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(10);
     private static final int PORT = Integer.parseInt(PerigeeServerContext.PORT.defaultText());
     /** Nothing outside can reach the namespaces. */
     private static final List<String> TOKENS =
@@ -91,19 +88,19 @@ final class NetworkRig implements AutoCloseable
     private LoadResult runMirror()
     {
         startBroker(LARGE_BUFFERS).awaitLine("ready ", Rig.READY_TIMEOUT);
-        final LoadResult fill = new LoadLauncher(flagsAt(1, List.of())).runLoad(settings, servers);
+        final LoadResult fill =
+            new LoadLauncher(flagsAt(1, List.of())).runLoad(settings.copy().warmupNs(0), servers);
         final ChildProcess mirror = start(remote, with(LARGE_BUFFERS, "-D" + AeronClientContext.CHANNEL + "=udp"),
             with(BrokerCommand.slaveArguments(
             settings, settings.dataDirectory().resolve("mirror"), workspace.newDriverDirectory()), "--role", "mirror"));
-        mirror.awaitLine("copying ", Rig.READY_TIMEOUT);
-        final long startNs = System.nanoTime();
-        mirror.awaitLine("copied ", COPY_TIMEOUT);
-        final long elapsedNs = System.nanoTime() - startNs;
-        // The first copy ends at the master's last snapshot.
-        final long bytes = mirror.lines().stream().filter((line) -> line.startsWith("copying "))
-            .mapToLong((line) -> Long.parseLong(line.split(" ")[1])).findFirst().orElseThrow();
+        final CopyRate rate = new CopyRate(settings.warmupNs(), settings.durationNs());
+        mirror.await(() ->
+        {
+            mirror.checkAlive();
+            return rate.onLines(mirror.lines(), System.nanoTime());
+        }, Rig.READY_TIMEOUT.plusNanos(settings.warmupNs() + settings.durationNs()));
 
-        return fill.throughput((double)bytes * TimeUnit.SECONDS.toNanos(1) / elapsedNs);
+        return fill.throughput(rate.bytesPerSecond());
     }
 
     private ChildProcess startBroker(final List<String> flags)

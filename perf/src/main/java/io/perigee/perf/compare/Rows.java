@@ -189,8 +189,8 @@ public final class Rows
         add("loss", "replicated, window 1, round trip 1 ms, 0.1 % loss", WINDOW_1, P999, perigee(lossy), null,
             new Bound(10_000, 10_000));
 
-        final LoadSettings far = async().workload(Workload.ACK).sizeBytes(1024).messages(256 * 1024)
-            .with(LoadFlag.COLD, true).with(LoadFlag.MIRRORED, true).network(TimeUnit.MILLISECONDS.toNanos(20), 0);
+        final LoadSettings far = async().workload(Workload.ACK).sizeBytes(1024).messages(2 * 1024 * 1024)
+            .with(LoadFlag.MIRRORED, true).network(TimeUnit.MILLISECONDS.toNanos(20), 0);
         add("mirror", "first copy, round trip 20 ms", FULL_LOAD, MEGABYTES, perigee(far), baseline(far),
             new Bound(5, 5));
     }

@@ -178,7 +178,8 @@ public class ChildProcess implements AutoCloseable
         kill();
     }
 
-    private void await(final BooleanSupplier condition, final Duration timeout)
+    /** Wait for a condition; without it in time, this process has failed. */
+    public void await(final BooleanSupplier condition, final Duration timeout)
     {
         final boolean isOver = Deadline.after(timeout).await(() -> condition.getAsBoolean() || Shutdown.isRequested());
         Shutdown.check();
