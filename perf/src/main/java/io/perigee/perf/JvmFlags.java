@@ -52,6 +52,11 @@ final class JvmFlags
         this.userFlags = userFlags;
     }
 
+    boolean isOwnBuild()
+    {
+        return isOwnBuild;
+    }
+
     /** The same with further words before {@code java}, and further flags; those of the user win. */
     JvmFlags within(final List<String> prefix, final List<String> flags)
     {

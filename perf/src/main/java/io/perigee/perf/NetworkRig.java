@@ -32,6 +32,8 @@ final class NetworkRig implements AutoCloseable
         List.of("-D" + BrokerContext.ADMIN_TOKEN + "=perf", "-D" + ClientContext.ADMIN_TOKEN + "=perf");
     private static final List<String> LARGE_BUFFERS = List.of(
         "-D" + MediaDriverContext.SOCKET_BUFFER_LENGTH + "=8m", "-D" + AeronServerContext.DELIVERY_TERM_LENGTH + "=8m");
+    /** The default is half of the granted buffer, and many systems grant at most 4 MiB. Version 0.2 has no setting. */
+    private static final String LARGE_WINDOW = "-D" + MediaDriverContext.WINDOW_LENGTH + "=4m";
 
     private final List<ChildProcess> servers = new ArrayList<>();
     private final Workspace workspace;
@@ -90,7 +92,8 @@ final class NetworkRig implements AutoCloseable
         startBroker(LARGE_BUFFERS).awaitLine("ready ", Rig.READY_TIMEOUT);
         final LoadResult fill =
             new LoadLauncher(flagsAt(1, List.of())).runLoad(settings.copy().warmupNs(0), servers);
-        final ChildProcess mirror = start(remote, with(LARGE_BUFFERS, "-D" + AeronClientContext.CHANNEL + "=udp"),
+        final List<String> flags = with(LARGE_BUFFERS, "-D" + AeronClientContext.CHANNEL + "=udp");
+        final ChildProcess mirror = start(remote, jvmFlags.isOwnBuild() ? with(flags, LARGE_WINDOW) : flags,
             with(BrokerCommand.slaveArguments(
             settings, settings.dataDirectory().resolve("mirror"), workspace.newDriverDirectory()), "--role", "mirror"));
         final CopyRate rate = new CopyRate(settings.warmupNs(), settings.durationNs());
