@@ -36,6 +36,8 @@ final class Rig
     static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
 
     private static final int AERON_PORTS = 2;
+    /** Now and then a member of a new Aeron Cluster does not become ready. */
+    private static final int MAX_CLUSTER_STARTS = 3;
     private static final Duration FILL_TIMEOUT = Duration.ofMinutes(10);
 
     private final Workspace workspace;
@@ -199,23 +201,20 @@ final class Rig
     {
         final int port = FreePorts.find(BrokerCommand.HOST, ClusterChannels.PORTS_PER_MEMBER * settings.replicas());
         settings.echoPorts(port, 0).aeronDirectory(workspace.newDriverDirectory().toString());
-        final List<ChildProcess> members = new ArrayList<>();
-        try
+        try (ServerGroup cluster = ServerGroup.start(settings.replicas(), (id) -> startClusterMember(settings, id),
+            MAX_CLUSTER_STARTS, (reason) -> System.err.println("Cluster starts again, because " + reason)))
         {
-            for (int id = 0; id < settings.replicas(); id++)
-            {
-                final LoadSettings member = settings.copy().member(id)
-                    .dataDirectory(settings.dataDirectory().resolve("member-" + id))
-                    .aeronDirectory(workspace.newDriverDirectory().toString());
-                members.add(launcher.start("member " + id, AeronProcess.class, false, member, "member-" + id));
-            }
-            members.forEach((member) -> member.awaitLine("ready", READY_TIMEOUT));
-            return launcher.runLoad(settings, members);
+            return launcher.runLoad(settings, cluster.members());
         }
-        finally
-        {
-            CloseHelper.closeAll(members);
-        }
+    }
+
+    private ChildProcess startClusterMember(final LoadSettings settings, final int id)
+    {
+        final Path data = settings.dataDirectory().resolve("member-" + id);
+        IoUtil.delete(data.toFile(), false);
+        final LoadSettings member = settings.copy().member(id).dataDirectory(data)
+            .aeronDirectory(workspace.newDriverDirectory().toString());
+        return launcher.start("member " + id, AeronProcess.class, false, member, "member-" + id);
     }
 
     private LoadResult runPerigee(final LoadSettings settings)
