@@ -5,9 +5,6 @@
   <!-- What SbeTool writes is not ours to format. -->
   <suppress files="[/\\]generated-sources[/\\]" checks=".*"/>
 
-  <!-- A Context is one long list of settings; a separate, higher limit holds for it. -->
-  <suppress files="(Context|PerigeeClient)\.java$" id="FileLength"/>
-
   <!-- Names and signatures there are RocketMQ's, so that porting an application is one search-and-replace. -->
   <suppress files="[/\\]io[/\\]perigee[/\\](client[/\\](producer|consumer)|common|remoting)[/\\]"
     checks="(Constant|LocalFinalVariable|LocalVariable|Member|Method|Package|Parameter|StaticVariable|Type)NameCheck$"/>

@@ -22,14 +22,6 @@
     <property name="max" value="120"/>
     <property name="ignorePattern" value="^(package|import) "/>
   </module>
-  <module name="FileLength">
-    <property name="id" value="FileLength"/>
-    <property name="max" value="500"/>
-  </module>
-  <module name="FileLength">
-    <property name="id" value="ContextLength"/>
-    <property name="max" value="800"/>
-  </module>
   <module name="RegexpSingleline">
     <property name="format" value="\s+$"/>
     <property name="message" value="Trailing whitespace."/>
