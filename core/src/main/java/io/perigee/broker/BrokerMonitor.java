@@ -154,6 +154,15 @@ public final class BrokerMonitor
             (group, topic) -> FailedMessages.waitingRetries(metadata, group, topic));
     }
 
+    /**
+     * When the next retry is due, by the monotonic clock and {@link BrokerContext#SKIPPED_TIME}; the largest number
+     * without one. Only for the thread that invokes the agents.
+     */
+    public long nextRetryMs()
+    {
+        return metadata.delayedMessages().nextDueMs();
+    }
+
     /** For each group the dead letters that were not resent. */
     public void deadLetters(final ObjLongConsumer<String> rows)
     {

@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.count;
@@ -143,6 +144,8 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> INCARNATION = internal(0L);
     /** Makes the threads of the broker. */
     public static final Setting<ThreadFactory> THREAD_FACTORY = internal(Thread::new);
+    /** Nanoseconds that a simulation has skipped. They count for the delays of messages, and not for timeouts. */
+    public static final Setting<LongSupplier> SKIPPED_TIME = internal(() -> 0L);
     /** Silence after which a keep-alive is sent. */
     public static final Setting<Long> KEEP_ALIVE_INTERVAL =
         internal(MILLISECONDS.toNanos(300)).formerly("perigee.broker.keep.alive.interval");

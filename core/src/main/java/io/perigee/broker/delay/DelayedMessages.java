@@ -152,6 +152,12 @@ public final class DelayedMessages
         return null == copy ? UNSCHEDULED : copy.timeMs();
     }
 
+    /** When the next scheduled message is due by the steady clock; the largest number without one. */
+    public long nextDueMs()
+    {
+        return waiting.isEmpty() ? Long.MAX_VALUE : waiting.first().timeMs();
+    }
+
     /** Let an unscheduled message that was taken wait until a steady time. */
     public void schedule(final DelayedMessage message, final long dueMs)
     {

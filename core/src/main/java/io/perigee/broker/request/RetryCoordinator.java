@@ -26,6 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import static io.perigee.broker.config.BrokerContext.DELAY_LEVELS;
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
@@ -69,6 +70,7 @@ final class RetryCoordinator
     private final MessageReader reader;
     private final Position commit;
     private final SteadyClock steadyClock = new SteadyClock();
+    private final LongSupplier skippedNs;
     private final RetryOrigin origin;
     private final List<Long> delaysNs;
     private final int maxDelayed;
@@ -102,6 +104,7 @@ final class RetryCoordinator
         this.commit = ctx.positions().commit();
         this.delaysNs = ctx.get(DELAY_LEVELS);
         this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
+        this.skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         this.origin = new RetryOrigin(ctx.get(BrokerContext.NAME));
         this.maxPayloadLength = ctx.maxPayloadLength();
         this.maxRecordPayloadLength = ctx.journal().get(MAX_PAYLOAD_LENGTH);
@@ -260,7 +263,7 @@ final class RetryCoordinator
             return 0;
         }
         nextNs = nowNs + INTERVAL_NS;
-        steadyMs = steadyClock.timeMs(writer.clockMs(), nowNs);
+        steadyMs = steadyClock.timeMs(writer.clockMs(), nowNs + skippedNs.getAsLong());
         requestDue();
 
         int count = 0;

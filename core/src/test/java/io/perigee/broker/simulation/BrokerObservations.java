@@ -3,6 +3,7 @@ package io.perigee.broker.simulation;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.sim.Trace;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedCounters;
 
 /**
  * Records events of the broker in the trace, derived from its counters.

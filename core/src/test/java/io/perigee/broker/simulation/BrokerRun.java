@@ -5,6 +5,7 @@ import io.perigee.broker.history.MessageContent;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.Trace;
+import io.perigee.sim.server.SimulatedNameServer;
 
 import java.util.ArrayList;
 import java.util.List;

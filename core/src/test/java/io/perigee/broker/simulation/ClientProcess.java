@@ -8,6 +8,7 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.TimeUnit;

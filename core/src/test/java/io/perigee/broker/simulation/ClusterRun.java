@@ -4,6 +4,7 @@ import io.perigee.broker.history.History;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.Trace;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 

@@ -4,6 +4,7 @@ import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedNameServer;
 
 import java.util.EnumSet;
 import java.util.List;

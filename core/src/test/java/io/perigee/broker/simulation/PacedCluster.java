@@ -10,6 +10,7 @@ import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.DatagramPort;

@@ -19,6 +19,7 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 

@@ -11,6 +11,7 @@ import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;

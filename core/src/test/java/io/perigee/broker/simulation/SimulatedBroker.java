@@ -20,6 +20,8 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedCounters;
+import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.transport.ServerTransport;
 
 import java.nio.file.Path;

@@ -1,26 +1,19 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.Broker;
-import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.MemberView;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.MasterAccess;
 import io.perigee.broker.history.LogComparison;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.nameserver.RegistrationAgent;
-import io.perigee.nameserver.RegistrationContext;
-import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.sim.SimulatedActor;
-import io.perigee.sim.SimulatedClock;
-import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
+import io.perigee.sim.server.SimulatedNameServer;
+import io.perigee.sim.server.SimulatedServer;
 import io.perigee.transport.TransportException;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -30,19 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * The process of a replica, with its restarts and changes of role. Each step runs its agents in a random order,
- * and leaves some out, as threads would.
+ * The process of a replica, with its faults, restarts and changes of role.
  */
-final class SimulatedReplica
+final class SimulatedReplica extends SimulatedServer
 {
-    static final Path DIRECTORY = Path.of("/sim/data");
-
-    static final int PORT = 9000;
     private static final Map<String, TraceKind> NOTICES = Map.of(
         "copying", TraceKind.SLAVE_COPYING, "has deleted", TraceKind.SLAVE_OUTDATED,
         "is damaged at", TraceKind.SLAVE_DAMAGED_AT_START, "repaired", TraceKind.SLAVE_REPAIRED,
@@ -67,24 +55,10 @@ final class SimulatedReplica
     Runnable afterAgent = () -> {};
     final int number;
 
-    private final Simulation simulation;
-    private final SimulatedNetwork network;
     private final Consumer<BrokerContext> settings;
-    private final String address;
-    private final RandomGenerator random;
-    private final SimulatedClock clock;
-    private final SimulatedActor actor;
     private FaultyStorageIo faultyStorage;
-    private SimulatedHost host;
-    private BrokerContext ctx;
-    private BrokerLauncher launcher;
-    private Broker broker;
-    private RegistrationAgent registration;
     private Throwable failure;
-    private boolean isEnding;
     private long startNs;
-    private long lives;
-    private long boots;
     private MemberView view;
     private int stalledAgent;
     private long stallEndNs;
@@ -96,69 +70,37 @@ final class SimulatedReplica
         final int number,
         final Consumer<BrokerContext> settings)
     {
-        this.simulation = simulation;
-        this.network = network;
+        super(simulation, network, number, SimulatedNameServer.addresses());
         this.settings = settings;
         this.number = number;
-        address = "10.0.0." + number;
-        random = simulation.random(address);
-        clock = simulation.clock(address);
-        actor = simulation.actor(address, this::step).idleMaxNs(TimeUnit.MILLISECONDS.toNanos(3));
-    }
-
-    SimulatedActor actor()
-    {
-        return actor;
-    }
-
-    String address()
-    {
-        return address;
-    }
-
-    /** Null unless it runs. */
-    Broker broker()
-    {
-        return broker;
-    }
-
-    /** Of the last start. */
-    BrokerContext context()
-    {
-        return ctx;
-    }
-
-    boolean isReady()
-    {
-        return null != broker && broker.isReady();
     }
 
     boolean isMaster()
     {
-        return null != ctx && !ctx.replica().isSlave();
+        return null != context() && !context().replica().isSlave();
     }
 
     boolean isFollowing()
     {
-        return isReady() && !isMaster() && ctx.replica().peerCount > 0;
+        return isReady() && !isMaster() && context().replica().peerCount > 0;
     }
 
     /** Null unless it runs as a member of a Raft group. */
     MemberView view()
     {
-        return null == broker ? null : view;
+        return null == broker() ? null : view;
     }
 
     /** Whether it serves clients as a leader. */
     boolean isLeader()
     {
-        return isReady() && null != view.node().leadership() && !ctx.positions().term().isFollowing();
+        return isReady() && null != view.node().leadership() && !context().positions().term().isFollowing();
     }
 
     /** Hand over, as a leader does that is stopped. */
     void leave()
     {
-        broker.endTerm();
+        broker().endTerm();
     }
 
     /** Let one agent stand still, as behind a slow disk. */
@@ -171,18 +113,18 @@ final class SimulatedReplica
 
     long logId()
     {
-        return broker.logId();
+        return broker().logId();
     }
 
     /** Start of the next record. */
     long endPosition()
     {
-        return next(ctx.positions().append().get());
+        return next(context().positions().append().get());
     }
 
     long durablePosition()
     {
-        return next(ctx.positions().durable().get());
+        return next(context().positions().durable().get());
     }
 
     /** Up to which it has ever had the log. */
@@ -193,22 +135,18 @@ final class SimulatedReplica
 
     LogComparison log()
     {
-        return new LogComparison(storage, DIRECTORY, ctx.journal().get(JournalContext.SEGMENT_LENGTH));
+        return new LogComparison(storage, DIRECTORY, context().journal().get(JournalContext.SEGMENT_LENGTH));
     }
 
     /** Die, and start again after a time. */
     void die(final boolean isPowerLoss, final long downNs)
     {
-        if (null != host)
+        if (isAlive())
         {
-            record(isPowerLoss ? TraceKind.BROKER_POWER_LOST : TraceKind.BROKER_KILLED);
-            host.crash();
-            host = null;
-            broker = null;
+            crash(isPowerLoss);
             startNs = simulation.nowNs() + downNs;
             if (isPowerLoss)
             {
-                boots++;
                 storage.crash(random);
             }
             else
@@ -221,12 +159,12 @@ final class SimulatedReplica
     /** Die in the middle of one of the next accesses to the storage. */
     void dieInStorage(final boolean isPowerLoss)
     {
-        dieAt(null == host ? 0 : random.nextLong(1, 60), isPowerLoss);
+        dieAt(isAlive() ? random.nextLong(1, 60) : 0, isPowerLoss);
     }
 
     void dieAt(final long access, final boolean isPowerLoss)
     {
-        if (null != host)
+        if (isAlive())
         {
             faultyStorage.dieAfter(access, () ->
             {
@@ -238,12 +176,11 @@ final class SimulatedReplica
 
     void close()
     {
-        if (null != broker)
+        if (null != broker())
         {
             record(TraceKind.BROKER_CLOSED);
             faultyStorage.forgetDeath();
-            registration.onClose();
-            broker.close();
+            closeBroker();
             die(false, 0);
         }
     }
@@ -258,7 +195,7 @@ final class SimulatedReplica
     void rot(final boolean isRestarted, final int segmentsBack)
     {
         final int segmentLength = log().segmentLength();
-        final long count = (isRestarted ? durablePosition() : ctx.counters().checkpointPosition().get()) /
+        final long count = (isRestarted ? durablePosition() : context().counters().checkpointPosition().get()) /
             segmentLength;
         final Path file = log().segment(Math.max(0, count - segmentsBack) * segmentLength);
         if (count > 0 && storage.exists(file))
@@ -286,36 +223,34 @@ final class SimulatedReplica
         LongStream.of(snapshots.positions()).mapToObj(snapshots::file).forEach(storage::delete);
     }
 
-    void record(final TraceKind kind)
-    {
-        simulation.trace().record(kind, actor.id(), lives);
-    }
-
     @Override
     public String toString()
     {
-        return null == ctx || null == ctx.positions() ? address :
-            address + (isReady() ? " ready " : " down ") + ctx.storedRole() + " append " + endPosition() +
-            " dispatch " + ctx.positions().dispatch().get() + " peers " + ctx.replica().peerCount +
+        return null == context() || null == context().positions() ? address() :
+            address() + (isReady() ? " ready " : " down ") + context().storedRole() + " append " + endPosition() +
+            " dispatch " + context().positions().dispatch().get() + " peers " + context().replica().peerCount +
             (null != view() && view.node().isRecovering() ? " recovering " : " ") +
             notices.subList(Math.max(0, notices.size() - 3), notices.size());
     }
 
     private long next(final long position)
     {
-        return RecordLayout.nextPosition(position, ctx.journal().get(JournalContext.SEGMENT_LENGTH));
+        return RecordLayout.nextPosition(position, context().journal().get(JournalContext.SEGMENT_LENGTH));
     }
 
-    private int step()
+    @Override
+    protected int step()
     {
         int workCount = 0;
         try
         {
-            if (null == host && !isHeld && null == refusal && simulation.nowNs() >= startNs)
+            if (!isAlive() && !isHeld && null == refusal && simulation.nowNs() >= startNs)
             {
                 start();
             }
-            workCount = null == host ? 0 : null == broker ? launch() : invoke();
+            final boolean isLaunched = null != broker();
+            workCount = doWork();
+            highestPosition = isLaunched ? Math.max(highestPosition, endPosition()) : highestPosition;
         }
         catch (final RuntimeException ex)
         {
@@ -323,7 +258,7 @@ final class SimulatedReplica
             die(false, TimeUnit.MILLISECONDS.toNanos(50));
         }
 
-        if (isEnding)
+        if (isEnding())
         {
             close();
         }
@@ -334,79 +269,38 @@ final class SimulatedReplica
         return workCount;
     }
 
-    private void start()
+    @Override
+    protected void configure(final BrokerContext starting)
     {
-        lives++;
-        isEnding = false;
-        host = network.host(address, actor);
         faultyStorage = new FaultyStorageIo(storage);
-        ctx = new BrokerContext()
-            .journal(new JournalContext()
-                .set(JournalContext.DIRECTORY, DIRECTORY)
-                .set(JournalContext.NEW_LOG_ID, 1_000L * actor.id() + lives)
-                .storageIo(faultyStorage)
-                .epochClock(clock))
-            .transport(host.serverTransport(PORT, boots))
-            .masterAccess(
-                new MasterAccess(
-                host.clientTransport(), host.datagramTransport(), SimulatedNameServer.addresses(), random))
-            .counterFactory(new SimulatedCounters())
-            .nanoClock(clock)
-            .epochClock(clock)
-            .errorHandler(this::onError)
-            .noticeHandler(this::onNotice)
-            .terminationHook((code) -> isEnding = true)
-            .set(BrokerContext.THREADING, ThreadingMode.INVOKER)
-            .set(BrokerContext.ADMIN_TOKEN, "token")
-            .set(BrokerContext.SLAVE_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(300))
-            .set(BrokerContext.INCARNATION, lives);
-        settings.accept(ctx);
-        launcher = new BrokerLauncher(ctx);
+        starting.journal().storageIo(faultyStorage);
+        settings.accept(starting.errorHandler(this::onError).noticeHandler(this::onNotice)
+            .set(BrokerContext.SLAVE_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(300)));
     }
 
-    private int launch()
+    @Override
+    protected void onLaunched()
     {
-        final int workCount = launcher.doWork();
-        if (null != host && null != launcher.broker())
-        {
-            broker = launcher.broker();
-            view = MemberView.of(broker);
-            highestPosition = Math.max(highestPosition, endPosition());
-            record(TraceKind.BROKER_STARTED);
-            registration = new RegistrationAgent(broker.registration()
-                .transport(host.datagramTransport())
-                .nameServers(SimulatedNameServer.addresses())
-                .incarnation(1_000L * actor.id() + lives)
-                .set(RegistrationContext.BEAT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(300))
-                .set(RegistrationContext.RESEND_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20))
-                .errorHandler((refused) -> notices.add(refused.getMessage())));
-        }
-        return workCount;
-    }
-
-    private int invoke()
-    {
-        int workCount = registration.doWork();
-        final int agentCount = null == broker ? 0 : broker.agentCount();
-        // Time stands still in a step, so an idle agent stays idle until another one has worked.
-        int idleAgents = 0;
-        for (int i = 0; null != broker && i < 2 * agentCount; i++)
-        {
-            final int agent = random.nextInt(agentCount);
-            if (0 != (idleAgents & 1 << agent))
-            {
-                continue;
-            }
-            final int done = stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : broker.invoke(agent);
-            workCount += done;
-            idleAgents = done > 0 ? 0 : idleAgents | 1 << agent;
-            if (done > 0 || RaftSet.SEQUENCER == agent)
-            {
-                afterAgent.run();
-            }
-        }
+        view = MemberView.of(broker());
         highestPosition = Math.max(highestPosition, endPosition());
-        return workCount;
+    }
+
+    @Override
+    protected void onRefused(final String reason)
+    {
+        notices.add(reason);
+    }
+
+    @Override
+    protected int invoke(final int agent)
+    {
+        final int done = stalledAgent == agent && simulation.nowNs() < stallEndNs ? 0 : super.invoke(agent);
+        if (done > 0 || RaftSet.SEQUENCER == agent)
+        {
+            afterAgent.run();
+        }
+
+        return done;
     }
 
     private void onNotice(final String notice)
@@ -422,7 +316,7 @@ final class SimulatedReplica
         {
             refusal = ErrorCode.SESSION_TOO_SLOW == refused.code() ? refusal : refused;
         }
-        else if (null != host && !isExpected(error))
+        else if (isAlive() && !isExpected(error))
         {
             failure = null == failure ? error : failure;
         }

@@ -24,6 +24,8 @@ import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.server.SimulatedCounters;
+import io.perigee.sim.server.SimulatedNameServer;
 import io.perigee.transport.ServerTransport;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;

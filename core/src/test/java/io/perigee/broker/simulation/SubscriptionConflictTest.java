@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.Seeds;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.server.SimulatedNameServer;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;

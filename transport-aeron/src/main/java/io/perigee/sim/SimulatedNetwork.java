@@ -149,6 +149,14 @@ public final class SimulatedNetwork
         }
     }
 
+    /** End all partitions early. The links that they have held up are lost. */
+    public void heal()
+    {
+        List.copyOf(links).stream().filter((link) -> isPartitioned(link.address(), link.peer().address()))
+            .forEach((link) -> link.lose(settings.endSeenMaxNs()));
+        partitions.clear();
+    }
+
     /** Hold up the frames from one host to another for a time. No new link opens between them either. */
     public void partitionOneWay(final String from, final String to, final long durationNs)
     {

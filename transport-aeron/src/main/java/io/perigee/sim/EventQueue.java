@@ -18,6 +18,7 @@ public final class EventQueue
     private int size;
     private long nextSequence;
     private long nowNs;
+    private long skippedNs;
 
     /**
      * The present.
@@ -27,6 +28,18 @@ public final class EventQueue
     public long nowNs()
     {
         return nowNs;
+    }
+
+    /** Time that was {@linkplain #skip(long) skipped}; it is no part of {@link #nowNs()}. */
+    public long skippedNs()
+    {
+        return skippedNs;
+    }
+
+    /** Leave out an idle period: wall clocks jump, while monotonic clocks and events continue as before. */
+    public void skip(final long durationNs)
+    {
+        skippedNs += durationNs;
     }
 
     /**

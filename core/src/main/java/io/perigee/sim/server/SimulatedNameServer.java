@@ -1,4 +1,4 @@
-package io.perigee.broker.simulation;
+package io.perigee.sim.server;
 
 import io.perigee.nameserver.NameServer;
 import io.perigee.nameserver.NameServerContext;
@@ -20,9 +20,9 @@ import static io.perigee.nameserver.NameServerContext.SCAN_INTERVAL;
 /**
  * A NameServer's process and its restarts. Each start begins without routes.
  */
-final class SimulatedNameServer
+public final class SimulatedNameServer
 {
-    static final String ADDRESSES = "10.0.2.1:9876;10.0.2.2:9876";
+    public static final String ADDRESSES = "10.0.2.1:9876;10.0.2.2:9876";
     private static final int COUNT = 2;
     private static final int PORT = 9876;
     private static final String HOST = "10.0.2.";
@@ -36,7 +36,8 @@ final class SimulatedNameServer
     private SimulatedHost host;
     private NameServer nameServer;
 
-    private SimulatedNameServer(final Simulation simulation, final SimulatedNetwork network, final int number)
+    /** Start the NameServer with a number, from 1. */
+    public SimulatedNameServer(final Simulation simulation, final SimulatedNetwork network, final int number)
     {
         this.simulation = simulation;
         this.network = network;
@@ -47,42 +48,53 @@ final class SimulatedNameServer
         start();
     }
 
-    static List<SimulatedNameServer> launchAll(final Simulation simulation, final SimulatedNetwork network)
+    public static List<SimulatedNameServer> launchAll(final Simulation simulation, final SimulatedNetwork network)
     {
         return List.of(
             new SimulatedNameServer(simulation, network, 1), new SimulatedNameServer(simulation, network, COUNT));
     }
 
-    static List<InetSocketAddress> addresses()
+    public static List<InetSocketAddress> addresses()
     {
         return List.of(SimulatedHost.socketAddress(HOST + 1, PORT), SimulatedHost.socketAddress(HOST + COUNT, PORT));
     }
 
-    SimulatedActor actor()
+    public SimulatedActor actor()
     {
         return actor;
     }
 
-    String address()
+    public String address()
     {
         return address;
     }
 
     /** Die, and return after a random time. */
-    void crash(final long maxDownNs)
+    public void crash(final long maxDownNs)
     {
         if (null != host)
         {
             final long downNs = random.nextLong(1, maxDownNs);
             simulation.trace().record(TraceKind.NAMESERVER_STOPPED, actor.id(), downNs);
-            host.crash();
-            host = null;
-            nameServer = null;
+            kill();
             simulation.queue().schedule(downNs, this::start);
         }
     }
 
-    private void start()
+    /** Die until the next {@link #start()}. */
+    public void kill()
+    {
+        host.crash();
+        host = null;
+        nameServer = null;
+    }
+
+    public InetSocketAddress socketAddress()
+    {
+        return SimulatedHost.socketAddress(address, PORT);
+    }
+
+    public void start()
     {
         host = network.host(address, actor);
         nameServer = new NameServer(new NameServerContext()
@@ -90,7 +102,7 @@ final class SimulatedNameServer
             .set(SCAN_INTERVAL, TimeUnit.MILLISECONDS.toNanos(100))
             .nanoClock(clock)
             .random(random)
-            .port(host.datagramTransport().bind(SimulatedHost.socketAddress(address, PORT)))
+            .port(host.datagramTransport().bind(socketAddress()))
             .errorHandler(SimulatedNameServer::onError));
     }
 

@@ -1,4 +1,4 @@
-package io.perigee.broker.simulation;
+package io.perigee.sim.server;
 
 import io.perigee.transport.CounterFactory;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -9,7 +9,7 @@ import org.agrona.concurrent.status.CountersReader;
 /**
  * Counters of one life of a broker, found by their type.
  */
-final class SimulatedCounters implements CounterFactory
+public final class SimulatedCounters implements CounterFactory
 {
     private final Int2ObjectHashMap<AtomicCounter> counters = new Int2ObjectHashMap<>();
 
@@ -22,7 +22,7 @@ final class SimulatedCounters implements CounterFactory
         return counter;
     }
 
-    long get(final int typeId)
+    public long get(final int typeId)
     {
         final AtomicCounter counter = counters.get(typeId);
         return null == counter ? 0 : counter.get();

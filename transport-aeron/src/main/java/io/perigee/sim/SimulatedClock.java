@@ -38,7 +38,7 @@ public final class SimulatedClock implements NanoClock, EpochClock
     @Override
     public long time()
     {
-        return EPOCH_START_MS + epochOffsetMs + TimeUnit.NANOSECONDS.toMillis(queue.nowNs());
+        return EPOCH_START_MS + epochOffsetMs + TimeUnit.NANOSECONDS.toMillis(queue.nowNs() + queue.skippedNs());
     }
 
     /** Step the wall clock; a negative delta goes back. */
