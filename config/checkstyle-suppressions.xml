@@ -22,7 +22,7 @@
   <!-- Methods that only Perigee calls are documented where their names do not say enough. -->
   <suppress files="[/\\](core|faultlab|journal|perf|server|transport-aeron)[/\\]src[/\\]main[/\\]"
     checks="MissingJavadocMethodCheck$"/>
-  <suppress files="[/\\]client[/\\](session|publish|subscribe|admin)[/\\]" checks="MissingJavadocMethodCheck$"/>
+  <suppress files="[/\\]client[/\\]internal[/\\]" checks="MissingJavadocMethodCheck$"/>
 
   <!-- Tests speak through their names. -->
   <suppress files="[/\\]src[/\\]test[/\\]"

@@ -5,6 +5,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.perigee.client.annotation.Internal;
 import org.junit.jupiter.api.Test;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -20,6 +21,8 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
  */
 class ArchitectureTest
 {
+    private static final String INTERNAL = "io.perigee.client.internal";
+    private static final String[] CLIENT = {"io.perigee.client..", "io.perigee.common..", "io.perigee.remoting.."};
     private static final String[] CORE =
     {
         "io.perigee.pipeline..",
@@ -97,7 +100,7 @@ class ArchitectureTest
     @Test
     void shouldLimitClientToFramesAndRecords()
     {
-        check(classes().that().resideInAnyPackage("io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..")
+        check(classes().that().resideInAnyPackage(CLIENT)
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
                 "io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..", "io.perigee.transport..",
@@ -107,18 +110,52 @@ class ArchitectureTest
     }
 
     @Test
+    void shouldHoldOnlyApiTypesInThePackagesThatUsersImport()
+    {
+        check(classes().that().resideInAnyPackage(CLIENT).and().resideOutsideOfPackage(INTERNAL + "..")
+            .and().areTopLevelClasses().and().doNotHaveSimpleName("package-info")
+            .and(not(ProductionCode.CLIENT_SUPERCLASSES))
+            .should().bePublic().andShould().notBeAnnotatedWith(Internal.class));
+    }
+
+    @Test
     void shouldDivideClientInLayers()
     {
-        check(noClasses().that().resideInAnyPackage("io.perigee.client.session..")
-            .should().dependOnClassesThat()
-            .resideInAnyPackage(
-                "io.perigee.client.publish..", "io.perigee.client.subscribe..", "io.perigee.client.admin..")
-            .because("publishers, subscribers and admins are built on sessions"));
-        check(SlicesRuleDefinition.slices().matching("io.perigee.client.(publish|subscribe|admin)..")
-            .should().notDependOnEachOther());
+        check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage(INTERNAL + ".*..")
+            .layer("session").definedBy(INTERNAL + ".session")
+            .layer("publish").definedBy(INTERNAL + ".publish")
+            .layer("admin").definedBy(INTERNAL + ".admin")
+            .layer("subscribe").definedBy(INTERNAL + ".subscribe")
+            .layer("delivery").definedBy(INTERNAL + ".subscribe.delivery")
+            .layer("queue").definedBy(INTERNAL + ".subscribe.queue")
+            .layer("start").definedBy(INTERNAL + ".start")
+            .layer("producer").definedBy(INTERNAL + ".producer")
+            .layer("consumer").definedBy(INTERNAL + ".consumer")
+            .layer("dispatch").definedBy(INTERNAL + ".consumer.dispatch")
+            .layer("thread").definedBy(INTERNAL + ".thread")
+            .layer("message").definedBy(INTERNAL + ".message")
+            .whereLayer("session").mayNotAccessAnyLayer()
+            .whereLayer("publish").mayOnlyAccessLayers("session")
+            .whereLayer("admin").mayOnlyAccessLayers("session")
+            .whereLayer("subscribe").mayOnlyAccessLayers("delivery", "queue", "start", "session")
+            .whereLayer("delivery").mayOnlyAccessLayers("queue", "session")
+            .whereLayer("queue").mayOnlyAccessLayers("start", "session")
+            .whereLayer("start").mayNotAccessAnyLayer()
+            .whereLayer("producer").mayOnlyAccessLayers("thread", "message")
+            .whereLayer("consumer").mayOnlyAccessLayers("dispatch", "thread", "message")
+            .whereLayer("dispatch").mayOnlyAccessLayers("thread", "message")
+            .whereLayer("thread").mayNotAccessAnyLayer()
+            .whereLayer("message").mayNotAccessAnyLayer());
         check(noClasses().that(not(ProductionCode.CLIENT_LAYERS).and(not(name("io.perigee.client.PerigeeClient"))))
             .should().dependOnClassesThat(ProductionCode.CLIENT_LAYERS)
             .because("applications and other modules use the types of io.perigee.client, which PerigeeClient makes"));
+    }
+
+    @Test
+    void shouldUseOnlyTheApiOfTheClient()
+    {
+        check(noClasses().that().resideOutsideOfPackages(CLIENT)
+            .should().dependOnClassesThat(resideInAPackage(INTERNAL + "..").and(not(ProductionCode.CLIENT_SHARED))));
     }
 
     @Test
@@ -260,9 +297,9 @@ class ArchitectureTest
             {
                 return SliceIdentifier.of("RocketMQ's shape");
             }
-            // The package of the client's API holds the entry point as well as the types that all layers use.
+            // The package of the client's API holds the entry point and, with "internal", the types of all layers.
             return SliceIdentifier.of(javaClass.getSimpleName().equals("PerigeeClient") ?
-                javaClass.getName() : javaClass.getPackageName());
+                javaClass.getName() : javaClass.getPackageName().replaceFirst("\\.internal$", ""));
         }
 
         @Override

@@ -24,22 +24,35 @@ final class ProductionCode
     /** Shaped like RocketMQ's client: names, signatures and threads are those of RocketMQ. */
     static final DescribedPredicate<JavaClass> ROCKETMQ_SHAPED = resideInAnyPackage(
         "io.perigee.client.common..", "io.perigee.client.consumer..", "io.perigee.client.exception..",
-        "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..")
+        "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..",
+        "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
+        "io.perigee.client.internal.producer..", "io.perigee.client.internal.thread..")
         .or(topLevelNames("io.perigee.client.", Set.of("ClientConfig", "MQAdmin", "QueryResult", "Validators")))
         .as("RocketMQ-shaped classes");
 
-    /** The implementation of the client; applications use the package above. */
+    /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
     static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
-        "io.perigee.client.session..", "io.perigee.client.publish..", "io.perigee.client.subscribe..",
-        "io.perigee.client.admin..")
+        "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
+        "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..")
         .as("layers of the client");
+
+    /** Superclasses that hold methods of the API. A program built against 0.2 may name {@code MQAdminMethods}. */
+    static final DescribedPredicate<JavaClass> CLIENT_SUPERCLASSES = topLevelNames("io.perigee.client.", Set.of(
+        "common.MQAdminMethods", "consumer.ConsumerSettings", "consumer.LitePullConsumerSettings",
+        "consumer.PushConsumerSettings", "producer.ProducerSettings"))
+        .as("superclasses of the API");
+
+    /** Internal types of the client that other modules may use. */
+    static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
+        "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression"))
+        .as("shared types of the client");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
     static final DescribedPredicate<JavaClass> FILE_ACCESS = topLevelNames("io.perigee.journal.storage.",
         Set.of("FileStorageIo", "MappedStorageFile", "StorageErrors"))
-        .or(topLevelNames("io.perigee.client.consumer.", Set.of("LocalOffsets")))
-        .or(topLevelNames("io.perigee.common.message.", Set.of("HostAddress")))
-        .or(topLevelNames("io.perigee.client.subscribe.", Set.of("FileWindowMapper")))
+        .or(topLevelNames("io.perigee.client.internal.consumer.", Set.of("LocalOffsets")))
+        .or(topLevelNames("io.perigee.client.internal.message.", Set.of("HostAddress")))
+        .or(topLevelNames("io.perigee.client.internal.subscribe.delivery.", Set.of("FileWindowMapper")))
         .as("file access");
 
     /**
@@ -59,29 +72,29 @@ final class ProductionCode
      */
     static final Set<String> THREADED_CLIENT = Set.of(
         "io.perigee.client.ClientConfig",
-        "io.perigee.client.common.ClientThreads",
-        "io.perigee.client.common.IoThreads",
-        "io.perigee.client.common.PacedIdleStrategy",
-        "io.perigee.client.common.SharedAdmins",
-        "io.perigee.client.common.SharedAgent",
-        "io.perigee.client.common.SharedTransport",
-        "io.perigee.client.common.TaskThreads",
-        "io.perigee.client.consumer.ConsumeThreads",
+        "io.perigee.client.internal.thread.ClientThreads",
+        "io.perigee.client.internal.thread.IoThreads",
+        "io.perigee.client.internal.thread.PacedIdleStrategy",
+        "io.perigee.client.internal.thread.SharedAdmins",
+        "io.perigee.client.internal.thread.SharedAgent",
+        "io.perigee.client.internal.thread.SharedTransport",
+        "io.perigee.client.internal.thread.TaskThreads",
+        "io.perigee.client.internal.consumer.dispatch.ConsumeThreads",
         "io.perigee.client.consumer.ConsumerSettings",
         "io.perigee.client.consumer.DefaultLitePullConsumer",
         "io.perigee.client.consumer.DefaultMQPullConsumer",
         "io.perigee.client.consumer.DefaultMQPushConsumer",
-        "io.perigee.client.consumer.OrderlyDispatcher",
-        "io.perigee.client.consumer.PollDispatcher",
-        "io.perigee.client.consumer.QueueChangeMonitor",
-        "io.perigee.client.consumer.QueueWindow",
-        "io.perigee.client.consumer.RunningConsumer",
-        "io.perigee.client.producer.ClientInstance",
+        "io.perigee.client.internal.consumer.dispatch.OrderlyDispatcher",
+        "io.perigee.client.internal.consumer.dispatch.PollDispatcher",
+        "io.perigee.client.internal.consumer.QueueChangeMonitor",
+        "io.perigee.client.internal.consumer.dispatch.QueueWindow",
+        "io.perigee.client.internal.consumer.RunningConsumer",
+        "io.perigee.client.internal.producer.ClientInstance",
         "io.perigee.client.producer.DefaultMQProducer",
-        "io.perigee.client.producer.InFlightLimit",
-        "io.perigee.client.producer.MessageSender",
-        "io.perigee.client.producer.SendOperation",
-        "io.perigee.client.producer.TopicRoute",
+        "io.perigee.client.internal.producer.InFlightLimit",
+        "io.perigee.client.internal.producer.MessageSender",
+        "io.perigee.client.internal.producer.SendOperation",
+        "io.perigee.client.internal.producer.TopicRoute",
         "io.perigee.client.producer.selector.SelectMessageQueueByRandom",
         "io.perigee.common.message.MessageClientIDSetter");
 

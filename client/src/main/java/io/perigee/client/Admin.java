@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;

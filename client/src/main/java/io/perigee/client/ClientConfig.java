@@ -1,7 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.common.message.HostAddress;
+import io.perigee.client.internal.message.HostAddress;
 import io.perigee.settings.Setting;
 
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.NameServerAddresses;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ClientTransport;

@@ -1,7 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.start.TopicStart;
+import io.perigee.client.internal.start.TopicStart;
 
 import java.util.ArrayList;
 import java.util.Arrays;

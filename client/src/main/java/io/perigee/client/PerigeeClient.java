@@ -1,12 +1,15 @@
 package io.perigee.client;
 
-import io.perigee.client.admin.BrokerAdmin;
-import io.perigee.client.admin.CreatingRoutes;
 import io.perigee.client.annotation.Internal;
-import io.perigee.client.publish.BrokerPublisher;
-import io.perigee.client.session.Connection;
-import io.perigee.client.session.RouteQueries;
-import io.perigee.client.subscribe.BrokerSubscriber;
+import io.perigee.client.internal.Names;
+import io.perigee.client.internal.RecordCaches;
+import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.admin.BrokerAdmin;
+import io.perigee.client.internal.admin.CreatingRoutes;
+import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.RouteQueries;
+import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.DatagramTransport;

@@ -1,6 +1,6 @@
 package io.perigee.client;
 
-import io.perigee.client.session.RequestProxy;
+import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.CloseSessionEncoder;
 import io.perigee.protocol.ConnectDecoder;

@@ -20,7 +20,7 @@ import static java.util.stream.Collectors.joining;
 /**
  * Decides which types and members belong to the API:
  * <ul>
- * <li>all public ones of the client, except for those that are marked as {@link Internal};</li>
+ * <li>all public ones of the client, except for those in {@code client.internal} or marked as {@link Internal};</li>
  * <li>of other modules, the types that the client exposes, and those that embed and configure a server;</li>
  * <li>all that are deprecated, because they exist only for older programs.</li>
  * </ul>
@@ -83,7 +83,8 @@ final class ApiTypes
     private boolean isWhole(final Class<?> type)
     {
         if (!JavaApi.isVisible(type.getModifiers()) ||
-            marked.contains(type.getName()) || marked.contains(type.getPackageName()))
+            shortName(type).startsWith("client.internal.") ||
+            marked.contains(type.getName()))
         {
             return false;
         }
@@ -96,7 +97,7 @@ final class ApiTypes
         final boolean isInternal = type.isAnnotationPresent(Internal.class);
         if (isInternal)
         {
-            marked.add("package-info".equals(type.getSimpleName()) ? type.getPackageName() : type.getName());
+            marked.add(type.getName());
         }
         // Applications extend no internal class, so its protected methods stay internal where they are overridden.
         JavaApi.members(type).stream()

@@ -1,5 +1,4 @@
 /**
- * What the producers and consumers of RocketMQ's shape share: threads, messages, administration and error codes. Not
- * meant for applications.
+ * What the producers and consumers of RocketMQ's shape share: error codes, and the methods of {@code MQAdmin}.
  */
 package io.perigee.client.common;

@@ -6,6 +6,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.ConsumerOptions;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.agrona.concurrent.SystemEpochClock;
@@ -25,8 +26,6 @@ abstract class ConsumerSettings extends MQAdminMethods
 {
     /** Group of a consumer that was not given one; it cannot be started. */
     public static final String DEFAULT_CONSUMER_GROUP = "DEFAULT_CONSUMER";
-    /** In the place of a threshold. */
-    static final int NO_LIMIT = -1;
 
     private static final long MIN_COMMIT_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int KIB = 1024;
@@ -211,65 +210,8 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.awaitTerminationMillisWhenShutdown = awaitTerminationMillisWhenShutdown;
     }
 
-    /** Largest number of messages that are dispatched at once. */
-    int dispatchLimit()
-    {
-        return pullBatchSize;
-    }
-
-    /** Largest distance of the first unfinished and the last cached message of a queue. */
-    int maxSpan()
-    {
-        return Integer.MAX_VALUE;
-    }
-
-    /** Largest number of cached messages of a topic, or {@link #NO_LIMIT}. */
-    int maxCountOfTopic()
-    {
-        return NO_LIMIT;
-    }
-
-    /** Largest length of the cached messages of a topic, or {@link #NO_LIMIT}. */
-    int maxMebibytesOfTopic()
-    {
-        return NO_LIMIT;
-    }
-
-    /** Largest number of all cached messages, or {@link #NO_LIMIT}. */
-    long maxCountOfAll()
-    {
-        return NO_LIMIT;
-    }
-
-    /** Time in which a queue passes at most one batch; 0 for no limit. */
-    long pullIntervalMs()
-    {
-        return 0;
-    }
-
-    /** Largest length of such a batch. */
-    int maxPullBytes()
-    {
-        return Integer.MAX_VALUE;
-    }
-
-    /** How often a message is retried that was sent back to the broker. */
-    int maxReconsumeCount()
-    {
-        return 0;
-    }
-
-    /** Whether the consumer gets the messages that members of its group have sent back. */
-    boolean readsRetries()
-    {
-        return false;
-    }
-
-    /** Consumed messages of a queue after which its offset is committed, without waiting for the interval. */
-    int commitBatchSize()
-    {
-        return Integer.MAX_VALUE;
-    }
+    /** What the machinery reads of this consumer. */
+    abstract ConsumerOptions options();
 
     final boolean isBroadcasting()
     {
@@ -320,5 +262,87 @@ abstract class ConsumerSettings extends MQAdminMethods
         checkRange("pullThresholdSizeForQueue", pullThresholdSizeForQueue, 1, 1024);
         checkRange("pullBatchSize", pullBatchSize, 1, 1024);
         checkRange("persistConsumerOffsetInterval", getPersistConsumerOffsetInterval(), 1, 3_600_000);
+    }
+
+    /** Keeps the accessors that only the machinery needs out of the API. */
+    class Options implements ConsumerOptions
+    {
+        @Override
+        public String getConsumerGroup()
+        {
+            return ConsumerSettings.this.getConsumerGroup();
+        }
+
+        @Override
+        public boolean isBroadcasting()
+        {
+            return ConsumerSettings.this.isBroadcasting();
+        }
+
+        @Override
+        public String buildMQClientId()
+        {
+            return ConsumerSettings.this.buildMQClientId();
+        }
+
+        @Override
+        public ConsumeFromWhere getConsumeFromWhere()
+        {
+            return ConsumerSettings.this.getConsumeFromWhere();
+        }
+
+        @Override
+        public long consumeTimestampMs()
+        {
+            return ConsumerSettings.this.consumeTimestampMs();
+        }
+
+        @Override
+        public AllocateMessageQueueStrategy getAllocateMessageQueueStrategy()
+        {
+            return ConsumerSettings.this.getAllocateMessageQueueStrategy();
+        }
+
+        @Override
+        public MessageQueueListener getMessageQueueListener()
+        {
+            return ConsumerSettings.this.getMessageQueueListener();
+        }
+
+        @Override
+        public int getPullBatchSize()
+        {
+            return ConsumerSettings.this.getPullBatchSize();
+        }
+
+        @Override
+        public int getPullThresholdForQueue()
+        {
+            return ConsumerSettings.this.getPullThresholdForQueue();
+        }
+
+        @Override
+        public int getPullThresholdSizeForQueue()
+        {
+            return ConsumerSettings.this.getPullThresholdSizeForQueue();
+        }
+
+        @Override
+        public int getPersistConsumerOffsetInterval()
+        {
+            return ConsumerSettings.this.getPersistConsumerOffsetInterval();
+        }
+
+        @Override
+        public int getMqClientApiTimeout()
+        {
+            return ConsumerSettings.this.getMqClientApiTimeout();
+        }
+
+        @Override
+        public long getAwaitTerminationMillisWhenShutdown()
+        {
+            return ConsumerSettings.this.getAwaitTerminationMillisWhenShutdown();
+        }
     }
 }

@@ -4,6 +4,11 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.QueueChangeMonitor;
+import io.perigee.client.internal.consumer.RunningConsumer;
+import io.perigee.client.internal.consumer.SubscriptionExpression;
+import io.perigee.client.internal.consumer.dispatch.PollDispatcher;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 
@@ -68,7 +73,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        final RunningConsumer consumer = new RunningConsumer(this, messages, connect());
+        final RunningConsumer consumer = new RunningConsumer(options(), messages, connect());
         final Executor checks = consumer.threadOnDemand("MonitorMessageQueueChangeThread_");
         consumer.every(getTopicMetadataCheckIntervalMillis(), () -> monitor.check(checks));
         select(consumer);
@@ -277,12 +282,12 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         final Map<MessageQueue, Long> named = new HashMap<>(offsetMap);
         named.forEach((queue, offset) ->
         {
-            if (offset < BrokerConsumer.UNKNOWN)
+            if (offset < QueueWindow.UNKNOWN)
             {
                 throw new IllegalArgumentException("offset " + offset + " of " + queue + " is negative");
             }
         });
-        named.values().removeIf((offset) -> BrokerConsumer.UNKNOWN == offset);
+        named.values().removeIf((offset) -> QueueWindow.UNKNOWN == offset);
         final Map<MessageQueue, Long> own = new HashMap<>(named);
         own.keySet().retainAll(assignment());
         own.forEach(this::checkCommit);

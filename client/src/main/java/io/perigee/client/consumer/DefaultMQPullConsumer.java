@@ -4,6 +4,11 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.consumer.MessageReturn;
+import io.perigee.client.internal.consumer.RunningConsumer;
+import io.perigee.client.internal.consumer.SubscriptionExpression;
+import io.perigee.client.internal.consumer.dispatch.PollDispatcher;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
@@ -62,7 +67,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
                 (isShutDown ? "SHUTDOWN_ALREADY" : "RUNNING"), null);
         }
         checkSettings();
-        final RunningConsumer consumer = new RunningConsumer(this, messages, connect());
+        final RunningConsumer consumer = new RunningConsumer(options(), messages, connect());
         consumer.start();
         running = consumer;
     }
@@ -155,7 +160,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     public void sendMessageBack(final MessageExt msg, final int delayLevel, final String brokerName)
         throws RemotingException, MQBrokerException, InterruptedException, MQClientException
     {
-        MessageReturn.send(running(), this, msg, delayLevel, brokerName);
+        MessageReturn.send(running(), options(), msg, delayLevel, brokerName);
     }
 
     @Override
@@ -221,9 +226,16 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     }
 
     @Override
-    final int maxReconsumeCount()
+    final ConsumerOptions options()
     {
-        return Math.max(0, maxReconsumeTimes);
+        return new Options()
+        {
+            @Override
+            public int maxReconsumeCount()
+            {
+                return Math.max(0, maxReconsumeTimes);
+            }
+        };
     }
 
     @Override

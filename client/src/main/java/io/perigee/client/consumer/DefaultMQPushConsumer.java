@@ -6,6 +6,13 @@ import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.MessageReturn;
+import io.perigee.client.internal.consumer.RunningConsumer;
+import io.perigee.client.internal.consumer.SubscriptionExpression;
+import io.perigee.client.internal.consumer.dispatch.ConcurrentDispatcher;
+import io.perigee.client.internal.consumer.dispatch.ConsumeThreads;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.consumer.dispatch.OrderlyDispatcher;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
@@ -111,7 +118,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     RunningConsumer prepare(final PerigeeClient client, final ConsumeThreads listenerThreads) throws MQClientException
     {
         threads = listenerThreads;
-        final RunningConsumer prepared = new RunningConsumer(this, dispatcher(), client);
+        final RunningConsumer prepared = new RunningConsumer(options(), dispatcher(), client);
         prepared.suspend(isSuspended);
         prepared.subscribe(subscription);
         return prepared;
@@ -148,7 +155,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     public void sendMessageBack(final MessageExt msg, final int delayLevel, final String brokerName)
         throws RemotingException, MQBrokerException, InterruptedException, MQClientException
     {
-        MessageReturn.send(running(), this, msg, delayLevel, brokerName);
+        MessageReturn.send(running(), options(), msg, delayLevel, brokerName);
     }
 
     @Override

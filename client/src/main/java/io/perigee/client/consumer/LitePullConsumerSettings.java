@@ -1,6 +1,7 @@
 package io.perigee.client.consumer;
 
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.ConsumerOptions;
 
 /**
  * Settings of a lite pull consumer, with RocketMQ's names and defaults.
@@ -134,15 +135,22 @@ abstract class LitePullConsumerSettings extends ConsumerSettings
     }
 
     @Override
-    final long maxCountOfAll()
+    final ConsumerOptions options()
     {
-        return pullThresholdForAll;
-    }
+        return new Options()
+        {
+            @Override
+            public long maxCountOfAll()
+            {
+                return pullThresholdForAll;
+            }
 
-    @Override
-    final int maxSpan()
-    {
-        return consumeMaxSpan;
+            @Override
+            public int maxSpan()
+            {
+                return consumeMaxSpan;
+            }
+        };
     }
 
     @Override

@@ -4,6 +4,9 @@ import io.perigee.client.consumer.listener.MessageListener;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.ConsumerOptions;
+
+import static io.perigee.client.internal.consumer.ConsumerOptions.NO_LIMIT;
 
 /**
  * Settings of a push consumer, with RocketMQ's names and defaults. Changes after the start have no effect, except for
@@ -274,57 +277,65 @@ abstract class PushConsumerSettings extends ConsumerSettings
     }
 
     @Override
-    final int maxCountOfTopic()
+    final ConsumerOptions options()
     {
-        return pullThresholdForTopic;
-    }
+        return new Options()
+        {
+            @Override
+            public int maxCountOfTopic()
+            {
+                return pullThresholdForTopic;
+            }
 
-    @Override
-    final int maxMebibytesOfTopic()
-    {
-        return pullThresholdSizeForTopic;
-    }
+            @Override
+            public int maxMebibytesOfTopic()
+            {
+                return pullThresholdSizeForTopic;
+            }
 
-    @Override
-    final long pullIntervalMs()
-    {
-        return pullInterval;
-    }
+            @Override
+            public long pullIntervalMs()
+            {
+                return pullInterval;
+            }
 
-    @Override
-    final int maxPullBytes()
-    {
-        return pullBatchSizeInBytes;
-    }
+            @Override
+            public int maxPullBytes()
+            {
+                return pullBatchSizeInBytes;
+            }
 
-    @Override
-    final int dispatchLimit()
-    {
-        return consumeMessageBatchMaxSize;
-    }
+            @Override
+            public int dispatchLimit()
+            {
+                return consumeMessageBatchMaxSize;
+            }
 
-    @Override
-    final int maxSpan()
-    {
-        return messageListener instanceof MessageListenerOrderly ? Integer.MAX_VALUE : consumeConcurrentlyMaxSpan;
-    }
+            @Override
+            public int maxSpan()
+            {
+                return messageListener instanceof MessageListenerOrderly ?
+                    Integer.MAX_VALUE : consumeConcurrentlyMaxSpan;
+            }
 
-    @Override
-    final int maxReconsumeCount()
-    {
-        return maxReconsumeTimes < 0 ? DEFAULT_RETRIES : maxReconsumeTimes;
-    }
+            @Override
+            public int maxReconsumeCount()
+            {
+                return maxReconsumeTimes < 0 ? DEFAULT_RETRIES : maxReconsumeTimes;
+            }
 
-    @Override
-    final int commitBatchSize()
-    {
-        return getPullBatchSize();
-    }
+            @Override
+            public int commitBatchSize()
+            {
+                return getPullBatchSize();
+            }
 
-    @Override
-    final boolean readsRetries()
-    {
-        return true;
+            @Override
+            public boolean readsRetries()
+            {
+                return true;
+            }
+        };
     }
 
     @Override

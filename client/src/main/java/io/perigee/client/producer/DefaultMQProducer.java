@@ -4,12 +4,15 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.producer.ClientInstance;
+import io.perigee.client.internal.producer.Destination;
+import io.perigee.client.internal.producer.MessageSender;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageBatch;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
-import org.agrona.concurrent.SystemNanoClock;
 import io.perigee.remoting.protocol.ResponseCode;
+import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.Collection;
 import java.util.List;
@@ -70,8 +73,8 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         }
         checkSettings();
         changeInstanceNameToPID();
-        final MessageSender newSender =
-            new MessageSender(this, ClientInstance.join(this), SystemNanoClock.INSTANCE);
+        final MessageSender newSender = new MessageSender(
+            this, ClientInstance.join(this, sharedSettings(), this::connect), SystemNanoClock.INSTANCE);
         newSender.callbackExecutor(callbackExecutor);
         sender = newSender;
     }

@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.producer.ClientInstance;
 import io.perigee.common.compression.CompressionType;
 
 import java.util.Arrays;

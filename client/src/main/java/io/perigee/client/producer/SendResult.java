@@ -1,5 +1,6 @@
 package io.perigee.client.producer;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.OffsetMessageId;
 
@@ -48,7 +49,8 @@ public class SendResult
     }
 
     /** A stored message, whose offset message id is made only if it is wanted. */
-    SendResult(
+    @Internal
+    public SendResult(
         final SendStatus sendStatus,
         final String msgId,
         final long bornTimestampMs,

@@ -1,5 +1,8 @@
 package io.perigee.common.message;
 
+import io.perigee.client.internal.message.CommonProperty;
+import io.perigee.client.internal.message.CompactProperties;
+
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Collection;

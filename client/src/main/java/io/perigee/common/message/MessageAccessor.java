@@ -1,6 +1,7 @@
 package io.perigee.common.message;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.message.CompactProperties;
 
 import java.util.Map;
 
@@ -59,8 +60,14 @@ public final class MessageAccessor
         msg.setProperties(properties);
     }
 
-    /** Whether no method of the message is overridden by the application. */
-    static boolean isOwnClass(final Message msg)
+    /** The properties in their compact form; null if the message has another, or is of a class of the application. */
+    @Internal
+    public static CompactProperties compactProperties(final Message msg)
+    {
+        return isOwnClass(msg) && msg.properties() instanceof final CompactProperties compact ? compact : null;
+    }
+
+    private static boolean isOwnClass(final Message msg)
     {
         return Message.class == msg.getClass() || MessageClientExt.class == msg.getClass();
     }

@@ -1,5 +1,8 @@
 package io.perigee.common.message;
 
+import io.perigee.client.internal.message.CommonProperty;
+import io.perigee.client.internal.message.HostAddress;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;

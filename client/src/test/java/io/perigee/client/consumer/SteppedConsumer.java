@@ -2,8 +2,10 @@ package io.perigee.client.consumer;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.common.TaskThreads;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.RunningConsumer;
+import io.perigee.client.internal.consumer.dispatch.ConsumeThreads;
+import io.perigee.client.internal.thread.TaskThreads;
 
 import java.util.logging.Level;
 import java.util.logging.Logger;

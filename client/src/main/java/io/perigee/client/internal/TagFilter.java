@@ -1,0 +1,87 @@
+package io.perigee.client.internal;
+
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Collection;
+
+/**
+ * Selects messages by their tag, without allocation. Different tags can have the same hash, so it compares the property
+ * {@code TAGS}; the hash alone decides only for a message whose publisher has set nothing else. Any thread.
+ */
+public final class TagFilter
+{
+    private static final byte[] PROPERTY = MessageConst.PROPERTY_TAGS.getBytes(StandardCharsets.UTF_8);
+    private static final byte[][] NO_TAGS = {};
+
+    private final Long2ObjectHashMap<byte[][]> tagsByHash = new Long2ObjectHashMap<>();
+    private final boolean acceptsAll;
+    private final boolean acceptsUntagged;
+
+    /**
+     * @param tags to accept; none for all messages. The empty tag stands for messages without one.
+     */
+    public TagFilter(final Collection<String> tags)
+    {
+        acceptsAll = tags.isEmpty();
+        acceptsUntagged = tags.contains("");
+        for (final String tag : tags)
+        {
+            final byte[][] others = tagsByHash.getOrDefault(tag.hashCode(), NO_TAGS);
+            final byte[][] ofHash = Arrays.copyOf(others, others.length + 1);
+            ofHash[others.length] = tag.getBytes(StandardCharsets.UTF_8);
+            tagsByHash.put(tag.hashCode(), ofHash);
+        }
+    }
+
+    /** Whether a message has one of the tags. */
+    public boolean accepts(final RecordView message)
+    {
+        return acceptsAll || hasTag(message);
+    }
+
+    private boolean hasTag(final RecordView message)
+    {
+        final byte[][] candidates = tagsByHash.get(message.tagHash());
+        if (null == candidates)
+        {
+            return false;
+        }
+        final DirectBuffer buffer = message.buffer();
+        final int offset =
+            PropertiesCodec.find(buffer, message.propertiesOffset(), message.propertiesLength(), PROPERTY);
+        if (PropertiesCodec.NOT_FOUND == offset)
+        {
+            return 0 != message.tagHash() || acceptsUntagged;
+        }
+
+        final int length = PropertiesCodec.valueLength(buffer, offset);
+        for (final byte[] tag : candidates)
+        {
+            if (tag.length == length && isAt(buffer, offset, tag))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static boolean isAt(final DirectBuffer buffer, final int offset, final byte[] tag)
+    {
+        for (int i = 0; i < tag.length; i++)
+        {
+            if (buffer.getByte(offset + i) != tag[i])
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+}

@@ -1,0 +1,136 @@
+package io.perigee.client.internal;
+
+import io.perigee.client.Subscription;
+import org.agrona.collections.IntArrayList;
+
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * The part of a topic that a {@link Subscription} selects.
+ */
+public final class TopicFilter
+{
+    /** Start at the first message that is stored. */
+    public static final long EARLIEST = -1;
+    /** Start at the next message. */
+    public static final long LATEST = -2;
+    /** Start at the first message that was stored at {@link #startTimestampMs()} or later. */
+    public static final long BY_TIME = -3;
+
+    private final String name;
+    private final IntArrayList queueIds = new IntArrayList();
+    private final Set<String> tags = new LinkedHashSet<>();
+    private long startOffset = EARLIEST;
+    private LongSupplier startTimestampMs;
+    private boolean isOptional;
+
+    public TopicFilter(final String name)
+    {
+        this.name = name;
+    }
+
+    /**
+     * Name of the topic.
+     */
+    public String name()
+    {
+        return name;
+    }
+
+    /**
+     * Whether all queues are selected.
+     */
+    public boolean hasAllQueues()
+    {
+        return queueIds.isEmpty();
+    }
+
+    /**
+     * The selected queues, empty for all.
+     */
+    public int[] queueIds()
+    {
+        return queueIds.toIntArray();
+    }
+
+    /**
+     * Hashes of the selected tags, empty for all.
+     */
+    public long[] tagHashes()
+    {
+        return tags.stream().mapToLong(String::hashCode).distinct().toArray();
+    }
+
+    /**
+     * The selected tags, empty for all.
+     */
+    public Set<String> tags()
+    {
+        return Collections.unmodifiableSet(tags);
+    }
+
+    /**
+     * Where to start in a queue that is new to the subscriber and its group: an offset, or one of the constants.
+     */
+    public long startOffset()
+    {
+        return startOffset;
+    }
+
+    /**
+     * Store time of the first message to read, in milliseconds since the epoch; 0 if the start has no time.
+     */
+    public long startTimestampMs()
+    {
+        return hasStartTimestamp() ? startTimestampMs.getAsLong() : 0;
+    }
+
+    /**
+     * Whether the application names the time of the start, now or later.
+     */
+    public boolean hasStartTimestamp()
+    {
+        return null != startTimestampMs;
+    }
+
+    /**
+     * Whether the other topics are read while the broker does not have this one.
+     */
+    public boolean isOptional()
+    {
+        return isOptional;
+    }
+
+    public void optional()
+    {
+        isOptional = true;
+    }
+
+    public void queue(final int queueId)
+    {
+        if (!queueIds.containsInt(queueId))
+        {
+            queueIds.addInt(queueId);
+        }
+    }
+
+    public void allQueues()
+    {
+        queueIds.clear();
+    }
+
+    public void tag(final String tag)
+    {
+        tags.add(Objects.requireNonNull(tag));
+    }
+
+    public void startAt(final long newStartOffset, final LongSupplier newStartTimestampMs)
+    {
+        startOffset = newStartOffset;
+        startTimestampMs = newStartTimestampMs;
+    }
+}

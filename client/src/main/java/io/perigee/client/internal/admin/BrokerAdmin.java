@@ -1,0 +1,446 @@
+package io.perigee.client.internal.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.client.AdminRequest;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.FoundMessages;
+import io.perigee.client.MessageLocation;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.QueueOffsets;
+import io.perigee.client.StageLatency;
+import io.perigee.client.StoredMessage;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.Names;
+import io.perigee.client.internal.session.BrokerQuery;
+import io.perigee.client.internal.session.BrokerSession;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.client.internal.session.Deadline;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MemberState;
+import io.perigee.protocol.Permission;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.transport.FrameAction;
+import org.agrona.DirectBuffer;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import static io.perigee.client.ClientContext.ADMIN_TOKEN;
+import static io.perigee.client.internal.admin.PendingRequest.check;
+
+/**
+ * Administers one broker. Requests that were not answered when a session is lost are written again in the next one: all
+ * of them may be repeated.
+ */
+public final class BrokerAdmin implements Admin, ConnectionHandler
+{
+    private static final int FRAME_LIMIT = 16;
+    private static final long CONNECTED_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ClientContext context;
+    private final Connection connection;
+    private final BrokerSession session;
+    private final AdminProxy requests;
+    private final PendingRequests pending;
+    private final GroupRequests groups;
+    private final MessageSearches searches;
+    private Duration timeout = TIMEOUT_DEFAULT;
+    private boolean isTokenDue;
+    private boolean isClosed;
+
+    /**
+     * @param brokerName  to ask; empty for any.
+     * @param subscribers makes the subscribers that read messages which a search has found.
+     */
+    public BrokerAdmin(
+        final ClientContext context,
+        final String brokerName,
+        final int brokerId,
+        final Function<Subscription, Subscriber> subscribers)
+    {
+        this.context = context;
+        this.connection = new Connection(context, "", brokerName, brokerId, this);
+        this.session = connection.session();
+        this.requests = new AdminProxy(session);
+        this.pending = new PendingRequests(session);
+        this.groups = new GroupRequests(requests, this::send);
+        this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
+    }
+
+    @Override
+    public Admin timeout(final Duration newTimeout)
+    {
+        timeout = newTimeout;
+        return this;
+    }
+
+    @Override
+    public TopicInfo createTopic(final String topic, final int queueCount)
+    {
+        if (queueCount < 1)
+        {
+            throw new PerigeeException(ErrorCode.QUEUE_COUNT_INVALID, topic);
+        }
+        return await(requestCreateTopic(topic, queueCount), topic).topic();
+    }
+
+    @Override
+    public TopicInfo alterTopic(
+        final String topic, final int readQueueCount, final int writeQueueCount, final int permission)
+    {
+        final String name = Names.checkTopic(topic);
+        return await(
+            add(() -> requests.topicAlter(name, readQueueCount, writeQueueCount, permission)), topic).topic();
+    }
+
+    @Override
+    public void deleteTopic(final String topic)
+    {
+        final String name = Names.checkTopic(topic);
+        await(add(() -> requests.topicDelete(name)).acceptIfRepeated(ErrorCode.TOPIC_NOT_FOUND), topic);
+    }
+
+    @Override
+    public void drainBroker()
+    {
+        alterBroker(Permission.READ);
+    }
+
+    @Override
+    public void resumeBroker()
+    {
+        alterBroker(Permission.READ_WRITE);
+    }
+
+    @Override
+    public boolean isBrokerDrained()
+    {
+        return !Permission.isWritable(alterBroker(UNCHANGED));
+    }
+
+    @Override
+    public TopicInfo describeTopic(final String topic)
+    {
+        return await(requestTopic(topic), topic).topic();
+    }
+
+    @Override
+    public List<TopicInfo> listTopics()
+    {
+        return TopicList.read((topicId) -> add(() -> requests.topicDescribe("", topicId)), this::awaitDone);
+    }
+
+    @Override
+    public QueueOffsets queueOffsets(final String topic, final int queueId)
+    {
+        final int topicId = describeTopic(topic).topicId();
+        final String detail = topic + "/" + queueId;
+        return new QueueOffsets(
+            topic,
+            queueId,
+            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MIN), detail).queueOffset(),
+            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX), detail).queueOffset());
+    }
+
+    @Override
+    public List<Group> listGroups()
+    {
+        return groups.list();
+    }
+
+    @Override
+    public Group describeGroup(final String group)
+    {
+        return groups.describe(Names.checkGroup(group));
+    }
+
+    @Override
+    public void deleteGroup(final String group)
+    {
+        final String name = Names.checkGroup(group);
+        await(add(() -> requests.groupDelete(name)).acceptIfRepeated(ErrorCode.GROUP_NOT_FOUND), group);
+    }
+
+    @Override
+    public Backlog backlog(final int topicId, final int queueId, final long queueOffset)
+    {
+        final PendingRequest measured = searches.search(() -> requests.backlog(topicId, queueId, queueOffset));
+        return check(measured, "topic id " + topicId + ", queue " + queueId).backlog();
+    }
+
+    @Override
+    public long committedOffset(final String group, final String topic, final int queueId)
+    {
+        return await(
+            requestOffset(describeTopic(topic).topicId(), queueId, groups.id(group), RequestProxy.OFFSET_COMMITTED),
+            topic + "/" + queueId).queueOffset();
+    }
+
+    @Override
+    public void resetOffsets(final String group, final String topic, final long queueOffset)
+    {
+        final TopicInfo info = describeTopic(topic);
+        final long[] queueOffsets = new long[info.queueCount()];
+        Arrays.fill(queueOffsets, queueOffset);
+        groups.reset(group, info, queueOffsets);
+    }
+
+    @Override
+    public void resetOffsetsByTime(final String group, final String topic, final long timestampMs)
+    {
+        final TopicInfo info = describeTopic(topic);
+        final long[] queueOffsets = new long[info.queueCount()];
+        Arrays.setAll(queueOffsets, (queueId) -> searchOffset(topic, queueId, timestampMs).queueOffset());
+        groups.reset(group, info, queueOffsets);
+    }
+
+    @Override
+    public List<BrokerInfo> replicas(final String topic)
+    {
+        return new BrokerQuery(context).await(topic, timeout);
+    }
+
+    @Override
+    public Replica describeReplica()
+    {
+        return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)), "").replica();
+    }
+
+    @Override
+    public MemberState members(final int action, final int memberId, final String address)
+    {
+        return await(add(() -> requests.member(action, memberId, address)), "").member();
+    }
+
+    @Override
+    public Replica promote()
+    {
+        return await(add(() -> requests.replica(ReplicaAction.PROMOTE, 0)), "").replica();
+    }
+
+    @Override
+    public void requireSlaves(final int count)
+    {
+        await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)), count + " slaves");
+    }
+
+    @Override
+    public List<StageLatency> stageLatencies()
+    {
+        return LatencyRequests.collect(requests, this::send);
+    }
+
+    @Override
+    public String protocolVersion()
+    {
+        return session.handshake().protocolVersion();
+    }
+
+    @Override
+    public FoundMessages queryMessage(
+        final String topic,
+        final String key,
+        final int maxCount,
+        final long beginTimestampMs,
+        final long endTimestampMs)
+    {
+        if (maxCount < 1)
+        {
+            throw new PerigeeException(ErrorCode.REQUEST_INVALID, "the number of messages must be 1 or more");
+        }
+        final int topicId = describeTopic(topic).topicId();
+        final LongSupplier search =
+            requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, beginTimestampMs, endTimestampMs);
+
+        return searches.find(topic, search, (message) -> message.hasKey(key));
+    }
+
+    @Override
+    public FoundMessages queryByUniqueId(final String topic, final String uniqueId)
+    {
+        final int topicId = describeTopic(topic).topicId();
+        final LongSupplier search = requests.keySearch(
+            RequestProxy.SEARCH_UNIQUE_ID, topicId, uniqueId, MAX_FOUND, Long.MIN_VALUE, Long.MAX_VALUE);
+
+        return searches.find(topic, search, (message) -> uniqueId.equals(message.uniqueId()));
+    }
+
+    @Override
+    public StoredMessage messageAt(final InetSocketAddress address, final long position)
+    {
+        return searches.at(address, position);
+    }
+
+    @Override
+    public StoredMessage messageAt(final long position)
+    {
+        return searches.at(position);
+    }
+
+    @Override
+    public MessageLocation searchOffset(final String topic, final int queueId, final long timestampMs)
+    {
+        final int topicId = describeTopic(topic).topicId();
+        final PendingRequest found = searches.search(() -> requests.offsetByTime(topicId, queueId, timestampMs));
+        return check(found, topic + "/" + queueId).locations().get(0);
+    }
+
+    @Override
+    public PendingRequest requestCreateTopic(final String topic, final int queueCount)
+    {
+        final String name = Names.checkTopic(topic);
+        return add(() -> requests.topicCreate(name, queueCount));
+    }
+
+    @Override
+    public PendingRequest requestTopic(final String topic)
+    {
+        final String name = Names.checkTopic(topic);
+        return add(() -> requests.topicDescribe(name, 0));
+    }
+
+    @Override
+    public AdminRequest requestMaxOffset(final int topicId, final int queueId)
+    {
+        return requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX);
+    }
+
+    @Override
+    public AdminRequest requestQueryMessage(final int topicId, final String key, final int maxCount)
+    {
+        return add(requests.keySearch(RequestProxy.SEARCH_KEY, topicId, key, maxCount, Long.MIN_VALUE, Long.MAX_VALUE));
+    }
+
+    @Override
+    public AdminRequest requestMessageAt(final long position)
+    {
+        return add(() -> requests.messageAt(position));
+    }
+
+    @Override
+    public AdminRequest requestSearchOffset(final int topicId, final int queueId, final long timestampMs)
+    {
+        return add(() -> requests.offsetByTime(topicId, queueId, timestampMs));
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return session.hasHeardWithin(CONNECTED_SILENCE_NS);
+    }
+
+    @Override
+    public int poll()
+    {
+        if (isClosed)
+        {
+            return 0;
+        }
+
+        int workCount = connection.poll(context.nanoClock().nanoTime(), FRAME_LIMIT);
+        if (isTokenDue && session.isOpen())
+        {
+            isTokenDue = requests.authorize(context.get(ADMIN_TOKEN)) <= 0;
+        }
+        workCount += isTokenDue ? 0 : pending.write();
+
+        return workCount;
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        connection.close();
+        pending.clear();
+    }
+
+    @Override
+    public void onSessionOpen()
+    {
+        isTokenDue = !context.get(ADMIN_TOKEN).isEmpty();
+        connection.clearFailures();
+    }
+
+    @Override
+    public void onSessionEnded(final ErrorCode code, final String explanation)
+    {
+        pending.onSessionEnded();
+    }
+
+    @Override
+    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        return pending.onFrame(templateId, buffer, offset);
+    }
+
+    Duration timeout()
+    {
+        return timeout;
+    }
+
+    /** Send a request, and wait for its answer. */
+    PendingRequest send(final LongSupplier writer)
+    {
+        return awaitDone(add(writer));
+    }
+
+    private int alterBroker(final int permission)
+    {
+        return await(add(() -> requests.brokerAlter(permission)), "").brokerPermission();
+    }
+
+    private PendingRequest requestOffset(final int topicId, final int queueId, final int groupId, final int kind)
+    {
+        return add(() -> requests.offsetQuery(topicId, queueId, groupId, kind));
+    }
+
+    private PendingRequest add(final LongSupplier writer)
+    {
+        return pending.add(writer);
+    }
+
+    private PendingRequest await(final PendingRequest request, final String detail)
+    {
+        return check(awaitDone(request), detail);
+    }
+
+    private PendingRequest awaitDone(final PendingRequest request)
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("the admin is closed");
+        }
+        final Deadline deadline = new Deadline(context, timeout);
+        connection.clearFault();
+        try
+        {
+            while (!request.isDone())
+            {
+                final int workCount = poll();
+                if (!request.isDone())
+                {
+                    deadline.check(connection.fault(), connection.explanation());
+                    deadline.idle(workCount);
+                }
+            }
+        }
+        finally
+        {
+            // A change that has failed for its caller must not be written by a later call.
+            pending.remove(request);
+        }
+
+        return request;
+    }
+}

@@ -1,0 +1,108 @@
+package io.perigee.client.internal.admin;
+
+import io.perigee.client.Admin.Group;
+import io.perigee.client.Admin.GroupQueue;
+import io.perigee.client.Admin.Rebalance;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.Names;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import static io.perigee.client.Admin.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.client.internal.admin.PendingRequest.check;
+
+/**
+ * Describes and resets consumer groups, with as many requests as that takes.
+ */
+final class GroupRequests
+{
+    private final AdminProxy requests;
+    private final Function<LongSupplier, PendingRequest> sender;
+
+    /**
+     * @param sender sends a request, and waits for its answer.
+     */
+    GroupRequests(final AdminProxy requests, final Function<LongSupplier, PendingRequest> sender)
+    {
+        this.requests = requests;
+        this.sender = sender;
+    }
+
+    List<Group> list()
+    {
+        final List<Group> groups = new ArrayList<>();
+        int groupCount = 1;
+        for (int groupId = 1; groupId <= groupCount; groupId++)
+        {
+            final PendingRequest first = send("", groupId, 0);
+            groupCount = first.groupCount();
+            if (ErrorCode.GROUP_NOT_FOUND != first.status())
+            {
+                groups.add(complete(check(first, "group id " + groupId)));
+            }
+        }
+
+        return groups;
+    }
+
+    Group describe(final String group)
+    {
+        return complete(check(send(group, 0, 0), group));
+    }
+
+    /** Id of a group, 0 if there is none of that name. */
+    int id(final String group)
+    {
+        final String name = Names.checkGroup(group);
+        return check(sender.apply(() -> requests.groupDescribe(name)), group).groupId();
+    }
+
+    /** Move a group in all queues of a topic. */
+    void reset(final String group, final TopicInfo topic, final long[] queueOffsets)
+    {
+        final int groupId = id(group);
+        if (0 == groupId)
+        {
+            throw new PerigeeException(ErrorCode.GROUP_NOT_FOUND, group);
+        }
+        // The members rejoin after the last queue, and repeat what they have not committed.
+        final boolean concernsMembers = !topic.name().equals(DEAD_LETTER_TOPIC_PREFIX + group) || describe(group)
+            .queues().stream().anyMatch((queue) -> topic.topicId() == queue.topicId() && !queue.owner().isEmpty());
+        for (int i = 0; i < queueOffsets.length; i++)
+        {
+            final int queueId = i;
+            check(
+                sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets[queueId],
+                    concernsMembers && queueId == queueOffsets.length - 1)), topic.name() + "/" + queueId);
+        }
+    }
+
+    private Group complete(final PendingRequest first)
+    {
+        final List<GroupQueue> rows = new ArrayList<>(first.groupRows());
+        PendingRequest last = first;
+        while (rows.size() < last.rowCount() && !last.groupRows().isEmpty())
+        {
+            last = check(send("", first.groupId(), rows.size()), first.groupName());
+            rows.addAll(last.groupRows());
+        }
+        return new Group(
+            first.groupName(),
+            rows.stream().filter((row) -> 0 == row.topicId()).map(GroupQueue::owner).toList(),
+            rows.stream().filter((row) -> row.topicId() > 0).toList(),
+            rows.stream().filter((row) -> row.topicId() < 0)
+                .map((row) -> new Rebalance(row.committedOffset(), row.owner())).toList(),
+            first.waitingRetries(),
+            first.deadLetters());
+    }
+
+    private PendingRequest send(final String group, final int groupId, final int firstRow)
+    {
+        return sender.apply(() -> requests.groupQuery(group, groupId, firstRow));
+    }
+}

@@ -1,0 +1,480 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscriber;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Consumes from one broker: owns the subscriber, follows which queues it reads, and commits their offsets from time to
+ * time. It never waits, so it closes in steps. Belongs to the I/O thread.
+ */
+public final class BrokerConsumer implements SubscriptionListener
+{
+    private static final MessageHandler DISCARD = (message) -> {};
+    private static final int DISCARD_LIMIT = 1024;
+
+    private enum State
+    {
+        CONSUMING,
+        /** Running calls of the listener are awaited. */
+        DRAINING,
+        /** Failed messages are on their way back; otherwise they would come once more than they should. */
+        SENDING_BACK,
+        /** The last commits are on their way. */
+        STORING,
+        CLOSED
+    }
+
+    private final Subscriber subscriber;
+    private final MessageDispatcher dispatcher;
+    private final NanoClock clock;
+    private final ConsumerLog log;
+    private final int pollLimit;
+    private final long commitIntervalNs;
+    private final long handOverTimeoutNs;
+    private final Map<String, SubscriptionExpression> subscription;
+    private final BrokerQueues queues;
+    private final Consumer<QueueIntake> commitBatch;
+    private final FailedMessages failedMessages;
+    /** Where a broadcasting consumer stores its offsets; null if the broker does it for the group. */
+    private final LocalOffsets localOffsets;
+    private State state = State.CONSUMING;
+    private long stateSinceNs;
+    private long nextCommitNs;
+    private boolean isSuspended;
+    private boolean isResumed;
+
+    public BrokerConsumer(
+        final ConsumerOptions settings,
+        final Map<String, SubscriptionExpression> subscription,
+        final Function<SubscriptionListener, Subscriber> subscribers,
+        final MessageDispatcher dispatcher,
+        final CacheLimits limits,
+        final LocalOffsets localOffsets,
+        final NanoClock clock)
+    {
+        final int commitBatchSize = settings.commitBatchSize();
+        this.subscription = new HashMap<>(subscription);
+        this.dispatcher = dispatcher;
+        this.clock = clock;
+        this.log = new ConsumerLog(settings.getConsumerGroup());
+        this.pollLimit = Math.max(BrokerQueues.RUN_LIMIT, settings.getPullBatchSize());
+        this.commitBatch = (intake) -> commit(intake, commitBatchSize);
+        this.commitIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.getPersistConsumerOffsetInterval());
+        this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
+        this.failedMessages = new FailedMessages(log, settings.maxReconsumeCount(), settings.isBroadcasting());
+        this.localOffsets = localOffsets;
+        this.isResumed = null == localOffsets;
+        this.nextCommitNs = clock.nanoTime();
+        this.subscriber = subscribers.apply(this);
+        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
+    }
+
+    public int doWork()
+    {
+        if (isOver())
+        {
+            // Frames after these messages may confirm positions, without which commits are held back.
+            return subscriber.poll(DISCARD, DISCARD_LIMIT);
+        }
+        final long nowNs = clock.nanoTime();
+        final boolean isReady = isResumed && !isSuspended && State.CONSUMING == state;
+        int workCount = 0;
+        try
+        {
+            workCount += queues.poll(isReady ? pollLimit : 0, nowNs);
+        }
+        finally
+        {
+            // A poll can throw for one queue in every cycle.
+            workCount += serveQueues(isReady, nowNs);
+        }
+        return workCount;
+    }
+
+    private int serveQueues(final boolean isReady, final long nowNs)
+    {
+        int workCount = 0;
+        try
+        {
+            workCount += isReady ? queues.handOver() : 0;
+        }
+        finally
+        {
+            workCount += settle(nowNs);
+        }
+        return workCount;
+    }
+
+    /** Send failed messages back, return credit, and commit. */
+    private int settle(final long nowNs)
+    {
+        final int workCount = failedMessages.send(subscriber) + queues.returnRoom(commitBatch);
+        if (nowNs - nextCommitNs >= 0)
+        {
+            nextCommitNs = nowNs + commitIntervalNs;
+            commit();
+            log.onFault(subscriber.fault());
+            log.reportStarts();
+        }
+        return workCount;
+    }
+
+    /** Whether another thread may give it work at any moment, by ending a message. */
+    boolean hasMessages()
+    {
+        return queues.hasMessages();
+    }
+
+    /**
+     * Begin no more calls of the listener.
+     *
+     * @return whether those that run have ended, or take too long: {@link #tryClose} commits what they have done.
+     */
+    boolean tryDrain()
+    {
+        if (State.CONSUMING == state)
+        {
+            transition(State.DRAINING);
+        }
+        boolean isDrained = true;
+        for (final QueueIntake intake : queues.all())
+        {
+            isDrained &= tryDrain(intake.window());
+        }
+        return isDrained;
+    }
+
+    /** Running calls of the listener are awaited, but not for ever: what they do not finish in time comes again. */
+    private boolean tryDrain(final QueueWindow window)
+    {
+        final long nowNs = clock.nanoTime();
+        window.drop(nowNs);
+        return !window.isConsuming() || nowNs - window.droppedNs() >= handOverTimeoutNs;
+    }
+
+    /**
+     * Commit, and end. What the listener has not got yet is not consumed any more.
+     *
+     * @param timeoutNs longest wait for the broker to store the commits.
+     * @return false to be called again after {@link #doWork()}.
+     */
+    boolean tryClose(final long timeoutNs)
+    {
+        if (State.CONSUMING == state || State.DRAINING == state)
+        {
+            transition(State.SENDING_BACK);
+            failedMessages.send(subscriber);
+        }
+        if (State.SENDING_BACK == state &&
+            (!failedMessages.hasUnanswered() || clock.nanoTime() - stateSinceNs >= handOverTimeoutNs))
+        {
+            flush();
+            queues.close();
+            transition(State.STORING);
+        }
+        if (State.STORING == state && (subscriber.areCommitsStored() || clock.nanoTime() - stateSinceNs >= timeoutNs))
+        {
+            close();
+        }
+        return State.CLOSED == state;
+    }
+
+    /** End at once: commits that are not stored yet are lost, and their messages come again. */
+    void close()
+    {
+        if (!subscriber.areCommitsStored())
+        {
+            log.onCommitsLost(subscriber.broker());
+        }
+        queues.close();
+        transition(State.CLOSED);
+        subscriber.closeNow();
+    }
+
+    /**
+     * Continue at another offset of a queue.
+     *
+     * @return false as long as the queue is not known.
+     */
+    boolean seek(final MessageQueue queue, final long queueOffset)
+    {
+        if (queue.getQueueId() >= subscriber.queueCount(queue.getTopic()))
+        {
+            return false;
+        }
+        commit();
+        dispatcher.onSeek(queue);
+        subscriber.seek(subscriber.topicId(queue.getTopic()), queue.getQueueId(), queueOffset);
+        restart(queue);
+        return true;
+    }
+
+    /**
+     * Send a message back for the application.
+     *
+     * @return false if the queue is not read.
+     */
+    boolean sendBack(final String topic, final int queueId, final SendBackRequest request)
+    {
+        final QueueIntake intake = queues.find(topic, queueId);
+        if (null != intake)
+        {
+            failedMessages.add(intake.window(), request);
+        }
+        return null != intake;
+    }
+
+    /** Commit, and have the broker store that at once. */
+    void flush()
+    {
+        commit();
+        subscriber.flushCommits();
+    }
+
+    /** The queues that it consumes, each with the offset of the first message that is not done. */
+    Map<MessageQueue, Long> positions()
+    {
+        final Map<MessageQueue, Long> positions = new HashMap<>();
+        queues.all().forEach((intake) -> positions.put(intake.window().queue(), queues.position(intake)));
+        return positions;
+    }
+
+    /** Offset of the first unfinished message of a queue; {@link QueueWindow#UNKNOWN} if it is not consumed. */
+    long position(final MessageQueue queue)
+    {
+        final QueueIntake intake = queues.find(queue.getTopic(), queue.getQueueId());
+        return null == intake ? QueueWindow.UNKNOWN : queues.position(intake);
+    }
+
+    /** Offset that was committed last in a queue; {@link QueueWindow#UNKNOWN} if none was. */
+    long committed(final MessageQueue queue)
+    {
+        final QueueIntake intake = queues.find(queue.getTopic(), queue.getQueueId());
+        return null == intake ? QueueWindow.UNKNOWN : intake.window().committedOffset();
+    }
+
+    /** The topics that it consumes. */
+    Set<String> topics()
+    {
+        return subscription.keySet();
+    }
+
+    @Override
+    public void onOffsetMoved(
+        final String topic, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
+    {
+        final MessageQueue queue = queue(topic, queueId);
+        log.onOffsetMoved(queue, fromOffset, toOffset, code);
+        if (ErrorCode.OFFSET_TOO_SMALL != code)
+        {
+            dispatcher.onMoved(queue);
+            restart(queue);
+        }
+    }
+
+    @Override
+    public void onQueueAcquired(final String topic, final int queueId)
+    {
+        open(topic, queueId);
+    }
+
+    @Override
+    public void onGroupStarted(
+        final String topic, final int queueId, final long queueOffset, final long olderCount)
+    {
+        log.onGroupStarted(queue(topic, queueId), olderCount);
+    }
+
+    @Override
+    public boolean onQueueWanted(final String topic, final int queueId)
+    {
+        final QueueIntake intake = queues.find(topic, queueId);
+        if (null != intake)
+        {
+            if (!tryDrain(intake.window()))
+            {
+                return false;
+            }
+            subscriber.commit(subscriber.topicId(topic), queueId, commitOffset(intake));
+            queues.drop((other) -> other == intake.window());
+        }
+        return true;
+    }
+
+    @Override
+    public void onQueueLost(final String topic, final int queueId)
+    {
+        final MessageQueue queue = queue(topic, queueId);
+        log.onQueueLost(queue);
+        queues.drop((window) -> queue.equals(window.queue()));
+    }
+
+    @Override
+    public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
+    {
+        log.onQueueRefused(queue(topic, queueId), code, explanation);
+    }
+
+    /** The queue continues at another offset. */
+    private void restart(final MessageQueue queue)
+    {
+        queues.drop((window) -> queue.equals(window.queue()));
+        open(queue.getTopic(), queue.getQueueId());
+    }
+
+    /** After the last commits messages are discarded, so that no queue may get a position to commit. */
+    private void open(final String topic, final int queueId)
+    {
+        if (!isOver())
+        {
+            queues.open(topic, subscriber.topicId(topic), queueId);
+        }
+    }
+
+    /** In another log of the broker, topics may have other ids and fewer queues. */
+    private boolean isCurrent(final QueueWindow window)
+    {
+        return window.topicId() == subscriber.topicId(window.queue().getTopic());
+    }
+
+    @Override
+    public void onMessageDamaged(
+        final String topic, final int queueId, final long queueOffset, final long position, final String file)
+    {
+        log.onMessageDamaged(queue(topic, queueId), queueOffset, position, file);
+    }
+
+    @Override
+    public void onSentBack(final long position, final ErrorCode code)
+    {
+        onSentBack(position, code, "");
+    }
+
+    @Override
+    public void onSentBack(final long position, final ErrorCode code, final String explanation)
+    {
+        failedMessages.onAnswer(position, code, explanation);
+    }
+
+    @Override
+    public void onConnected()
+    {
+        log.onConnected();
+        queues.drop((window) ->
+            !isCurrent(window) || window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
+        if (null != localOffsets && !isOver())
+        {
+            subscription.keySet().forEach(this::resume);
+            isResumed = true;
+        }
+    }
+
+    /** Continue in all queues of a topic that are not consumed yet. */
+    private void resume(final String topic)
+    {
+        for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
+        {
+            if (null == queues.find(topic, queueId))
+            {
+                localOffsets.resume(subscriber, queue(topic, queueId));
+                open(topic, queueId);
+            }
+        }
+    }
+
+    @Override
+    public void onDisconnected(final ErrorCode code, final String explanation)
+    {
+        log.onDisconnected(code, explanation);
+    }
+
+    @Override
+    public void onSessionEndExplained(final ErrorCode code)
+    {
+        log.onSessionEndExplained(code);
+    }
+
+    boolean isConnected()
+    {
+        return subscriber.isConnected();
+    }
+
+    /** Whether the broker is not connected yet, and more time may help. */
+    boolean isConnecting()
+    {
+        return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault());
+    }
+
+    /**
+     * The start of the consumer waits no longer.
+     *
+     * @return why the broker is not connected, which is logged; null if it is.
+     */
+    PerigeeException onStartEnded(final String brokerName)
+    {
+        return isConnected() ? null : log.onNotConnected(brokerName, subscriber.fault(), subscriber.faultDetail());
+    }
+
+    void suspend(final boolean isToBeSuspended)
+    {
+        isSuspended = isToBeSuspended;
+    }
+
+    /** Commit all changed offsets, also of queues without a consumed message: they keep the start of the group. */
+    void commit()
+    {
+        queues.all().forEach((intake) -> commit(intake, 1));
+    }
+
+    private void commit(final QueueIntake intake, final int minDistance)
+    {
+        final QueueWindow window = intake.window();
+        final long offset = commitOffset(intake);
+        if (offset >= 0 && Math.abs(offset - window.committedOffset()) >= minDistance && isCurrent(window) &&
+            tryCommit(window, offset))
+        {
+            window.committedOffset(offset);
+        }
+    }
+
+    private boolean tryCommit(final QueueWindow window, final long offset)
+    {
+        return null == localOffsets ? subscriber.commit(window.topicId(), window.queue().getQueueId(), offset) :
+            localOffsets.put(subscriber, window, offset);
+    }
+
+    private long commitOffset(final QueueIntake intake)
+    {
+        return dispatcher.commitOffset(intake.window().queue(), queues.position(intake));
+    }
+
+    private MessageQueue queue(final String topic, final int queueId)
+    {
+        return new MessageQueue(topic, subscriber.broker().name(), queueId);
+    }
+
+    private boolean isOver()
+    {
+        return State.STORING == state || State.CLOSED == state;
+    }
+
+    private void transition(final State next)
+    {
+        state = next;
+        stateSinceNs = clock.nanoTime();
+    }
+}

@@ -1,0 +1,238 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscriber;
+import io.perigee.client.internal.consumer.dispatch.CachedMessage;
+import io.perigee.client.internal.consumer.dispatch.FailedMessage;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.thread.CompileBoundary;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.journal.record.RecordView;
+import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/**
+ * The queues that a consumer reads at one broker: copies their messages for the dispatcher within the limits, and
+ * returns credit for those that are done. Belongs to the I/O thread.
+ */
+final class BrokerQueues implements MessageHandler
+{
+    /** Records that a cycle takes from the subscriber, and hands over for each queue. */
+    static final int RUN_LIMIT = 256;
+
+    private final ConsumerOptions settings;
+    private final Subscriber subscriber;
+    private final MessageDispatcher dispatcher;
+    private final CacheLimits limits;
+    private final Consumer<FailedMessage> failedMessages;
+    private final int batchMaxSize;
+    private final int runLimit;
+    private final ToIntFunction<QueueIntake> handOver = this::handOver;
+    private final QueueReader reader = new QueueReader();
+    private final List<CachedMessage> run = new ArrayList<>();
+    private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
+    /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
+    private final ArrayList<QueueIntake> active = new ArrayList<>();
+    /** The queue of the last record of this poll; null if it has to be looked up. */
+    private QueueIntake arriving;
+    private int pollLimit;
+    private long nowNs;
+
+    BrokerQueues(
+        final ConsumerOptions settings,
+        final Subscriber subscriber,
+        final MessageDispatcher dispatcher,
+        final CacheLimits limits,
+        final Consumer<FailedMessage> failedMessages)
+    {
+        this.settings = settings;
+        this.subscriber = subscriber;
+        this.dispatcher = dispatcher;
+        this.limits = limits;
+        this.failedMessages = failedMessages;
+        this.batchMaxSize = settings.dispatchLimit();
+        this.runLimit = Math.max(1, RUN_LIMIT / batchMaxSize) * batchMaxSize;
+    }
+
+    /**
+     * Poll the subscriber. Its records wait for {@link #handOver()}.
+     *
+     * @param limit of the records to take from it.
+     */
+    int poll(final int limit, final long newNowNs)
+    {
+        nowNs = newNowNs;
+        arriving = null;
+        pollLimit = limit;
+        return CompileBoundary.call((queues) -> queues.subscriber.poll(queues, queues.pollLimit), this);
+    }
+
+    /** Give the dispatcher a run of each queue, as far as the limits allow; returns the number of messages. */
+    int handOver()
+    {
+        int count = 0;
+        for (int i = 0; i < active.size(); i++)
+        {
+            final QueueIntake intake = active.get(i);
+            count += intake.isHolding() && !intake.window().isDropped() ? CompileBoundary.call(handOver, intake) : 0;
+        }
+        return count;
+    }
+
+    /**
+     * Return the credit of messages that are done.
+     *
+     * @param onProgress called for each queue with messages that are done since the last call.
+     */
+    int returnRoom(final Consumer<QueueIntake> onProgress)
+    {
+        int workCount = 0;
+        for (int i = active.size() - 1; i >= 0; i--)
+        {
+            final QueueIntake intake = active.get(i);
+            final QueueWindow window = intake.window();
+            // Counted first: the last message may end at any time, and its credit must not be left.
+            final boolean isEmpty = 0 == window.cachedCount() && !intake.isHolding();
+            final int room = window.takeRoom();
+            intake.updateShare();
+            if (room > 0)
+            {
+                // In another log the topic may have another id.
+                final MessageQueue queue = window.queue();
+                subscriber.returnCredit(subscriber.topicId(queue.getTopic()), queue.getQueueId(), room);
+                if (!window.isDropped())
+                {
+                    onProgress.accept(intake);
+                }
+                workCount++;
+            }
+            if (isEmpty)
+            {
+                intake.isActive(false);
+                ArrayListUtil.fastUnorderedRemove(active, i);
+            }
+        }
+        return workCount;
+    }
+
+    @Override
+    public void onMessage(final RecordView view)
+    {
+        final int topicId = view.topicId();
+        final int queueId = view.queueId();
+        if (null == arriving || arriving.window().topicId() != topicId ||
+            arriving.window().queue().getQueueId() != queueId)
+        {
+            arriving = open(subscriber.topic(topicId), topicId, queueId);
+            if (!arriving.isActive())
+            {
+                arriving.isActive(true);
+                active.add(arriving);
+            }
+        }
+        arriving.hold(view, subscriber.deferHandled(view.position()));
+    }
+
+    /** Whether messages are cached, or wait for room. */
+    boolean hasMessages()
+    {
+        return !active.isEmpty();
+    }
+
+    Collection<QueueIntake> all()
+    {
+        return intakes.values();
+    }
+
+    /** Null if the queue is not read. */
+    QueueIntake find(final String topic, final int queueId)
+    {
+        return intakes.get(key(subscriber.topicId(topic), queueId));
+    }
+
+    /** Read a queue, unless it is read already. */
+    QueueIntake open(final String topic, final int topicId, final int queueId)
+    {
+        final long key = key(topicId, queueId);
+        QueueIntake intake = intakes.get(key);
+        if (null == intake)
+        {
+            final QueueWindow window = new QueueWindow(
+                new MessageQueue(topic, subscriber.broker().name(), queueId), topicId, subscriber::hasLease,
+                failedMessages);
+            intake = new QueueIntake(window, settings, limits.join(topic));
+            intakes.put(key, intake);
+        }
+        return intake;
+    }
+
+    /** Drop the messages of these queues that are not consumed yet. */
+    void drop(final Predicate<QueueWindow> isOver)
+    {
+        arriving = null;
+        for (final QueueIntake intake : intakes.values().stream().filter((it) -> isOver.test(it.window())).toList())
+        {
+            final QueueWindow window = intake.window();
+            intakes.remove(key(window.topicId(), window.queue().getQueueId()));
+            intake.drop(nowNs);
+            dispatcher.onDropped(window);
+        }
+    }
+
+    /** Drop all queues, and return no more credit. */
+    void close()
+    {
+        drop((window) -> true);
+        active.forEach(QueueIntake::close);
+        active.clear();
+    }
+
+    /** Offset of the first message that is not done. */
+    long position(final QueueIntake intake)
+    {
+        final QueueWindow window = intake.window();
+        return intake.position(subscriber.nextOffset(window.topicId(), window.queue().getQueueId()));
+    }
+
+    private int handOver(final QueueIntake intake)
+    {
+        try
+        {
+            reader.begin(subscriber, intake.window());
+            intake.admit(reader, run, runLimit, nowNs);
+            return run.size();
+        }
+        finally
+        {
+            submitRun(intake.window());
+        }
+    }
+
+    private void submitRun(final QueueWindow window)
+    {
+        try
+        {
+            if (!run.isEmpty())
+            {
+                dispatcher.submitRun(window, run, batchMaxSize);
+            }
+        }
+        finally
+        {
+            run.clear();
+        }
+    }
+
+    private static long key(final int topicId, final int queueId)
+    {
+        return (long)topicId << Integer.SIZE | queueId;
+    }
+}

@@ -1,0 +1,202 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.internal.consumer.dispatch.FailedMessage;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Writes the events of a consumer at one broker to the log, once for each cause.
+ */
+final class ConsumerLog
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+
+    private final String group;
+    /** For each topic the number of queues, and of messages before the start. */
+    private final Map<String, long[]> starts = new TreeMap<>();
+    private ErrorCode lastRefusal = ErrorCode.OK;
+    private ErrorCode lastFault = ErrorCode.OK;
+    private boolean isDisconnected;
+    private boolean wasRefused;
+
+    ConsumerLog(final String group)
+    {
+        this.group = group;
+    }
+
+    void onGroupStarted(final MessageQueue queue, final long olderCount)
+    {
+        if (!queue.getTopic().startsWith(Subscription.RETRY_TOPIC_PREFIX))
+        {
+            final long[] start =
+                starts.computeIfAbsent(queue.getTopic() + " at " + queue.getBrokerName(), (name) -> new long[2]);
+            start[0]++;
+            start[1] += olderCount;
+        }
+    }
+
+    /** Write where the group has started: once for each topic, although it is found out for each queue. */
+    void reportStarts()
+    {
+        starts.forEach((topic, start) -> info(
+            "is new in " + topic + " (" + start[0] + (1 == start[0] ? " queue" : " queues") + "): it starts " +
+            (0 == start[1] ? "at the first message" : "after " + start[1] + " messages that are stored there")));
+        starts.clear();
+    }
+
+    /**
+     * The start has ended without a connection.
+     *
+     * @param code OK if no fault is known.
+     * @return the reason.
+     */
+    PerigeeException onNotConnected(final String brokerName, final ErrorCode code, final String detail)
+    {
+        final PerigeeException failure = new PerigeeException(
+            ErrorCode.OK == code ? ErrorCode.BROKER_UNREACHABLE : code, detail.isEmpty() ? brokerName : detail);
+        if (ErrorCode.SUBSCRIPTION_DIFFERS == code)
+        {
+            onFault(code);
+        }
+        else
+        {
+            isDisconnected = true;
+            warn("is not connected to " + brokerName + " yet: " + MQAdminMethods.failure(failure).getErrorMessage());
+        }
+        return failure;
+    }
+
+    /**
+     * The last commits were not stored.
+     *
+     * @param broker null if none was found.
+     */
+    void onCommitsLost(final BrokerInfo broker)
+    {
+        warn("has left " + (null == broker ? "a broker" : broker.name()) +
+            " before its last commits were stored: their messages may come again");
+    }
+
+    void onConnected()
+    {
+        reportStarts();
+        if (isDisconnected)
+        {
+            isDisconnected = false;
+            info("is connected again");
+        }
+    }
+
+    void onDisconnected(final ErrorCode code, final String explanation)
+    {
+        if (!isDisconnected)
+        {
+            isDisconnected = true;
+            final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
+                ErrorCode.SUBSCRIPTION_DIFFERS == code;
+            log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
+                "is disconnected and reconnects: " + describe(code, explanation));
+        }
+    }
+
+    void onSessionEndExplained(final ErrorCode code)
+    {
+        warn("was disconnected by the broker: " + describe(code));
+    }
+
+    void onOffsetMoved(final MessageQueue queue, final long fromOffset, final long toOffset, final ErrorCode code)
+    {
+        warn("continues at offset " + toOffset + " instead of " + fromOffset + " in " + name(queue) + ": " +
+            describe(code));
+    }
+
+    void onQueueLost(final MessageQueue queue)
+    {
+        warn("has lost " + name(queue) + " to another member, because this one was disconnected for too long");
+    }
+
+    void onQueueRefused(final MessageQueue queue, final ErrorCode code, final String explanation)
+    {
+        warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
+            describe(code, explanation));
+        lastFault = code;
+    }
+
+    void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
+    {
+        warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +
+            position + " in " + file + " of the broker");
+    }
+
+    /** A message that the listener has failed on does not come again. */
+    void onDropped(final FailedMessage failed)
+    {
+        warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
+            name(failed.window().queue()) + ", which is lost for this consumer: broadcast messages are not retried");
+    }
+
+    /** The broker has answered for a message that the listener has failed on. */
+    void onSentBack(final FailedMessage failed, final ErrorCode code, final String explanation)
+    {
+        if (ErrorCode.OK != code && lastRefusal != code)
+        {
+            warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
+                name(failed.window().queue()) + ", and the broker has not taken it back: " +
+                describe(code, explanation));
+        }
+        lastRefusal = code;
+    }
+
+    /** Members with another subscription can also be first at a topic or broker that was found after the start. */
+    void onFault(final ErrorCode code)
+    {
+        if (ErrorCode.SUBSCRIPTION_DIFFERS == code && !wasRefused)
+        {
+            LOGGER.log(
+                System.Logger.Level.WARNING, MQAdminMethods.failure(new PerigeeException(code, group)).getMessage());
+        }
+        wasRefused = ErrorCode.SUBSCRIPTION_DIFFERS == code;
+        if (lastFault != code && (ErrorCode.LIMIT_REACHED == code || ErrorCode.STORAGE_FULL == code))
+        {
+            warn("does not get all its queues from the broker, and tries again: " + describe(code));
+        }
+        lastFault = code;
+    }
+
+    private void info(final String event)
+    {
+        log(System.Logger.Level.INFO, event);
+    }
+
+    private void warn(final String event)
+    {
+        log(System.Logger.Level.WARNING, event);
+    }
+
+    private void log(final System.Logger.Level level, final String event)
+    {
+        LOGGER.log(level, "group " + group + " " + event);
+    }
+
+    private static String name(final MessageQueue queue)
+    {
+        return "queue " + queue.getQueueId() + " of " + queue.getTopic();
+    }
+
+    private static String describe(final ErrorCode code, final String explanation)
+    {
+        return describe(code) + (explanation.isEmpty() || code.sentence().equals(explanation) ? "" : " " + explanation);
+    }
+
+    private static String describe(final ErrorCode code)
+    {
+        return code.sentence() + " (" + code.label() + ").";
+    }
+}

@@ -1,0 +1,169 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.internal.consumer.dispatch.CachedMessage;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.journal.record.RecordView;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides when the records of a queue become messages of its window, a run at a time. Until then a record waits as it
+ * was stored, so the credit of the queue bounds those that a limit or the pull interval holds back, and other queues go
+ * on. Belongs to the I/O thread.
+ */
+final class QueueIntake
+{
+    /**
+     * A copy of a record that waits.
+     *
+     * @param head        of the record, up to its body.
+     * @param body        which the message will have, unless it is compressed.
+     * @param queueOffset of its message.
+     * @param lengthBytes of the record.
+     * @param whenDone    null for nothing.
+     */
+    record HeldRecord(byte[] head, byte[] body, long queueOffset, int lengthBytes, Runnable whenDone)
+    {
+    }
+
+    private final QueueWindow window;
+    private final ConsumerOptions settings;
+    private final CacheLimits.Share share;
+    private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
+    private long heldBytes;
+    private long pullStartNs;
+    private int pullCount;
+    private long pullBytes;
+    private boolean isActive;
+
+    QueueIntake(final QueueWindow window, final ConsumerOptions settings, final CacheLimits.Share share)
+    {
+        this.window = window;
+        this.settings = settings;
+        this.share = share;
+    }
+
+    QueueWindow window()
+    {
+        return window;
+    }
+
+    /** Whether it has messages or records, or credit is due for them. */
+    boolean isActive()
+    {
+        return isActive;
+    }
+
+    void isActive(final boolean hasWork)
+    {
+        isActive = hasWork;
+    }
+
+    boolean isHolding()
+    {
+        return !held.isEmpty();
+    }
+
+    void hold(final RecordView view, final Runnable whenDone)
+    {
+        final int bodyOffset = view.bodyOffset();
+        final byte[] head = new byte[bodyOffset - view.offset()];
+        final byte[] body = new byte[view.bodyLength()];
+        final HeldRecord record = new HeldRecord(head, body, view.queueOffset(), view.length(), whenDone);
+        view.buffer().getBytes(view.offset(), head);
+        view.buffer().getBytes(bodyOffset, body);
+        held.addLast(record);
+        heldBytes += record.lengthBytes;
+    }
+
+    /**
+     * Put the records that the limits let pass into the window. Only while it {@link #isHolding()}.
+     *
+     * @param run empty; gets their messages.
+     */
+    void admit(final QueueReader reader, final List<CachedMessage> run, final int limit, final long nowNs)
+    {
+        updateShare();
+        final CachedMessage oldest = window.first();
+        final long spanEnd = settings.maxSpan() + (null == oldest ? held.getFirst().queueOffset : oldest.queueOffset());
+        // The span lets one batch pass: the messages of a rare tag lie far apart.
+        final long minCount = settings.getPullBatchSize() - (null == oldest ? 0 : window.countFrom(oldest));
+        try
+        {
+            HeldRecord record;
+            while (run.size() < limit && null != (record = held.peekFirst()) && share.hasRoom() &&
+                (record.queueOffset <= spanEnd || run.size() < minCount) && tryPull(record.lengthBytes, nowNs))
+            {
+                final CachedMessage message = reader.read(record);
+                run.add(message);
+                held.removeFirst();
+                heldBytes -= record.lengthBytes;
+                share.onAdmitted(message.heapBytes() - record.lengthBytes);
+            }
+        }
+        finally
+        {
+            if (!run.isEmpty())
+            {
+                window.add(run);
+            }
+        }
+    }
+
+    /**
+     * Offset of the first message that is not done.
+     *
+     * @param nextOffset of the next record that will arrive.
+     */
+    long position(final long nextOffset)
+    {
+        return window.commitOffset(held.isEmpty() ? nextOffset : held.peekFirst().queueOffset);
+    }
+
+    /** Report the cached messages to the limits. */
+    void updateShare()
+    {
+        share.update(window.cachedCount(), window.cachedBytes() + heldBytes);
+    }
+
+    /** The queue is not read any more. The credit of the records that wait is due at once. */
+    void drop(final long nowNs)
+    {
+        window.drop(nowNs);
+        window.skipped((int)heldBytes);
+        held.clear();
+        heldBytes = 0;
+        share.leave();
+    }
+
+    /** Its messages do not count any more. */
+    void close()
+    {
+        share.update(0, 0);
+    }
+
+    /** With a pull interval a queue passes one batch in each interval, as if it were pulled. */
+    private boolean tryPull(final int lengthBytes, final long nowNs)
+    {
+        final long intervalMs = settings.pullIntervalMs();
+        if (intervalMs <= 0)
+        {
+            return true;
+        }
+        if (0 == pullCount || nowNs - pullStartNs >= TimeUnit.MILLISECONDS.toNanos(intervalMs))
+        {
+            pullStartNs = nowNs;
+            pullCount = 0;
+            pullBytes = 0;
+        }
+        else if (pullCount >= settings.getPullBatchSize() || pullBytes + lengthBytes > settings.maxPullBytes())
+        {
+            return false;
+        }
+        pullCount++;
+        pullBytes += lengthBytes;
+        return true;
+    }
+}

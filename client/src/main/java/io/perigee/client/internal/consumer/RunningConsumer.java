@@ -1,0 +1,470 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.consumer.MessageQueueListener;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.thread.PollingTurn;
+import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.TaskThreads;
+import io.perigee.common.message.MessageQueue;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * A consumer from its start to its shutdown: an agent on an I/O thread that the clients of the process share, which
+ * also runs the requests of the application. Work that can wait, or is code of the application, runs in threads that
+ * exist only while there is such work.
+ */
+public final class RunningConsumer implements Agent, AutoCloseable
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** Shorter than the time after work in which the I/O thread gives an agent every cycle. */
+    private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final ConsumerOptions settings;
+    private final MessageDispatcher dispatcher;
+    private final PerigeeClient client;
+    private final NanoClock clock;
+    /** Offsets of a broadcasting consumer; null if the broker stores them. */
+    private final LocalOffsets localOffsets;
+    private final AtomicBoolean isStoreDue = new AtomicBoolean();
+    private final Executor background;
+    private final GroupSubscription group;
+    private final CacheLimits limits;
+    private final SubscribedRoutes routes;
+    private final BrokerConsumers consumers;
+    private final PeriodicTasks periodic = new PeriodicTasks();
+    private final SharedAgent runner;
+    /** Why the consumer can never work, or null, when the start is over. */
+    private final CompletableFuture<PerigeeException> started = new CompletableFuture<>();
+    private final long startDeadlineNs;
+    private long lastWorkNs;
+    private String lastFailure;
+    private volatile boolean isResting;
+    private volatile boolean isClosed;
+
+    /**
+     * Nothing is sent yet.
+     *
+     * @param client which is closed with the consumer, or if this fails.
+     * @throws MQClientException if another consumer uses the local offsets, or they cannot be read.
+     */
+    public RunningConsumer(
+        final ConsumerOptions settings, final MessageDispatcher dispatcher, final PerigeeClient client)
+        throws MQClientException
+    {
+        this.settings = settings;
+        this.dispatcher = dispatcher;
+        this.client = client;
+        this.clock = client.context().nanoClock();
+        this.background = threadOnDemand("PerigeeConsumer_");
+        try
+        {
+            this.group = new GroupSubscription(settings, client.context(), background, this::execute);
+            this.localOffsets = !settings.isBroadcasting() ? null :
+                LocalOffsets.open(settings.buildMQClientId(), settings.getConsumerGroup());
+        }
+        catch (final MQClientException | RuntimeException ex)
+        {
+            client.close();
+            throw ex;
+        }
+        this.limits = new CacheLimits(settings);
+        this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
+        this.consumers =
+            new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
+        this.runner = new SharedAgent(this, client, () -> false);
+        this.lastWorkNs = clock.nanoTime();
+        this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
+
+        final QueueReports reports = new QueueReports(routes::queues, threadOnDemand("MessageQueueListener_"));
+        every(QueueReports.CHECK_INTERVAL_MS, () -> report(reports));
+        every(settings.getPersistConsumerOffsetInterval(), this::storeOffsets);
+        dispatcher.whenConsumed(this::wakeIfResting);
+    }
+
+    /**
+     * Start the agent, and wait until the brokers of the topics are connected. After the timeout, or an interrupt,
+     * which is kept, they connect in the background.
+     *
+     * @throws MQClientException if the brokers refuse the consumer for good; the caller closes it then.
+     */
+    public void start() throws MQClientException
+    {
+        runner.start();
+        try
+        {
+            started.get();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            execute(this::endStart);
+        }
+        catch (final ExecutionException ex)
+        {
+            throw new IllegalStateException("the start always has a result", ex);
+        }
+        final PerigeeException refusal = started.join();
+        if (null != refusal)
+        {
+            throw MQAdminMethods.failure(refusal);
+        }
+    }
+
+    /** Whether {@link #start()} waits no longer. */
+    public boolean isStarted()
+    {
+        return started.isDone();
+    }
+
+    public PerigeeClient client()
+    {
+        return client;
+    }
+
+    public PollingTurn pollingTurn()
+    {
+        return runner.pollingTurn();
+    }
+
+    /** Run a task in the I/O thread at once, and then from time to time. It must not wait. Called before the start. */
+    public void every(final long intervalMs, final Runnable task)
+    {
+        periodic.add(task, intervalMs, clock.nanoTime());
+    }
+
+    /** An executor that runs one task at a time, and has no thread without tasks. It starts none after the end. */
+    public Executor threadOnDemand(final String namePrefix)
+    {
+        final String name = namePrefix + settings.getConsumerGroup();
+        final TaskThreads thread = new TaskThreads(1, (task) -> new Thread(task, name), clock);
+        thread.close();
+        return (task) -> thread.execute(() ->
+        {
+            if (!isClosed)
+            {
+                task.run();
+            }
+        });
+    }
+
+    public void suspend(final boolean isToBeSuspended)
+    {
+        consumers.suspend(isToBeSuspended);
+        runner.wake();
+    }
+
+    /**
+     * Consume these topics from now on, as all members of the group must. The consumer leaves the group, and joins it
+     * again. Returns at once.
+     */
+    public void subscribe(final Map<String, SubscriptionExpression> subscription)
+    {
+        final Map<String, SubscriptionExpression> copy = new LinkedHashMap<>(subscription);
+        final long nowMs = client.context().epochClock().time();
+        final long nowNs = clock.nanoTime();
+        execute(() ->
+        {
+            group.subscribe(copy, nowMs, nowNs);
+            consumers.subscribe(copy);
+        });
+    }
+
+    /**
+     * Consume these queues from now on, as long as no other member of the group does. Returns at once.
+     *
+     * @param expressions by topic; all messages of the other topics.
+     */
+    public void assign(final Set<MessageQueue> queues, final Map<String, SubscriptionExpression> expressions)
+    {
+        execute(assignTask(queues, expressions));
+    }
+
+    /**
+     * Consume these queues from now on, and continue in one of them at an offset. What was dispatched of that queue
+     * before is not consumed any more.
+     */
+    public void assign(final Set<MessageQueue> queues, final MessageQueue sought, final long queueOffset)
+    {
+        final Runnable task = assignTask(queues, Map.of());
+        call(() ->
+        {
+            // One task: otherwise the group could start elsewhere in the queue.
+            task.run();
+            consumers.seek(sought, queueOffset);
+            return null;
+        });
+    }
+
+    private Runnable assignTask(
+        final Set<MessageQueue> queues, final Map<String, SubscriptionExpression> expressions)
+    {
+        final Map<String, SubscriptionExpression> subscription = new TreeMap<>();
+        queues.forEach((queue) -> subscription.put(
+            queue.getTopic(), expressions.getOrDefault(queue.getTopic(), SubscriptionExpression.ALL_MESSAGES)));
+        final long nowMs = client.context().epochClock().time();
+        final long nowNs = clock.nanoTime();
+        return () ->
+        {
+            group.assign(queues, subscription.keySet(), nowMs, nowNs);
+            consumers.assign(queues, subscription);
+        };
+    }
+
+    /** The queues that the consumer reads now. */
+    public Set<MessageQueue> queues()
+    {
+        return call(this::readQueues);
+    }
+
+    /**
+     * Continue at another offset. Messages of the queue that were dispatched before are not consumed any more.
+     *
+     * @return false if the queue is another member's.
+     */
+    public boolean seek(final MessageQueue queue, final long queueOffset)
+    {
+        return call(() -> consumers.seek(queue, queueOffset));
+    }
+
+    /**
+     * Send a message back to its broker. Does not wait for the answer.
+     *
+     * @return false if the consumer does not read the queue.
+     */
+    boolean sendBack(final MessageQueue queue, final SendBackRequest request)
+    {
+        return call(() ->
+        {
+            final BrokerConsumer broker = consumers.broker(queue.getBrokerName());
+            return null != broker && broker.sendBack(queue.getTopic(), queue.getQueueId(), request);
+        });
+    }
+
+    /**
+     * Commit what the dispatcher allows. Returns at once.
+     *
+     * @param isFlushing whether it is to be stored now.
+     */
+    public void commit(final boolean isFlushing)
+    {
+        execute(() ->
+        {
+            consumers.brokers().forEach(isFlushing ? BrokerConsumer::flush : BrokerConsumer::commit);
+            if (isFlushing)
+            {
+                storeOffsets();
+            }
+        });
+    }
+
+    /** Offset that this consumer has committed last in a queue; negative if none. */
+    public long committed(final MessageQueue queue)
+    {
+        return null == localOffsets ? ofBroker(queue, BrokerConsumer::committed) : localOffsets.offset(queue);
+    }
+
+    /** Offset of the first message of a queue that is not done; negative if it is not known. */
+    public long position(final MessageQueue queue)
+    {
+        return ofBroker(queue, BrokerConsumer::position);
+    }
+
+    /** Commit, and end. Does all of that on an interrupted thread, too. Idempotent. */
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        runner.close(() -> CloseHelper.closeAll(localOffsets, client));
+    }
+
+    /** One cycle that throws its failure, as a simulation needs it. */
+    public int step()
+    {
+        try
+        {
+            return dispatcher.doWork() + consumers.doWork();
+        }
+        finally
+        {
+            final long nowNs = clock.nanoTime();
+            periodic.poll(nowNs);
+            group.poll(nowNs);
+            if (!isStarted() &&
+                (!consumers.isConnecting() && !group.awaitsQueues(this::readQueues) || nowNs - startDeadlineNs >= 0))
+            {
+                endStart();
+            }
+        }
+    }
+
+    @Override
+    public int doWork()
+    {
+        final int workCount = logged(RunningConsumer::step);
+        final long nowNs = clock.nanoTime();
+        lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
+        if (isResting != nowNs - lastWorkNs >= ALERT_NS)
+        {
+            isResting = !isResting;
+        }
+        if (isResting && isDueSoon())
+        {
+            runner.wake();
+        }
+        return workCount;
+    }
+
+    /** Runs in a thread of its own, so it may wait. */
+    @Override
+    public void onClose()
+    {
+        started.complete(null);
+        final IdleStrategy idleStrategy = client.context().idleStrategy().get();
+        while (!consumers.tryClose())
+        {
+            idleStrategy.idle(logged((consumer) -> consumer.consumers.doWork()));
+        }
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "consumer of group " + settings.getConsumerGroup();
+    }
+
+    /** A failure may come again in every cycle, and is logged once. */
+    private int logged(final ToIntFunction<RunningConsumer> cycle)
+    {
+        try
+        {
+            return cycle.applyAsInt(this);
+        }
+        catch (final RuntimeException ex)
+        {
+            if (!ex.toString().equals(lastFailure))
+            {
+                lastFailure = ex.toString();
+                LOGGER.log(System.Logger.Level.WARNING, "I/O of " + roleName(), ex);
+            }
+            return 0;
+        }
+    }
+
+    /** Whether time alone, or an answer that wakes no agent, will bring work before the next cycle of an idle one. */
+    private boolean isDueSoon()
+    {
+        return !isStarted() || consumers.isChanging() || dispatcher.isDueSoon() ||
+            settings.pullIntervalMs() > 0 && consumers.brokers().stream().anyMatch(BrokerConsumer::hasMessages);
+    }
+
+    private void wakeIfResting()
+    {
+        if (isResting)
+        {
+            runner.wake();
+        }
+    }
+
+    private void endStart()
+    {
+        if (!isStarted())
+        {
+            PerigeeException refusal = null;
+            try
+            {
+                group.onStarted();
+                refusal = consumers.endStart();
+            }
+            finally
+            {
+                started.complete(refusal);
+            }
+        }
+    }
+
+    private void report(final QueueReports reports)
+    {
+        final MessageQueueListener listener = settings.getMessageQueueListener();
+        if (null != listener && !group.isAssigned())
+        {
+            reports.check(readQueues(), listener);
+        }
+    }
+
+    private void storeOffsets()
+    {
+        if (null != localOffsets && localOffsets.isChanged() && isStoreDue.compareAndSet(false, true))
+        {
+            background.execute(() ->
+            {
+                isStoreDue.set(false);
+                localOffsets.store();
+            });
+        }
+    }
+
+    private Set<MessageQueue> readQueues()
+    {
+        final Set<MessageQueue> queues = new TreeSet<>();
+        consumers.brokers().forEach((broker) -> queues.addAll(broker.positions().keySet()));
+        return queues;
+    }
+
+    private long ofBroker(final MessageQueue queue, final ToLongBiFunction<BrokerConsumer, MessageQueue> request)
+    {
+        return call(() ->
+        {
+            final BrokerConsumer broker = consumers.broker(queue.getBrokerName());
+            return null == broker ? QueueWindow.UNKNOWN : request.applyAsLong(broker, queue);
+        });
+    }
+
+    /** The I/O thread never waits, so the result comes soon, and an interrupt need not end the wait. */
+    private <T> T call(final Supplier<T> request)
+    {
+        if (runner.isInCycle())
+        {
+            return request.get();
+        }
+        runner.pollingTurn().leave();
+        return CompletableFuture.supplyAsync(request, this::execute).join();
+    }
+
+    private void execute(final Runnable task)
+    {
+        consumers.execute(task);
+        runner.wake();
+    }
+
+    private BrokerConsumer consume(final String brokerName, final Map<String, SubscriptionExpression> topics)
+    {
+        final Subscription ofBroker =
+            group.at(brokerName, topics).creditBytes(limits.creditBytes(routes.queueCounts()));
+        return new BrokerConsumer(settings, topics, (listener) -> client.addSubscriber(ofBroker.listener(listener)),
+            dispatcher, limits, localOffsets, clock);
+    }
+}

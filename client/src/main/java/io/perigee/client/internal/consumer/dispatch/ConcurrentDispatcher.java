@@ -1,0 +1,179 @@
+package io.perigee.client.internal.consumer.dispatch;
+
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyContext;
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerConcurrently;
+import io.perigee.client.internal.message.CommonProperty;
+import io.perigee.common.message.MessageExt;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * Runs a concurrent listener. Messages that it fails on, or does not finish in time, are sent back to the broker, and
+ * come again in a retry topic. Those that the broker does not take back are retried here.
+ */
+public final class ConcurrentDispatcher implements MessageDispatcher
+{
+    /** Pause of messages whose queue may not be this member's any more. */
+    static final long LEASE_DELAY_MS = 500;
+
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** Pause of messages that the broker does not take back. */
+    private static final long REFUSED_DELAY_MS = 5_000;
+
+    private final MessageListenerConcurrently listener;
+    private final ConsumeThreads threads;
+
+    public ConcurrentDispatcher(final MessageListenerConcurrently listener, final ConsumeThreads threads)
+    {
+        this.listener = listener;
+        this.threads = threads;
+    }
+
+    @Override
+    public void submit(final QueueWindow window, final List<CachedMessage> messages)
+    {
+        submitRun(window, messages, messages.size());
+    }
+
+    @Override
+    public void submitRun(final QueueWindow window, final List<CachedMessage> run, final int batchMaxSize)
+    {
+        final Runnable[] tasks = new Runnable[(run.size() + batchMaxSize - 1) / batchMaxSize];
+        for (int i = 0; i < tasks.length; i++)
+        {
+            final List<CachedMessage> batch = MessageDispatcher.batchOf(run, i * batchMaxSize, batchMaxSize);
+            tasks[i] = threads.newTask(() -> consume(window, batch), () -> sendBack(window, batch, 0));
+        }
+        threads.executeAll(tasks);
+    }
+
+    @Override
+    public int doWork()
+    {
+        return threads.runDue();
+    }
+
+    @Override
+    public boolean isDueSoon()
+    {
+        return threads.isDueSoon();
+    }
+
+    @Override
+    public void whenConsumed(final Runnable action)
+    {
+        threads.afterCall(action);
+    }
+
+    /**
+     * The messages for a listener, with the time of the call. The list cannot be changed.
+     */
+    static List<MessageExt> forListener(final List<CachedMessage> messages, final String startTimestampMs)
+    {
+        if (1 == messages.size())
+        {
+            return Collections.unmodifiableList(Collections.singletonList(stamped(messages.get(0), startTimestampMs)));
+        }
+        final List<MessageExt> list = new ArrayList<>(messages.size());
+        for (final CachedMessage message : messages)
+        {
+            list.add(stamped(message, startTimestampMs));
+        }
+        return Collections.unmodifiableList(list);
+    }
+
+    private static MessageExt stamped(final CachedMessage message, final String startTimestampMs)
+    {
+        CommonProperty.CONSUME_START.put(message.message(), startTimestampMs);
+        return message.message();
+    }
+
+    static void reconsume(final List<CachedMessage> messages)
+    {
+        for (final CachedMessage message : messages)
+        {
+            message.message().setReconsumeTimes(message.message().getReconsumeTimes() + 1);
+        }
+    }
+
+    private void consume(final QueueWindow window, final List<CachedMessage> messages)
+    {
+        if (window.isDropped())
+        {
+            window.abandon(messages);
+        }
+        else if (!window.tryBeginCall())
+        {
+            threads.executeLater(() -> submit(window, messages), LEASE_DELAY_MS);
+        }
+        else
+        {
+            try
+            {
+                call(window, messages);
+            }
+            finally
+            {
+                window.endCall();
+            }
+        }
+    }
+
+    private void call(final QueueWindow window, final List<CachedMessage> messages)
+    {
+        final ConsumeConcurrentlyContext context = new ConsumeConcurrentlyContext(window.queue());
+        final int okCount = consume(messages, context, window);
+        if (okCount == messages.size())
+        {
+            window.done(messages);
+            return;
+        }
+        window.done(messages.subList(0, okCount));
+        sendBack(window, messages.subList(okCount, messages.size()), context.getDelayLevelWhenNextConsume());
+    }
+
+    private void sendBack(final QueueWindow window, final List<CachedMessage> messages, final int delayLevel)
+    {
+        for (final CachedMessage message : messages)
+        {
+            window.sendBack(new FailedMessage(window, message, delayLevel, (isStored) ->
+            {
+                if (!isStored)
+                {
+                    threads.executeLater(() -> retry(window, message), REFUSED_DELAY_MS);
+                }
+            }));
+        }
+    }
+
+    private void retry(final QueueWindow window, final CachedMessage message)
+    {
+        // A call that took too long may have succeeded since.
+        if (!message.isDone())
+        {
+            reconsume(List.of(message));
+            submit(window, List.of(message));
+        }
+    }
+
+    private int consume(
+        final List<CachedMessage> messages, final ConsumeConcurrentlyContext context, final QueueWindow window)
+    {
+        try
+        {
+            final ConsumeConcurrentlyStatus status =
+                listener.consumeMessage(forListener(messages, threads.timeMs()), context);
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS == status ?
+                Math.max(0, (int)Math.min(messages.size(), context.getAckIndex() + 1L)) : 0;
+        }
+        catch (final Throwable ex)
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + window.queue() +
+                " will be consumed again", ex);
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package io.perigee.client.internal.consumer.dispatch;
+
+import io.perigee.common.message.MessageQueue;
+
+import java.util.List;
+
+/**
+ * Hands messages from the I/O thread to the application.
+ */
+public interface MessageDispatcher
+{
+    /**
+     * Consume messages. Called by the I/O thread; never waits.
+     *
+     * @param window   of their queue, to be told when they are done.
+     * @param messages in the order of the queue, at most as many as the application takes at once.
+     */
+    void submit(QueueWindow window, List<CachedMessage> messages);
+
+    /**
+     * Consume all messages of a queue that have arrived together.
+     *
+     * @param run          which the caller uses again.
+     * @param batchMaxSize number of messages that the application takes at once.
+     */
+    default void submitRun(final QueueWindow window, final List<CachedMessage> run, final int batchMaxSize)
+    {
+        for (int from = 0; from < run.size(); from += batchMaxSize)
+        {
+            submit(window, batchOf(run, from, batchMaxSize));
+        }
+    }
+
+    /** A copy of the batch that starts at an index of a run. */
+    static List<CachedMessage> batchOf(final List<CachedMessage> run, final int from, final int batchMaxSize)
+    {
+        return 1 == batchMaxSize ?
+            List.of(run.get(from)) : List.copyOf(run.subList(from, Math.min(run.size(), from + batchMaxSize)));
+    }
+
+    /**
+     * The messages of a queue must not be consumed any more: abandon those that no task will meet. Called by the I/O
+     * thread, which submits no more messages of the window.
+     */
+    default void onDropped(final QueueWindow window)
+    {
+    }
+
+    /**
+     * Do what is due by now. Called by the I/O thread in each duty cycle.
+     *
+     * @return how much was done.
+     */
+    default int doWork()
+    {
+        return 0;
+    }
+
+    /**
+     * Whether {@link #doWork()} will have something to do in a moment.
+     */
+    default boolean isDueSoon()
+    {
+        return false;
+    }
+
+    /**
+     * Set what the application's threads run after they have ended messages. Called before the first message.
+     */
+    default void whenConsumed(final Runnable action)
+    {
+    }
+
+    /**
+     * Offset that may be committed.
+     *
+     * @param queueOffset before which all messages are done.
+     * @return this offset or a lower one; negative for none.
+     */
+    default long commitOffset(final MessageQueue queue, final long queueOffset)
+    {
+        return queueOffset;
+    }
+
+    /**
+     * A queue continues at another offset, as the application wants.
+     */
+    default void onSeek(final MessageQueue queue)
+    {
+    }
+
+    /**
+     * A queue continues at another offset, because that of the group was reset, or the broker has lost messages.
+     */
+    default void onMoved(final MessageQueue queue)
+    {
+    }
+}

@@ -1,0 +1,369 @@
+package io.perigee.client.internal.consumer.dispatch;
+
+import io.perigee.common.message.MessageQueue;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The messages of a queue that are not consumed yet. The offset of the first one may be committed, even if later ones
+ * are done. The I/O thread adds messages, the threads of the listener end them.
+ */
+public final class QueueWindow
+{
+    /** An offset that is not known. */
+    public static final long UNKNOWN = -1;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final MessageQueue queue;
+    private final int topicId;
+    private final BooleanSupplier hasLease;
+    private final Consumer<FailedMessage> failedMessages;
+    /** A list without the messages that are done: one slow message must not keep their bodies in the heap. */
+    private final AtomicReference<CachedMessage> first = new AtomicReference<>();
+    // Written with the lock, and read without it.
+    private final AtomicInteger cachedCount = new AtomicInteger();
+    private final AtomicLong cachedBytes = new AtomicLong();
+    private final AtomicInteger doneBytes = new AtomicInteger();
+    private final AtomicInteger callCount = new AtomicInteger();
+    private CachedMessage last;
+    private long addedCount;
+    private long abandonedOffset = Long.MAX_VALUE;
+    private long droppedNs;
+    private long committedOffset = UNKNOWN;
+    private volatile boolean isDropped;
+
+    /**
+     * @param hasLease       whether the queue is certainly this member's.
+     * @param failedMessages sends messages back to the broker; called by any thread.
+     */
+    public QueueWindow(
+        final MessageQueue queue,
+        final int topicId,
+        final BooleanSupplier hasLease,
+        final Consumer<FailedMessage> failedMessages)
+    {
+        this.failedMessages = failedMessages;
+        this.hasLease = hasLease;
+        this.queue = queue;
+        this.topicId = topicId;
+    }
+
+    public MessageQueue queue()
+    {
+        return queue;
+    }
+
+    public int topicId()
+    {
+        return topicId;
+    }
+
+    public void add(final List<CachedMessage> messages)
+    {
+        lock.lock();
+        try
+        {
+            long heapBytes = 0;
+            for (int i = 0; i < messages.size(); i++)
+            {
+                final CachedMessage message = messages.get(i);
+                message.sequence = addedCount++;
+                message.previous = last;
+                if (null == last)
+                {
+                    first.setRelease(message);
+                }
+                else
+                {
+                    last.next = message;
+                }
+                last = message;
+                heapBytes += message.heapBytes();
+            }
+            cachedBytes.setRelease(cachedBytes.get() + heapBytes);
+            cachedCount.setRelease(cachedCount.get() + messages.size());
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Begin a call of the listener, to be ended by {@link #endCall()}.
+     *
+     * @return false if messages must not be consumed now, or not any more.
+     */
+    public boolean tryBeginCall()
+    {
+        if (!mayConsume())
+        {
+            return false;
+        }
+        callCount.incrementAndGet();
+        // A thread that drops the window looks for calls afterwards.
+        if (isDropped)
+        {
+            endCall();
+            return false;
+        }
+        return true;
+    }
+
+    /** Whether a further call of the listener may follow without {@link #endCall()}. */
+    boolean mayConsume()
+    {
+        return !isDropped && hasLease.getAsBoolean();
+    }
+
+    public void endCall()
+    {
+        callCount.decrementAndGet();
+    }
+
+    /**
+     * Send a message back to the broker, unless it is done or on its way. Until {@link #onSentBack} the queue is not
+     * handed over.
+     */
+    public void sendBack(final FailedMessage failed)
+    {
+        lock.lock();
+        try
+        {
+            if (failed.message().isDone() || failed.message().isSentBack())
+            {
+                return;
+            }
+            failed.message().isSentBack(true);
+            callCount.incrementAndGet();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+        failedMessages.accept(failed);
+    }
+
+    /**
+     * The broker has answered, or cannot be asked.
+     *
+     * @param isStored whether it has the message, so that its offset can be committed.
+     */
+    public void onSentBack(final FailedMessage failed, final boolean isStored)
+    {
+        if (isStored)
+        {
+            done(List.of(failed.message()));
+        }
+        lock.lock();
+        try
+        {
+            failed.message().isSentBack(false);
+            callCount.decrementAndGet();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+        failed.whenEnded().accept(isStored);
+    }
+
+    /** Whether the listener consumes messages of the queue at this moment, or some are on their way back. */
+    public boolean isConsuming()
+    {
+        return callCount.get() > 0;
+    }
+
+    /** Messages are not consumed, because the window was dropped: the offset stays before them. */
+    public void abandon(final Collection<CachedMessage> messagesLeft)
+    {
+        lock.lock();
+        try
+        {
+            for (final CachedMessage message : messagesLeft)
+            {
+                abandonedOffset = message.isDone() ? abandonedOffset :
+                    Math.min(abandonedOffset, message.queueOffset());
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
+        done(List.copyOf(messagesLeft));
+    }
+
+    public void done(final List<CachedMessage> ended)
+    {
+        lock.lock();
+        try
+        {
+            for (int i = 0; i < ended.size(); i++)
+            {
+                final CachedMessage message = ended.get(i);
+                if (!message.isDone())
+                {
+                    message.done();
+                    unlink(message);
+                    doneBytes.setRelease(doneBytes.get() + message.lengthBytes());
+                    cachedBytes.setRelease(cachedBytes.get() - message.heapBytes());
+                    // Last: the I/O thread expects no more credit of an empty window.
+                    cachedCount.setRelease(cachedCount.get() - 1);
+                }
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Records were dropped before they became messages: their credit is due at once.
+     */
+    public void skipped(final int lengthBytes)
+    {
+        lock.lock();
+        try
+        {
+            doneBytes.addAndGet(lengthBytes);
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Offset that may be committed.
+     *
+     * @param nextOffset of the next message that will arrive.
+     */
+    public long commitOffset(final long nextOffset)
+    {
+        lock.lock();
+        try
+        {
+            return Math.min(abandonedOffset, null == first.get() ? nextOffset : first.get().queueOffset());
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Take the credit that is due for consumed messages.
+     *
+     * @return bytes.
+     */
+    public int takeRoom()
+    {
+        if (0 == doneBytes.get())
+        {
+            return 0;
+        }
+        lock.lock();
+        try
+        {
+            return doneBytes.getAndSet(0);
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    public int cachedCount()
+    {
+        return cachedCount.get();
+    }
+
+    /** Length of the messages that are not done, as they are in the heap. */
+    public long cachedBytes()
+    {
+        return cachedBytes.get();
+    }
+
+    /** The first message that is not done; null for none. */
+    public CachedMessage first()
+    {
+        return first.get();
+    }
+
+    /** Number of the messages that were added from this one on. The I/O thread only. */
+    public long countFrom(final CachedMessage message)
+    {
+        return addedCount - message.sequence;
+    }
+
+    /**
+     * The messages must not be consumed any more: dispatchers abandon them without calling the listener.
+     *
+     * @param nowNs time of the first call.
+     */
+    public void drop(final long nowNs)
+    {
+        lock.lock();
+        try
+        {
+            droppedNs = isDropped ? droppedNs : nowNs;
+            isDropped = true;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** The offset that was committed last. The I/O thread only. */
+    public long committedOffset()
+    {
+        return committedOffset;
+    }
+
+    public void committedOffset(final long queueOffset)
+    {
+        committedOffset = queueOffset;
+    }
+
+    /** When the window was dropped. The I/O thread only. */
+    public long droppedNs()
+    {
+        return droppedNs;
+    }
+
+    public boolean isDropped()
+    {
+        return isDropped;
+    }
+
+    private void unlink(final CachedMessage message)
+    {
+        if (null == message.previous)
+        {
+            first.setRelease(message.next);
+        }
+        else
+        {
+            message.previous.next = message.next;
+        }
+        if (null == message.next)
+        {
+            last = message.previous;
+        }
+        else
+        {
+            message.next.previous = message.previous;
+        }
+        message.previous = null;
+        message.next = null;
+    }
+}

@@ -1,0 +1,150 @@
+package io.perigee.client.internal.message;
+
+import com.github.luben.zstd.Zstd;
+import io.perigee.common.compression.CompressionType;
+import net.jpountz.lz4.LZ4Factory;
+
+import java.util.Arrays;
+import java.util.zip.DataFormatException;
+import java.util.zip.Deflater;
+import java.util.zip.Inflater;
+
+/**
+ * Compresses and restores message bodies. A compressed body needs a mark, which names the algorithm and the original
+ * length, as in {@code LZ4:12345}.
+ */
+public final class BodyCompression
+{
+    /** Longest body that any broker accepts. */
+    public static final int MAX_LENGTH = 64 * 1024 * 1024;
+    private static final char SEPARATOR = ':';
+
+    private BodyCompression()
+    {
+    }
+
+    /**
+     * Compress a body.
+     *
+     * @param level of the algorithm, if it has levels.
+     * @return null if it does not become shorter.
+     */
+    public static byte[] compress(final byte[] body, final CompressionType type, final int level)
+    {
+        final byte[] compressed = switch (type)
+        {
+            case LZ4 -> LZ4Factory.safeInstance().fastCompressor().compress(body);
+            case ZSTD -> Zstd.compress(body, level);
+            case ZLIB -> deflate(body, level);
+        };
+        return compressed.length < body.length ? compressed : null;
+    }
+
+    /** The mark of a compressed body. */
+    public static String mark(final CompressionType type, final int originalLength)
+    {
+        return type.name() + SEPARATOR + originalLength;
+    }
+
+    /**
+     * Restore a body. Safe for arbitrary input.
+     *
+     * @return null if body and mark do not fit, or a library is missing.
+     */
+    public static byte[] restore(final byte[] compressed, final String mark)
+    {
+        return restore(compressed, mark, MAX_LENGTH);
+    }
+
+    /** As {@link #restore(byte[], String)}, but also null if the body would be longer than a bound. */
+    public static byte[] restore(final byte[] compressed, final String mark, final int maxLength)
+    {
+        final int separator = mark.indexOf(SEPARATOR);
+        if (separator < 0)
+        {
+            return null;
+        }
+        try
+        {
+            final CompressionType type = CompressionType.valueOf(mark.substring(0, separator));
+            final int length = Integer.parseInt(mark.substring(separator + 1));
+            if (length < 1 || length > maxLength)
+            {
+                return null;
+            }
+            final byte[] body = new byte[length];
+            final long restoredLength = switch (type)
+            {
+                case LZ4 -> LZ4Factory.safeInstance().safeDecompressor()
+                    .decompress(compressed, 0, compressed.length, body, 0);
+                case ZSTD -> Zstd.decompressByteArray(body, 0, length, compressed, 0, compressed.length);
+                case ZLIB -> inflate(compressed, body);
+            };
+            return length == restoredLength ? body : null;
+        }
+        catch (final DataFormatException | RuntimeException | LinkageError ex)
+        {
+            return null; // each library has exceptions of its own
+        }
+    }
+
+    /** Why a body with a mark could not be restored, and the fix if there is one. Safe for arbitrary input. */
+    public static String explainFailure(final String mark)
+    {
+        for (final CompressionType type : CompressionType.values())
+        {
+            try
+            {
+                if (mark.startsWith(type.name() + SEPARATOR))
+                {
+                    compress(new byte[1], type, 1);
+                }
+            }
+            catch (final LinkageError ex)
+            {
+                return libraryHint(type);
+            }
+        }
+        return "The body is too long, or does not match its compression mark.";
+    }
+
+    /** What to do when the library of an algorithm cannot be loaded. */
+    public static String libraryHint(final CompressionType type)
+    {
+        return "The library for " + type + " cannot be loaded: add " +
+            (CompressionType.LZ4 == type ? "at.yawk.lz4:lz4-java" : "com.github.luben:zstd-jni for this platform") +
+            " to the class path.";
+    }
+
+    /** Returns as many bytes as the body has if they do not become fewer. */
+    private static byte[] deflate(final byte[] body, final int level)
+    {
+        final Deflater deflater = new Deflater(level);
+        try
+        {
+            deflater.setInput(body);
+            deflater.finish();
+            final byte[] compressed = new byte[body.length];
+            return Arrays.copyOf(compressed, deflater.deflate(compressed));
+        }
+        finally
+        {
+            deflater.end();
+        }
+    }
+
+    private static int inflate(final byte[] compressed, final byte[] body) throws DataFormatException
+    {
+        final Inflater inflater = new Inflater();
+        try
+        {
+            inflater.setInput(compressed);
+            final int length = inflater.inflate(body);
+            return inflater.finished() ? length : -1;
+        }
+        finally
+        {
+            inflater.end();
+        }
+    }
+}

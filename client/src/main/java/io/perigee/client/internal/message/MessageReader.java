@@ -1,0 +1,143 @@
+package io.perigee.client.internal.message;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.common.message.MessageAccessor;
+import io.perigee.common.message.MessageClientExt;
+import io.perigee.common.message.MessageClientIDSetter;
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.RecordView;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.zip.CRC32;
+
+/**
+ * Makes RocketMQ's messages of records: a copy. Belongs to one thread.
+ */
+public final class MessageReader
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** At the start of a unique id. */
+    private static final int ADDRESS_DIGITS = 8;
+
+    private final CRC32 crc = new CRC32();
+    private final PropertyReader properties = new PropertyReader();
+    private BrokerInfo lastBroker;
+    private InetSocketAddress lastBrokerAddress;
+    private String lastUniqId = "";
+    private InetSocketAddress lastBornHost;
+    private boolean isCompressionFaultLogged;
+
+    /**
+     * Copy a message.
+     *
+     * @param broker that has stored it.
+     */
+    public MessageClientExt read(final RecordView view, final String topic, final BrokerInfo broker)
+    {
+        final byte[] storedBody = new byte[view.bodyLength()];
+        view.buffer().getBytes(view.bodyOffset(), storedBody);
+        return read(view, storedBody, topic, broker);
+    }
+
+    /**
+     * Make a message whose body is copied already.
+     *
+     * @param view of the record, whose buffer may end before the body.
+     */
+    public MessageClientExt read(
+        final RecordView view, final byte[] storedBody, final String topic, final BrokerInfo broker)
+    {
+        if (lastBroker != broker)
+        {
+            lastBroker = broker;
+            lastBrokerAddress = address(broker);
+        }
+        final MessageClientExt message = new MessageClientExt();
+        properties.read(view, MessageAccessor.properties(message));
+        message.setTopic(topic);
+        message.setFlag(view.userFlag());
+        message.setBrokerName(broker.name());
+        message.setQueueId(view.queueId());
+        message.setStoreSize(view.length());
+        message.setQueueOffset(view.queueOffset());
+        message.setBornTimestamp(view.bornTimestampMs());
+        message.setBornHost(bornHost(message));
+        message.setStoreTimestamp(view.storeTimestampMs());
+        message.setStoreHost(lastBrokerAddress);
+        message.setCommitLogOffset(view.position());
+        message.setReconsumeTimes(view.reconsumeCount());
+
+        final byte[] body = restore(message, storedBody);
+        crc.reset();
+        crc.update(body);
+        message.setBodyCRC((int)crc.getValue() & Integer.MAX_VALUE);
+        message.setBody(body);
+        return message;
+    }
+
+    /**
+     * Address of a broker, as messages and their ids carry it: with the IP address 0.0.0.0 if the name of its host is
+     * not known here.
+     */
+    public static InetSocketAddress address(final BrokerInfo broker)
+    {
+        final String host = broker.address().host();
+        final int port = broker.address().requestPort();
+        final InetSocketAddress address = new InetSocketAddress(host, port);
+        return address.isUnresolved() ? new InetSocketAddress(inetAddress(host, new byte[4]), port) : address;
+    }
+
+    /** Remove the mark of a compressed body. A body that cannot be restored stays as it is, and so does its mark. */
+    private byte[] restore(final MessageClientExt message, final byte[] storedBody)
+    {
+        final String mark = CommonProperty.COMPRESSED.of(message);
+        if (null == mark)
+        {
+            return storedBody;
+        }
+        final byte[] body = BodyCompression.restore(storedBody, mark);
+        if (null != body)
+        {
+            MessageAccessor.clearProperty(message, MessageConst.PROPERTY_COMPRESSED);
+            return body;
+        }
+        if (!isCompressionFaultLogged)
+        {
+            isCompressionFaultLogged = true;
+            LOGGER.log(System.Logger.Level.WARNING, "the body of message " + message.getOffsetMsgId() + " in topic " +
+                message.getTopic() + " cannot be decompressed. It is passed on as it is stored, like further ones. " +
+                BodyCompression.explainFailure(mark));
+        }
+        return storedBody;
+    }
+
+    private InetSocketAddress bornHost(final MessageClientExt message)
+    {
+        final String uniqId = MessageClientIDSetter.getUniqID(message);
+        if (null == uniqId)
+        {
+            return null;
+        }
+        if (uniqId.length() != lastUniqId.length() || !uniqId.regionMatches(0, lastUniqId, 0, ADDRESS_DIGITS))
+        {
+            final byte[] address = MessageClientIDSetter.getIPFromID(uniqId);
+            lastUniqId = uniqId;
+            lastBornHost = null == address ? null : new InetSocketAddress(inetAddress(null, address), 0);
+        }
+        return lastBornHost;
+    }
+
+    private static InetAddress inetAddress(final String host, final byte[] address)
+    {
+        try
+        {
+            return InetAddress.getByAddress(host, address);
+        }
+        catch (final UnknownHostException ex)
+        {
+            throw new IllegalStateException("four bytes are always an address", ex);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PublishedTopic;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Permission;
+
+/**
+ * A topic at one broker, which a send can choose. The route gives its queues; the broker's own answer only ranks them.
+ * Belongs to the I/O thread.
+ */
+final class BrokerTopic
+{
+    /** A connected broker that was neither slow nor refused the message. */
+    static final int BEST = 3;
+
+    private static final int REFUSING = -1;
+
+    private final BrokerSends broker;
+    private final PublishedTopic topic;
+    private int queueCount;
+    private boolean isWritable;
+
+    BrokerTopic(final BrokerSends broker, final PublishedTopic topic)
+    {
+        this.broker = broker;
+        this.topic = topic;
+    }
+
+    BrokerSends broker()
+    {
+        return broker;
+    }
+
+    PublishedTopic topic()
+    {
+        return topic;
+    }
+
+    /** Take over the route's description, and ask the broker again if its last answer differs. */
+    void onRoute(final BrokerInfo info)
+    {
+        queueCount = info.writeQueueCount();
+        isWritable = Permission.isWritable(info.permission());
+        if (isMissing() || topic.isResolved() && (topic.queueCount() != queueCount || topic.isWritable() != isWritable))
+        {
+            topic.refresh();
+        }
+    }
+
+    /**
+     * Queues to send to. If no broker accepts messages, all count, so that a send fails with the reason.
+     *
+     * @param isAnyWritable whether a broker of the topic accepts messages.
+     */
+    int queueCount(final boolean isAnyWritable)
+    {
+        return isAnyWritable && !isWritable ? 0 : queueCount;
+    }
+
+    /** Whether the broker has answered that it does not have the topic. */
+    boolean isMissing()
+    {
+        return ErrorCode.TOPIC_NOT_FOUND == topic.fault();
+    }
+
+    /** Whether a message that is added now can be sent soon. */
+    boolean isReady()
+    {
+        return topic.isResolved() && broker.isConnected();
+    }
+
+    /** Whether the first answer of the broker for this topic is expected soon. */
+    boolean isConnecting()
+    {
+        return !isReady() && ErrorCode.OK == topic.fault() && (broker.isConnected() || broker.isNew());
+    }
+
+    /** Whether a message that is added now can be sent soon, and stored. */
+    boolean isAccepting()
+    {
+        return queueCount(true) > 0 && rank(0, null) > 0;
+    }
+
+    /**
+     * How good a choice a queue is for a message that may go anywhere.
+     *
+     * @param refuser broker that has refused the message; null for none.
+     * @return {@link #BEST}, or less.
+     */
+    int rank(final int queueId, final BrokerSends refuser)
+    {
+        if (!isReady())
+        {
+            return isMissing() ? REFUSING : 0;
+        }
+        return !topic.isWritable() || queueId >= topic.queueCount() ? REFUSING :
+            broker == refuser ? 1 : broker.isAvoided() ? 2 : BEST;
+    }
+}

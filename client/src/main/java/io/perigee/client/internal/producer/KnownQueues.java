@@ -1,0 +1,43 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The queues of a topic as of the last route.
+ *
+ * @param list       sorted by broker name and queue id.
+ * @param isComplete false if brokers may be missing.
+ * @param fault      why the last query had no complete route; OK if it had one, or before the first answer.
+ */
+record KnownQueues(List<MessageQueue> list, boolean isComplete, ErrorCode fault)
+{
+    static final KnownQueues NONE = new KnownQueues(List.of(), false, ErrorCode.OK);
+
+    /** Whether the queue of a send can be chosen. */
+    boolean sufficeFor(final Destination destination)
+    {
+        return !list.isEmpty() && (isComplete || destination.isAmong(list));
+    }
+
+    /** Whether a send should fail rather than wait for the next answer. */
+    boolean isHopeless()
+    {
+        return ErrorCode.OK != fault && ErrorCode.ROUTE_INCOMPLETE != fault;
+    }
+
+    /** A list that the application may change, with its elements. */
+    static List<MessageQueue> copy(final List<MessageQueue> queues)
+    {
+        final List<MessageQueue> copy = new ArrayList<>(queues.size());
+        for (int i = 0; i < queues.size(); i++)
+        {
+            final MessageQueue queue = queues.get(i);
+            copy.add(new MessageQueue(queue.getTopic(), queue.getBrokerName(), queue.getQueueId()));
+        }
+        return copy;
+    }
+}

@@ -1,0 +1,387 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.exception.MQBrokerException;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.thread.TaskThreads;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendCallback;
+import io.perigee.client.producer.SendResult;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.remoting.exception.RemotingException;
+import io.perigee.remoting.exception.RemotingTimeoutException;
+import io.perigee.remoting.exception.RemotingTooMuchRequestException;
+import org.agrona.collections.MutableInteger;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A running producer, as the threads of the application use it: encodes messages, finds their queues, bounds the sends
+ * in flight, hands them to the I/O thread that it shares with other producers, and waits for the outcome or calls back.
+ */
+public final class MessageSender implements AutoCloseable
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    private static final long GRACE_MS = 500;
+    /** Each thread takes the queues in turn. */
+    private static final ThreadLocal<MutableInteger> NEXT_QUEUE =
+        ThreadLocal.withInitial(() -> new MutableInteger(System.identityHashCode(Thread.currentThread()) & 0xFFFF));
+
+    private final DefaultMQProducer settings;
+    private final ClientInstance instance;
+    private final NanoClock clock;
+    private final InFlightLimit limit;
+    private final ProducerSends sends;
+    private final TaskThreads callbackThreads;
+    /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
+    private final List<Runnable> stored = new ArrayList<>();
+    private volatile Executor callbackExecutor;
+
+    /**
+     * @param instance that this producer has joined, and leaves at its end.
+     */
+    public MessageSender(final DefaultMQProducer settings, final ClientInstance instance, final NanoClock clock)
+    {
+        final int attemptTimeoutMs = settings.getSendMsgMaxTimeoutPerRequest();
+        this.settings = settings;
+        this.instance = instance;
+        this.clock = clock;
+        this.limit = new InFlightLimit(
+            settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
+        // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
+        final TaskThreads selectorThread = new TaskThreads(1, MessageSender::newCallbackThread, clock);
+        selectorThread.close(); // it is rarely needed, so it ends with its last task
+        this.sends = new ProducerSends(
+            attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
+            settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
+        this.callbackThreads =
+            new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
+        this.callbackExecutor = callbackThreads;
+        if (settings.isCallbackOnPollingThread())
+        {
+            callbackThreads.pollWith(instance.pollingTurn());
+        }
+    }
+
+    /** Wait for the sends in flight, as long as a send may take, and end. */
+    @Override
+    public void close()
+    {
+        instance.pollingTurn().leave();
+        limit.awaitEmpty(settings.getSendMsgTimeout());
+        instance.leave();
+        // Sends with a longer timeout than that of the producer may still call back.
+        callbackThreads.close();
+    }
+
+    public PerigeeClient client()
+    {
+        return instance.client();
+    }
+
+    public void callbackExecutor(final ExecutorService executor)
+    {
+        callbackExecutor = null == executor ? callbackThreads : executor;
+    }
+
+    /**
+     * The queues of a topic.
+     *
+     * @param endsWithFault whether to fail when no broker has the topic; false if it was just created.
+     */
+    public List<MessageQueue> queues(final String topic, final long timeoutMs, final boolean endsWithFault)
+        throws MQClientException
+    {
+        try
+        {
+            final TopicRoute route = instance.route(topic);
+            if (!endsWithFault)
+            {
+                instance.submit(route);
+            }
+            final long deadlineNs = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            final KnownQueues known = await(route, Destination.ALL, deadlineNs - clock.nanoTime(), endsWithFault);
+            if (route.startWarmUp())
+            {
+                instance.submit(new WarmUp(route));
+                route.awaitWarmUp(deadlineNs - clock.nanoTime());
+            }
+            return KnownQueues.copy(known.list());
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw MQAdminMethods.failure(
+                new PerigeeException(ErrorCode.INTERRUPTED, "waiting for the route of " + topic, ex));
+        }
+    }
+
+    public SendResult send(final Message msg, final Destination destination, final long timeoutMs)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        final SendOperation send =
+            prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
+        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
+        instance.sendAndPoll(releasing(send));
+        try
+        {
+            return send.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
+        }
+        catch (final ExecutionException ex)
+        {
+            throw rethrown(send.isOutOfRetries() && ex.getCause() instanceof final MQBrokerException last ?
+                SendFailure.outOfRetries(send, last, clock.nanoTime()) : ex.getCause());
+        }
+        catch (final TimeoutException ex)
+        {
+            throw new RemotingTimeoutException("the broker of " + msg.getTopic(), timeoutMs, ex);
+        }
+    }
+
+    public void sendOneway(final Message msg, final Destination destination, final long timeoutMs)
+        throws MQClientException, RemotingException, InterruptedException
+    {
+        instance.send(releasing(prepare(msg, destination, timeoutMs, 1, true)));
+    }
+
+    public void sendAsync(
+        final Message msg, final Destination destination, final long timeoutMs, final SendCallback callback)
+    {
+        try
+        {
+            final SendOperation send =
+                prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendAsyncFailed(), false);
+            send.whenEnded(new Callback(callback, send.message().lengthBytes()));
+            instance.send(send);
+        }
+        catch (final MQClientException | RemotingException | InterruptedException ex)
+        {
+            if (ex instanceof InterruptedException)
+            {
+                Thread.currentThread().interrupt();
+            }
+            execute(() -> callBack(callback, null, ex));
+        }
+    }
+
+    private SendOperation prepare(
+        final Message msg,
+        final Destination destination,
+        final long timeoutMs,
+        final int maxAttempts,
+        final boolean waitsForRoute)
+        throws MQClientException, RemotingTooMuchRequestException, InterruptedException
+    {
+        final long startNs = clock.nanoTime();
+        final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        final EncodedMessage message = EncodedMessage.of(msg, settings);
+        final TopicRoute route = instance.route(msg.getTopic());
+        final KnownQueues known = waitsForRoute ? await(route, destination, deadlineNs - startNs, true) : route.known();
+        final boolean isDecided = known.sufficeFor(destination);
+        final MessageQueue queue = isDecided ? destination.queue(route.topic(), known.list()) : null;
+        if (Thread.interrupted())
+        {
+            throw new InterruptedException();
+        }
+        if (!limit.tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
+        {
+            throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
+                " ms because too many sends are in flight: " + limit.sends() +
+                " sends (backPressureForAsyncSendNum, backPressureForAsyncSendSize)");
+        }
+
+        final int number = null == queue ? NEXT_QUEUE.get().getAndIncrement() : 0;
+        final SendOperation send =
+            new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
+        return isDecided ? send : send.decideLater(destination.snapshot());
+    }
+
+    private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
+    {
+        instance.pollingTurn().leave();
+        return limit.acquire(message.lengthBytes(), deadlineNs - clock.nanoTime());
+    }
+
+    private SendOperation releasing(final SendOperation send)
+    {
+        final int lengthBytes = send.message().lengthBytes();
+        send.whenEnded((result, failure) -> limit.release(lengthBytes));
+        return send;
+    }
+
+    private static KnownQueues await(
+        final TopicRoute route, final Destination destination, final long timeoutNs, final boolean endsWithFault)
+        throws MQClientException, InterruptedException
+    {
+        final KnownQueues known = route.await(destination, timeoutNs, endsWithFault);
+        if (!known.sufficeFor(destination))
+        {
+            throw SendFailure.noRoute(route, known.fault());
+        }
+        return known;
+    }
+
+    private void callBackStored()
+    {
+        if (!stored.isEmpty())
+        {
+            final Runnable[] run = stored.toArray(new Runnable[stored.size()]);
+            stored.clear();
+            start(run);
+        }
+    }
+
+    /** Throws nothing: the thread that has ended these sends has other sends to end. */
+    private void start(final Runnable[] callbacks)
+    {
+        if (callbackThreads == callbackExecutor)
+        {
+            logged(() -> callbackThreads.executeAll(callbacks));
+            return;
+        }
+        for (final Runnable callback : callbacks)
+        {
+            logged(() -> execute(callback));
+        }
+    }
+
+    private static void logged(final Runnable start)
+    {
+        try
+        {
+            start.run();
+        }
+        catch (final RuntimeException | OutOfMemoryError ex)
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "a SendCallback could not be started", ex);
+        }
+    }
+
+    private void execute(final Runnable callback)
+    {
+        final Executor executor = callbackExecutor;
+        if (callbackThreads == executor)
+        {
+            executor.execute(callback);
+            return;
+        }
+
+        // An executor may run a task in its caller, which would stall the I/O of all clients.
+        final AtomicReference<Thread> caller = new AtomicReference<>(Thread.currentThread());
+        try
+        {
+            executor.execute(() ->
+            {
+                if (Thread.currentThread() == caller.get())
+                {
+                    callbackThreads.execute(callback);
+                }
+                else
+                {
+                    callback.run();
+                }
+            });
+            caller.set(null);
+        }
+        catch (final RejectedExecutionException ex)
+        {
+            callbackThreads.execute(callback); // the application's own executor has ended or is full
+        }
+    }
+
+    private static void callBack(final SendCallback callback, final SendResult result, final Throwable failure)
+    {
+        try
+        {
+            if (null != callback && null == failure)
+            {
+                callback.onSuccess(result);
+            }
+            else if (null != callback)
+            {
+                callback.onException(failure);
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "a SendCallback threw", ex);
+        }
+    }
+
+    /** The exception of a failed send, with the stack of the thread that waited for it. */
+    private static RuntimeException rethrown(final Throwable failure)
+        throws MQClientException, RemotingException, MQBrokerException
+    {
+        failure.setStackTrace(new Throwable().getStackTrace());
+        if (failure instanceof MQClientException)
+        {
+            throw (MQClientException)failure;
+        }
+        if (failure instanceof MQBrokerException)
+        {
+            throw (MQBrokerException)failure;
+        }
+        if (failure instanceof RemotingException)
+        {
+            throw (RemotingException)failure;
+        }
+        return new IllegalStateException(failure);
+    }
+
+    private static Thread newCallbackThread(final Runnable task)
+    {
+        return new Thread(task, "PerigeeCallback");
+    }
+
+    /** Takes the outcome of an asynchronous send to a thread for callbacks. */
+    private final class Callback implements SendOperation.Outcome, Runnable
+    {
+        private final SendCallback callback;
+        private final int lengthBytes;
+        private SendResult result;
+        private Throwable failure;
+
+        Callback(final SendCallback callback, final int lengthBytes)
+        {
+            this.callback = callback;
+            this.lengthBytes = lengthBytes;
+        }
+
+        @Override
+        public void onEnded(final SendResult sendResult, final Throwable sendFailure)
+        {
+            result = sendResult;
+            failure = sendFailure;
+            if (null == sendFailure)
+            {
+                // Only an answer brings a result: an asynchronous send keeps none from an earlier attempt.
+                stored.add(this);
+            }
+            else
+            {
+                start(new Runnable[]{this});
+            }
+        }
+
+        @Override
+        public void run()
+        {
+            // Only now, so that callbacks that wait for a thread are bounded too.
+            limit.release(lengthBytes);
+            callBack(callback, result, failure);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+
+/**
+ * The queues of a topic at all its brokers, as the route gives them, whichever broker has answered. Application threads
+ * wait for them; the rest belongs to the I/O thread.
+ */
+final class TopicRoute implements ProducerCommand
+{
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private final AtomicBoolean isCold = new AtomicBoolean(true);
+    private final String topic;
+    /** The target of each known queue. */
+    private final List<BrokerTopic> queueTargets = new ArrayList<>();
+    /** Also of brokers that have left: if one returns, later sends must wait behind those that it still has. */
+    private final Map<String, BrokerTopic> everTargeted = new HashMap<>();
+    private final List<HeldSends> held = new ArrayList<>();
+    private List<BrokerTopic> targets = List.of();
+    /** Guarded by the lock. */
+    private boolean isWarm;
+    private volatile String explanation = "";
+    private volatile KnownQueues known = KnownQueues.NONE;
+
+    TopicRoute(final String topic)
+    {
+        this.topic = topic;
+    }
+
+    @Override
+    public void execute(final ProducerAgent agent)
+    {
+        agent.onRoute(this);
+    }
+
+    @Override
+    public void abandon(final long nowNs)
+    {
+        onFault(ErrorCode.BROKER_UNREACHABLE);
+    }
+
+    String topic()
+    {
+        return topic;
+    }
+
+    /** The queues of all brokers, sorted; empty until a route was complete. */
+    List<MessageQueue> queues()
+    {
+        final KnownQueues current = known;
+        return current.isComplete() ? current.list() : List.of();
+    }
+
+    KnownQueues known()
+    {
+        return known;
+    }
+
+    /** Details of the last fault; empty for none. */
+    String explanation()
+    {
+        return explanation;
+    }
+
+    /** The sends that wait for these queues, of each producer that has some. */
+    List<HeldSends> held()
+    {
+        return held;
+    }
+
+    /** The topic at a broker; null if it is not known there. */
+    BrokerTopic target(final String brokerName)
+    {
+        for (int i = 0; i < targets.size(); i++)
+        {
+            if (targets.get(i).broker().name().equals(brokerName))
+            {
+                return targets.get(i);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Choose a queue that a message can be sent to soon.
+     *
+     * @param number  of the first choice. The turns of brokers that are a worse choice are spread over all others.
+     * @param refuser broker that has refused the message; null for none.
+     * @return index of the queue: the first choice if all brokers are as good.
+     */
+    int choose(final int number, final BrokerSends refuser)
+    {
+        final int count = queueTargets.size();
+        final int first = (number & Integer.MAX_VALUE) % count;
+        int bestRank = rank(first, refuser);
+        if (BrokerTopic.BEST == bestRank)
+        {
+            return first;
+        }
+
+        int bestCount = 0;
+        for (int i = 0; i < count; i++)
+        {
+            final int rank = rank(i, refuser);
+            bestCount = rank > bestRank ? 1 : rank == bestRank ? bestCount + 1 : bestCount;
+            bestRank = Math.max(rank, bestRank);
+        }
+        int next = (first + (number & Integer.MAX_VALUE) / count) % bestCount;
+        int best = 0;
+        while (rank(best, refuser) < bestRank || next-- > 0)
+        {
+            best++;
+        }
+        return best;
+    }
+
+    /** Whether no broker has the topic any more. */
+    boolean isEmpty()
+    {
+        return queueTargets.isEmpty();
+    }
+
+    BrokerTopic targetOf(final int queueIndex)
+    {
+        return queueTargets.get(queueIndex);
+    }
+
+    int queueIdOf(final int queueIndex)
+    {
+        return known.list().get(queueIndex).getQueueId();
+    }
+
+    /** Whether a broker is not ready yet, and is expected to be soon. */
+    boolean isConnecting()
+    {
+        return targets.stream().anyMatch(BrokerTopic::isConnecting);
+    }
+
+    /** Returns true for the first caller only. Called by any thread. */
+    boolean startWarmUp()
+    {
+        return isCold.getAndSet(false);
+    }
+
+    /** Called by any thread. */
+    void endWarmUp()
+    {
+        lock.lock();
+        try
+        {
+            isWarm = true;
+            changed.signalAll();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    void awaitWarmUp(final long timeoutNs) throws InterruptedException
+    {
+        long remainingNs = timeoutNs;
+        lock.lockInterruptibly();
+        try
+        {
+            while (!isWarm && remainingNs > 0)
+            {
+                remainingNs = changed.awaitNanos(remainingNs);
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** Whether another broker would get a message soon. */
+    boolean isAnyReadyBut(final BrokerTopic target)
+    {
+        for (int i = 0; i < targets.size(); i++)
+        {
+            final BrokerTopic other = targets.get(i);
+            if (target != other && other.isAccepting())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Take over a route. A partial one never replaces a complete one.
+     *
+     * @param found   sorted by name.
+     * @param brokers finds or opens the sends to the broker of a name.
+     */
+    void onRoute(final List<BrokerInfo> found, final boolean isComplete, final Function<String, BrokerSends> brokers)
+    {
+        if (!isComplete && known.isComplete())
+        {
+            return;
+        }
+
+        explanation = "";
+        final List<BrokerTopic> newTargets = new ArrayList<>();
+        for (final BrokerInfo info : found)
+        {
+            final BrokerTopic target =
+                everTargeted.computeIfAbsent(info.name(), (name) -> brokers.apply(name).addTopic(topic));
+            target.onRoute(info);
+            newTargets.add(target);
+        }
+        replace(newTargets, isComplete, isComplete ? ErrorCode.OK : ErrorCode.ROUTE_INCOMPLETE);
+    }
+
+    /** There is no new route. The last one stays, unless its brokers confirm that the topic is deleted. */
+    void onNoRoute(final ErrorCode code, final String details)
+    {
+        explanation = details;
+        if (ErrorCode.TOPIC_NOT_FOUND == code && targets.stream().allMatch(BrokerTopic::isMissing))
+        {
+            replace(List.of(), false, code);
+        }
+        else
+        {
+            onFault(code);
+        }
+    }
+
+    /**
+     * Wait until the queues suffice for a destination.
+     *
+     * @param endsWithFault whether to stop waiting when there is no such topic, or no NameServer; false if the topic
+     *                      was just created.
+     * @return the queues, which do not suffice after the timeout or a fault.
+     */
+    KnownQueues await(final Destination destination, final long timeoutNs, final boolean endsWithFault)
+        throws InterruptedException
+    {
+        final KnownQueues current = known;
+        if (current.sufficeFor(destination))
+        {
+            return current;
+        }
+        long remainingNs = timeoutNs;
+        lock.lockInterruptibly();
+        try
+        {
+            while (!known.sufficeFor(destination) && remainingNs > 0 && !(endsWithFault && known.isHopeless()))
+            {
+                remainingNs = changed.awaitNanos(remainingNs);
+            }
+            return known;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    private int rank(final int queueIndex, final BrokerSends refuser)
+    {
+        return queueTargets.get(queueIndex).rank(queueIdOf(queueIndex), refuser);
+    }
+
+    private void replace(final List<BrokerTopic> newTargets, final boolean isComplete, final ErrorCode fault)
+    {
+        targets = newTargets;
+        final boolean isAnyWritable = targets.stream().anyMatch((target) -> target.queueCount(true) > 0);
+        final List<MessageQueue> queues = new ArrayList<>();
+        queueTargets.clear();
+        for (final BrokerTopic target : targets)
+        {
+            for (int i = 0; i < target.queueCount(isAnyWritable); i++)
+            {
+                queueTargets.add(target);
+                queues.add(new MessageQueue(topic, target.broker().name(), i));
+            }
+        }
+        update(new KnownQueues(queues.equals(known.list()) ? known.list() : List.copyOf(queues), isComplete, fault));
+    }
+
+    private void onFault(final ErrorCode code)
+    {
+        update(new KnownQueues(known.list(), known.isComplete(), code));
+    }
+
+    private void update(final KnownQueues queues)
+    {
+        lock.lock();
+        try
+        {
+            known = queues;
+            changed.signalAll();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.perigee.client.internal.publish;
+
+import io.perigee.client.PublishedTopic;
+import io.perigee.client.Publisher;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Permission;
+import io.perigee.protocol.TopicReplyDecoder;
+
+/**
+ * A topic whose id and queues are looked up in each session, and again from time to time.
+ */
+final class TopicLookup implements PublishedTopic
+{
+    private final String name;
+    private final TopicLookups owner;
+    private int topicId;
+    private int queueCount;
+    private boolean isWritable = true;
+    /** Whether it is known to have changed since the last answer. */
+    private boolean isOutdated;
+    private boolean isQueued;
+    private long requestSequence;
+    private long requestedNs;
+    private ErrorCode fault = ErrorCode.OK;
+
+    TopicLookup(final String name, final TopicLookups owner)
+    {
+        this.name = name;
+        this.owner = owner;
+    }
+
+    @Override
+    public String name()
+    {
+        return name;
+    }
+
+    @Override
+    public boolean isResolved()
+    {
+        return 0 != topicId;
+    }
+
+    @Override
+    public int queueCount()
+    {
+        return queueCount;
+    }
+
+    @Override
+    public boolean isWritable()
+    {
+        return isWritable;
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        return fault;
+    }
+
+    @Override
+    public String explanation()
+    {
+        return owner.explanation();
+    }
+
+    @Override
+    public void refresh()
+    {
+        isOutdated = true;
+        clearFault();
+        owner.restart(this);
+    }
+
+    /** The result of an offer to a queue that is not one of the topic's. */
+    long unknownQueue(final int queueId)
+    {
+        return isOutdated && queueId >= 0 ? Publisher.NOT_CONNECTED : Publisher.QUEUE_NOT_FOUND;
+    }
+
+    boolean isOf(final TopicLookups lookups)
+    {
+        return owner == lookups;
+    }
+
+    int topicId()
+    {
+        return topicId;
+    }
+
+    void onSessionEnded()
+    {
+        topicId = 0;
+        requestSequence = 0;
+        clearFault();
+    }
+
+    void clearFault()
+    {
+        fault = ErrorCode.OK;
+    }
+
+    /** Whether it waits for its turn to be requested. */
+    boolean isQueued()
+    {
+        return isQueued;
+    }
+
+    void isQueued(final boolean isWaiting)
+    {
+        isQueued = isWaiting;
+    }
+
+    /** Of the request that is not answered yet; 0 for none. */
+    long requestSequence()
+    {
+        return requestSequence;
+    }
+
+    long requestedNs()
+    {
+        return requestedNs;
+    }
+
+    void onRequested(final long sequence, final long nowNs)
+    {
+        requestSequence = sequence;
+        requestedNs = nowNs;
+    }
+
+    void onReply(final TopicReplyDecoder reply)
+    {
+        final ErrorCode status = ErrorCode.of(reply.status());
+        if (ErrorCode.OK == status && reply.topicId() > 0 && reply.queueCount() > 0)
+        {
+            requestSequence = 0;
+            isOutdated = false;
+            topicId = reply.topicId();
+            // Fields that an older broker does not send are negative.
+            final boolean isOlder = reply.writeQueueCount() < 0;
+            queueCount = isOlder ? reply.queueCount() : reply.writeQueueCount();
+            isWritable = isOlder || Permission.isWritable(reply.permission() & reply.brokerPermission());
+            clearFault();
+        }
+        else
+        {
+            if (ErrorCode.TOPIC_NOT_FOUND == status)
+            {
+                topicId = 0;
+                queueCount = 0;
+            }
+            onError(ErrorCode.OK == status ? ErrorCode.FRAME_INVALID : status);
+        }
+    }
+
+    void onError(final ErrorCode code)
+    {
+        requestSequence = 0;
+        fault = code;
+    }
+}

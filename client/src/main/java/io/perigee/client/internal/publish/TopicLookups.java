@@ -1,0 +1,187 @@
+package io.perigee.client.internal.publish;
+
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.TopicReplyDecoder;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Looks up the topics of a publisher in each session, and again from time to time. The work for a poll or an answer
+ * does not depend on the number of topics.
+ */
+final class TopicLookups
+{
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Open requests at which repeated lookups pause, so that sends and new topics do not wait for them. */
+    private static final int MAX_REPEATED = 32;
+
+    private final List<TopicLookup> topics = new ArrayList<>();
+    private final Map<String, TopicLookup> byName = new HashMap<>();
+    private final ArrayDeque<TopicLookup> due = new ArrayDeque<>();
+    /** The oldest request first. */
+    private final ArrayDeque<TopicLookup> failed = new ArrayDeque<>();
+    private final Long2ObjectHashMap<TopicLookup> requested = new Long2ObjectHashMap<>();
+    private final Connection connection;
+    private final RequestProxy requests;
+    private final long intervalNs;
+    private long nextLookupNs;
+    /** Number of topics that are still to be looked up again, from the cursor on. */
+    private int staleCount;
+    private int cursor;
+
+    /**
+     * @param intervalNs after which a topic is looked up again.
+     */
+    TopicLookups(final Connection connection, final long intervalNs, final long nowNs)
+    {
+        this.connection = connection;
+        this.requests = new RequestProxy(connection.session());
+        this.intervalNs = intervalNs;
+        this.nextLookupNs = nowNs + intervalNs;
+    }
+
+    TopicLookup add(final String name)
+    {
+        TopicLookup topic = byName.get(name);
+        if (null == topic)
+        {
+            topic = new TopicLookup(name, this);
+            topics.add(topic);
+            byName.put(name, topic);
+            enqueue(topic, due);
+            staleCount += staleCount > 0 ? 1 : 0;
+        }
+
+        return topic;
+    }
+
+    String explanation()
+    {
+        return connection.explanation();
+    }
+
+    /** Look all topics up again. */
+    void refresh()
+    {
+        staleCount = topics.size();
+    }
+
+    /** Look a topic up at once; the answer to an earlier request does not count. */
+    void restart(final TopicLookup topic)
+    {
+        requested.remove(topic.requestSequence());
+        topic.onRequested(0, 0);
+        if (!topic.isQueued() || failed.remove(topic))
+        {
+            enqueue(topic, due);
+        }
+    }
+
+    /** Request the topics that are not resolved or may have changed. Returns the number of requests. */
+    int poll(final long nowNs)
+    {
+        if (nowNs - nextLookupNs >= 0)
+        {
+            nextLookupNs = nowNs + intervalNs;
+            refresh();
+        }
+
+        return due.isEmpty() && failed.isEmpty() && 0 == staleCount ? 0 : requestDue(nowNs);
+    }
+
+    private int requestDue(final long nowNs)
+    {
+        final int countBefore = requested.size();
+        while (!due.isEmpty() && request(due.peek(), nowNs))
+        {
+            due.remove();
+        }
+        while (!failed.isEmpty() && nowNs - failed.peek().requestedNs() >= RETRY_NS &&
+            requested.size() < MAX_REPEATED && request(failed.peek(), nowNs))
+        {
+            failed.remove();
+        }
+        while (staleCount > 0 && requested.size() < MAX_REPEATED)
+        {
+            final TopicLookup topic = topics.get(cursor);
+            if (!topic.isQueued() && 0 == topic.requestSequence() && !request(topic, nowNs))
+            {
+                break;
+            }
+            cursor = (cursor + 1) % topics.size();
+            staleCount--;
+        }
+
+        return requested.size() - countBefore;
+    }
+
+    void onReply(final TopicReplyDecoder reply)
+    {
+        final TopicLookup topic = requested.remove(reply.requestSequence());
+        if (null != topic)
+        {
+            topic.onReply(reply);
+            if (ErrorCode.OK != topic.fault())
+            {
+                enqueue(topic, failed);
+            }
+        }
+    }
+
+    void onError(final long requestSequence, final ErrorCode code)
+    {
+        final TopicLookup topic = requested.remove(requestSequence);
+        if (null != topic)
+        {
+            topic.onError(code);
+            enqueue(topic, failed);
+        }
+    }
+
+    void onSessionEnded()
+    {
+        requested.clear();
+        failed.clear();
+        due.clear();
+        staleCount = 0;
+        for (final TopicLookup topic : topics)
+        {
+            topic.onSessionEnded();
+            enqueue(topic, due);
+        }
+    }
+
+    void clearFaults()
+    {
+        topics.forEach(TopicLookup::clearFault);
+        due.addAll(failed);
+        failed.clear();
+    }
+
+    private static void enqueue(final TopicLookup topic, final ArrayDeque<TopicLookup> queue)
+    {
+        topic.isQueued(true);
+        queue.add(topic);
+    }
+
+    private boolean request(final TopicLookup topic, final long nowNs)
+    {
+        final long sequence = requests.topicDescribe(topic.name(), 0);
+        if (sequence > 0)
+        {
+            topic.isQueued(false);
+            topic.onRequested(sequence, nowNs);
+            requested.put(sequence, topic);
+        }
+
+        return sequence > 0;
+    }
+}

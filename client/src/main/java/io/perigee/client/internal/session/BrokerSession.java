@@ -1,0 +1,487 @@
+package io.perigee.client.internal.session;
+
+import io.perigee.client.ClientContext;
+import io.perigee.protocol.CloseSessionDecoder;
+import io.perigee.protocol.CloseSessionEncoder;
+import io.perigee.protocol.ConnectReplyDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.KeepAliveEncoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.FrameHandler;
+import io.perigee.transport.Lane;
+import io.perigee.transport.Link;
+import io.perigee.transport.TransportResult;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.nio.ByteOrder;
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.client.ClientContext.CONNECT_TIMEOUT;
+import static io.perigee.client.ClientContext.KEEP_ALIVE_INTERVAL;
+
+/**
+ * A session on one lane: handshake, frame sequences in both directions, keep-alives, end. It does not reconnect;
+ * {@link #connect} starts the next session on another link. Stepped by its owner, which checks after each poll whether
+ * the session is open, or idle again.
+ * <p>
+ * After Connect and ConnectReply, the session id and the frame's sequence follow the message header of each frame.
+ * Sequences count from 1 in each direction. A gap ends the session: the transport has lost a frame.
+ */
+public final class BrokerSession
+{
+    private static final int CLAIM_ATTEMPTS = 3;
+    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
+    private static final int KEEP_ALIVE_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + KeepAliveEncoder.BLOCK_LENGTH;
+    private static final int CLOSE_LENGTH =
+        MessageHeaderEncoder.ENCODED_LENGTH + CloseSessionEncoder.BLOCK_LENGTH + Short.BYTES;
+
+    private enum State
+    {
+        IDLE, LINKING, HANDSHAKE, OPEN
+    }
+
+    /** Whether the owner sends messages, and should get a link of its own. */
+    boolean isBulk;
+
+    private final ClientContext context;
+    private final Lane lane;
+    private final SessionHandshake handshake;
+    private final SessionTracer tracer;
+    private final long keepAliveIntervalNs;
+    private final SessionFrameHandler handler;
+    private final FrameHandler onFrame = this::onFrame;
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final KeepAliveEncoder keepAliveEncoder = new KeepAliveEncoder();
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final CloseSessionDecoder closeSessionDecoder = new CloseSessionDecoder();
+    private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
+
+    private State state = State.IDLE;
+    private BrokerAddress address;
+    private ClientLink link;
+    private long sessionId;
+    private long nextOutSequence;
+    private long nextInSequence;
+    private long deadlineNs;
+    private long pollTimeNs;
+    private long lastSentNs;
+    private long lastReceivedNs;
+    private boolean hasSent;
+    private boolean isHeld;
+    /** Of this poll. They are no work: a thread that polls on after work would never rest with many sessions. */
+    private int keepAlives;
+    private int maxFrameLengthBytes;
+    private ErrorCode endCode;
+    private String endExplanation = "";
+
+    public BrokerSession(final ClientContext context, final Lane lane, final SessionFrameHandler handler)
+    {
+        this.context = context;
+        this.lane = lane;
+        this.handshake = new SessionHandshake(context, lane);
+        this.tracer = new SessionTracer(this, context.nanoClock());
+        this.keepAliveIntervalNs = context.get(KEEP_ALIVE_INTERVAL);
+        this.handler = handler;
+    }
+
+    /** Start to open a session. */
+    public void connect(final BrokerAddress address, final long nowNs)
+    {
+        this.address = address;
+        link = isBulk ? context.transport().connectForBulk(address, lane) : context.transport().connect(address, lane);
+        handshake.begin();
+        tracer.reset();
+        tracer.sharesClock = context.transport().mayShareClock(address);
+        sessionId = 0;
+        nextOutSequence = 1;
+        nextInSequence = 1;
+        deadlineNs = nowNs + context.get(CONNECT_TIMEOUT);
+        pollTimeNs = nowNs;
+        hasSent = false;
+        isHeld = false;
+        endCode = null;
+        state = State.LINKING;
+    }
+
+    /** Deliver frames, keep the session alive, notice its end. */
+    public int poll(final long nowNs, final int frameLimit)
+    {
+        if (State.IDLE == state)
+        {
+            return 0;
+        }
+
+        final long pauseNs = nowNs - pollTimeNs;
+        pollTimeNs = nowNs;
+        final long before = nextInSequence;
+        keepAlives = 0;
+        int workCount = link.poll(onFrame, frameLimit) - keepAlives;
+        if (null == endCode)
+        {
+            workCount += State.OPEN == state ? keepAlive(before, nowNs, pauseNs) : open(nowNs);
+        }
+        if (null != endCode)
+        {
+            close();
+            workCount++;
+        }
+
+        return workCount;
+    }
+
+    /**
+     * Reserve room for the next frame of the session.
+     *
+     * @param lengthBytes of the frame, at most {@link #maxFrameLengthBytes()}.
+     * @return the sequence that the frame must carry, or a negative {@link TransportResult}.
+     */
+    public long claim(final int lengthBytes)
+    {
+        if (State.OPEN != state || null != endCode)
+        {
+            return TransportResult.NOT_CONNECTED;
+        }
+
+        long result = TransportResult.BACK_PRESSURED;
+        for (int attempt = 0; attempt < CLAIM_ATTEMPTS; attempt++)
+        {
+            result = link.tryClaim(lengthBytes);
+            if (result >= 0)
+            {
+                return nextOutSequence;
+            }
+            if (TransportResult.ADMIN_ACTION != result)
+            {
+                break;
+            }
+        }
+
+        return onClaimFailed(result);
+    }
+
+    public MutableDirectBuffer buffer()
+    {
+        return link.claimedBuffer();
+    }
+
+    public int offset()
+    {
+        return link.claimedOffset();
+    }
+
+    public void commit()
+    {
+        link.commit();
+        nextOutSequence++;
+        hasSent = true;
+    }
+
+    public void abort()
+    {
+        link.abort();
+    }
+
+    /** Write no keep-alives for a while: a message is not written completely. */
+    public void hold(final boolean isHeld)
+    {
+        this.isHeld = isHeld;
+    }
+
+    /** End the session with an error. It is idle after this or the next poll. */
+    public void end(final ErrorCode code, final String explanation)
+    {
+        if (State.IDLE != state && null == endCode)
+        {
+            endCode = code;
+            endExplanation = explanation;
+        }
+    }
+
+    /** End the session. The broker gets a CloseSession if there is room for it now. */
+    public void close()
+    {
+        if (State.OPEN == state && null == endCode && !isHeld && claim(CLOSE_LENGTH) > 0)
+        {
+            new CloseSessionEncoder()
+                .wrapAndApplyHeader(buffer(), offset(), headerEncoder)
+                .sessionId(sessionId)
+                .sequence(nextOutSequence)
+                .status(ErrorCode.OK.status())
+                .explanation("");
+            commit();
+        }
+        if (null != link)
+        {
+            link.close();
+            link = null;
+        }
+        maxFrameLengthBytes = 0;
+        state = State.IDLE;
+    }
+
+    /** End the session like {@link #close()}, for a reason of this client. */
+    public void leave(final ErrorCode code, final String explanation)
+    {
+        close();
+        endCode = code;
+        endExplanation = explanation;
+    }
+
+    public boolean isOpen()
+    {
+        return State.OPEN == state && null == endCode;
+    }
+
+    /** Whether the session is open, and the last poll with a frame of the broker is less than this time ago. */
+    public boolean hasHeardWithin(final long intervalNs)
+    {
+        return isOpen() && context.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
+    }
+
+    /** Whether there is no session and none is being opened. */
+    public boolean isIdle()
+    {
+        return State.IDLE == state;
+    }
+
+    /** Why the last session has ended; OK if it was closed. */
+    public ErrorCode endCode()
+    {
+        return null == endCode ? ErrorCode.OK : endCode;
+    }
+
+    public String endExplanation()
+    {
+        return endExplanation;
+    }
+
+    public long sessionId()
+    {
+        return sessionId;
+    }
+
+    /** What the broker has granted in this session, or in the last one that was open. */
+    public SessionHandshake handshake()
+    {
+        return handshake;
+    }
+
+    public SessionTracer tracer()
+    {
+        return tracer;
+    }
+
+    long pollTimeNs()
+    {
+        return pollTimeNs;
+    }
+
+    /** Longest frame, 0 without an open session. */
+    public int maxFrameLengthBytes()
+    {
+        return maxFrameLengthBytes;
+    }
+
+    /** Continue an open session of another owner, which becomes idle. This one is idle. */
+    void adopt(final BrokerSession other)
+    {
+        handshake.adopt(other.handshake);
+        tracer.reset();
+        tracer.sharesClock = other.tracer.sharesClock;
+        link = other.link;
+        sessionId = other.sessionId;
+        nextOutSequence = other.nextOutSequence;
+        nextInSequence = other.nextInSequence;
+        pollTimeNs = other.pollTimeNs;
+        lastSentNs = other.lastSentNs;
+        lastReceivedNs = other.lastReceivedNs;
+        maxFrameLengthBytes = other.maxFrameLengthBytes;
+        isHeld = false;
+        endCode = null;
+        state = State.OPEN;
+        other.link = null;
+        other.state = State.IDLE;
+    }
+
+    private int open(final long nowNs)
+    {
+        if (State.LINKING == state && link.isClosed() && ErrorCode.VERSION_UNSUPPORTED == link.fault())
+        {
+            connect(address, nowNs); // The broker has no shared links; the next link is a plain one.
+        }
+        else if (link.isClosed())
+        {
+            end(link.fault(), link.explanation());
+        }
+        else if (State.LINKING == state && link.isConnected() && handshake.send(link, headerEncoder))
+        {
+            state = State.HANDSHAKE;
+            return 1;
+        }
+        else if (nowNs - deadlineNs >= 0)
+        {
+            end(ErrorCode.BROKER_UNREACHABLE, "no session within the connect timeout");
+        }
+
+        return 0;
+    }
+
+    private int keepAlive(final long nextInSequenceBefore, final long nowNs, final long pauseNs)
+    {
+        if (nextInSequence != nextInSequenceBefore || link.hasUnread())
+        {
+            // Frames that wait to be read count: this client was late, not the broker.
+            lastReceivedNs = nowNs;
+        }
+        else if (nowNs - lastReceivedNs >= handshake.timeoutNs())
+        {
+            // After a long pause of this client the silence says nothing about the broker.
+            end(ErrorCode.SESSION_EXPIRED, pauseNs >= handshake.timeoutNs() / 2 ?
+                "this client was not polled for " + TimeUnit.NANOSECONDS.toMillis(pauseNs) + " ms" :
+                "the broker was silent for too long");
+            return 1;
+        }
+        else if (link.isClosed())
+        {
+            end(link.fault(), link.explanation());
+            return 1;
+        }
+
+        if (hasSent)
+        {
+            hasSent = false;
+            lastSentNs = nowNs;
+        }
+        else if (nowNs - lastSentNs >= keepAliveIntervalNs && !isHeld && claim(KEEP_ALIVE_LENGTH) > 0)
+        {
+            keepAliveEncoder
+                .wrapAndApplyHeader(buffer(), offset(), headerEncoder)
+                .sessionId(sessionId)
+                .sequence(nextOutSequence);
+            commit();
+        }
+
+        return 0;
+    }
+
+    private long onClaimFailed(final long result)
+    {
+        if (TransportResult.isRetryable(result))
+        {
+            return TransportResult.ADMIN_ACTION == result ? TransportResult.BACK_PRESSURED : result;
+        }
+
+        end(ErrorCode.BROKER_UNREACHABLE, TransportResult.describe(result));
+        return TransportResult.NOT_CONNECTED;
+    }
+
+    private FrameAction onFrame(final Link from, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (null != endCode)
+        {
+            return FrameAction.BREAK;
+        }
+
+        final int templateId = FrameGuard.check(buffer, offset, length);
+        if (templateId <= 0)
+        {
+            end(ErrorCode.of(-templateId), "the broker sent a frame that is not valid");
+            return FrameAction.BREAK;
+        }
+
+        return State.OPEN == state ?
+            onSessionFrame(templateId, buffer, offset) : onHandshakeFrame(templateId, buffer, offset);
+    }
+
+    private FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (ConnectReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            end(ErrorCode.FRAME_INVALID, "the broker answered a connect twice");
+            return FrameAction.BREAK;
+        }
+
+        final long frameSessionId = buffer.getLong(offset + SESSION_ID_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        if (frameSessionId != sessionId || sequence != nextInSequence)
+        {
+            return onForeignFrame(templateId, buffer, offset);
+        }
+
+        FrameAction action = FrameAction.CONTINUE;
+        if (CloseSessionDecoder.TEMPLATE_ID == templateId)
+        {
+            closeSessionDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            end(reasonOf(closeSessionDecoder.status()), closeSessionDecoder.explanation());
+        }
+        else if (KeepAliveDecoder.TEMPLATE_ID == templateId)
+        {
+            keepAlives++;
+        }
+        else
+        {
+            action = handler.onSessionFrame(templateId, buffer, offset);
+        }
+
+        if (FrameAction.ABORT != action)
+        {
+            nextInSequence++;
+        }
+
+        return null == endCode ? action : FrameAction.BREAK;
+    }
+
+    private FrameAction onForeignFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (ErrorReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            // A broker without this session cannot number its answer.
+            errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            end(reasonOf(errorReplyDecoder.status()), errorReplyDecoder.explanation());
+        }
+        else
+        {
+            end(ErrorCode.SEQUENCE_GAP, "frames from the broker are missing");
+        }
+
+        return FrameAction.BREAK;
+    }
+
+    private FrameAction onHandshakeFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (!handshake.onFrame(templateId, buffer, offset))
+        {
+            return FrameAction.CONTINUE;
+        }
+
+        if (ErrorCode.OK != handshake.refusal())
+        {
+            end(handshake.refusal(), handshake.explanation());
+        }
+        else
+        {
+            sessionId = handshake.sessionId();
+            lastReceivedNs = pollTimeNs;
+            lastSentNs = pollTimeNs;
+            maxFrameLengthBytes = link.maxFrameLengthBytes();
+            state = State.OPEN;
+        }
+
+        return null == endCode ? FrameAction.CONTINUE : FrameAction.BREAK;
+    }
+
+    static ErrorCode reasonOf(final int status)
+    {
+        final ErrorCode code = ErrorCode.of(status);
+        return ErrorCode.OK == code ? ErrorCode.SHUTTING_DOWN : code;
+    }
+}

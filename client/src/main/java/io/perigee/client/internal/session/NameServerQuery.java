@@ -1,0 +1,426 @@
+package io.perigee.client.internal.session;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.protocol.ClusterName;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.RouteQueryEncoder;
+import io.perigee.protocol.RouteReplyDecoder;
+import io.perigee.protocol.RouteScope;
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.DatagramHandler;
+import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+import static io.perigee.client.ClientContext.NAMESERVER_RESEND;
+import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
+
+/**
+ * Queries the NameServers for a route, one after the other, until one of them has it: the next one after a short
+ * silence, or at once when nothing listens at the last one's port or it has no route; late answers still count. All
+ * pages of a route come from one NameServer and one version of its table. A partial route counts only if no
+ * NameServer has a complete one. One query at a time; stepped by its owner.
+ */
+public final class NameServerQuery
+{
+    private static final int DATAGRAM_LIMIT = 8;
+
+    private final ClientContext context;
+    private final List<Server> servers;
+    private final DatagramHandler onDatagram = this::onDatagram;
+    private final UnsafeBuffer queryBuffer = new UnsafeBuffer(new byte[DatagramPort.MAX_DATAGRAM_LENGTH]);
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final RouteQueryEncoder queryEncoder = new RouteQueryEncoder();
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final RouteReplyDecoder replyDecoder = new RouteReplyDecoder();
+    private final List<BrokerInfo> brokers = new ArrayList<>();
+    /** The longest partial route so far. */
+    private List<BrokerInfo> partialRoute = List.of();
+    private String topicName = "";
+    private int scope = RouteScope.MASTERS;
+    private int next;
+    private Server current;
+    private Server polled;
+    /** Has sent the pages that were gathered. */
+    private Server source;
+    private long tableVersion;
+    private boolean isPageDue;
+    private long correlationId;
+    private long deadlineNs;
+    private long nextSendNs;
+    private long pollTimeNs;
+    private boolean isPending;
+    private boolean isPartial;
+    /** Why a NameServer has no route, while others are queried; OK if none has answered that. */
+    private ErrorCode denial = ErrorCode.OK;
+    private ErrorCode result = ErrorCode.OK;
+
+    public NameServerQuery(final ClientContext context)
+    {
+        this(context, context.nameServerAddresses());
+    }
+
+    NameServerQuery(final ClientContext context, final List<InetSocketAddress> addresses)
+    {
+        this.context = context;
+        this.servers = addresses.stream().map(Server::new).toList();
+    }
+
+    /** Find slaves, too. */
+    NameServerQuery withSlaves()
+    {
+        scope = RouteScope.REPLICAS;
+        return this;
+    }
+
+    /** Start the next query at another NameServer than the one that has answered. */
+    void skipServer()
+    {
+        next = (next + 1) % servers.size();
+    }
+
+    /**
+     * @param topic empty for all brokers.
+     */
+    void begin(final String topic, final long nowNs)
+    {
+        close();
+        brokers.clear();
+        source = null;
+        isPageDue = false;
+        topicName = topic;
+        correlationId = context.random().nextLong();
+        deadlineNs = nowNs + context.get(NAMESERVER_TIMEOUT);
+        nextSendNs = nowNs;
+        isPending = true;
+        isPartial = false;
+        partialRoute = List.of();
+        denial = ErrorCode.OK;
+        result = ErrorCode.OK;
+    }
+
+    int poll(final long nowNs)
+    {
+        if (!isPending)
+        {
+            return 0;
+        }
+
+        pollTimeNs = nowNs;
+        final int workCount = pollServers(nowNs);
+        if (isPending && nowNs - deadlineNs >= 0)
+        {
+            giveUp();
+        }
+        else if (isPending && isPageDue)
+        {
+            isPageDue = false;
+            current = source;
+            current.send();
+            nextSendNs = nowNs + context.get(NAMESERVER_RESEND);
+        }
+        else if (isPending && nowNs - nextSendNs >= 0)
+        {
+            sendToNext(nowNs);
+        }
+
+        if (!isPending)
+        {
+            close();
+            return workCount + 1;
+        }
+
+        return workCount;
+    }
+
+    boolean isPending()
+    {
+        return isPending;
+    }
+
+    /** Result of the last query: OK with brokers, or the error. */
+    ErrorCode result()
+    {
+        return result;
+    }
+
+    /** Whether the result is OK, but brokers may be missing. */
+    boolean isPartial()
+    {
+        return isPartial;
+    }
+
+    List<BrokerInfo> brokers()
+    {
+        return brokers;
+    }
+
+    /** The NameServers, each with the reason why it did not answer, for error texts. */
+    String servers()
+    {
+        return servers.stream().map(Server::toString).collect(Collectors.joining(", "));
+    }
+
+    void close()
+    {
+        isPending = false;
+        servers.forEach(Server::close);
+    }
+
+    private int pollServers(final long nowNs)
+    {
+        int workCount = 0;
+        for (int i = 0; i < servers.size() && isPending; i++)
+        {
+            polled = servers.get(i);
+            if (null != polled.port)
+            {
+                workCount += polled.port.poll(onDatagram, DATAGRAM_LIMIT);
+                if (isPending && polled.port.wasRefused())
+                {
+                    polled.refuse("nothing listens there");
+                    nextSendNs = polled == current ? nowNs : nextSendNs;
+                }
+            }
+        }
+
+        return workCount;
+    }
+
+    private void sendToNext(final long nowNs)
+    {
+        for (int attempts = 0; attempts < servers.size(); attempts++)
+        {
+            current = servers.get(next);
+            next = (next + 1) % servers.size();
+            final boolean isSkipped = current.isRefused || ErrorCode.OK != denial && current.isAsked;
+            if (!isSkipped && current.send())
+            {
+                nextSendNs = nowNs + context.get(NAMESERVER_RESEND);
+                return;
+            }
+        }
+
+        if (ErrorCode.OK != denial)
+        {
+            giveUp();
+        }
+        else if (servers.stream().allMatch((server) -> server.isRefused))
+        {
+            finish(ErrorCode.NAMESERVER_UNREACHABLE);
+        }
+    }
+
+    private void onDatagram(
+        final InetSocketAddress sender, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (isPending && RouteReplyDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+        {
+            replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            if (replyDecoder.correlationId() == correlationId)
+            {
+                onReply();
+            }
+        }
+    }
+
+    private void onReply()
+    {
+        final ErrorCode status = ErrorCode.of(replyDecoder.status());
+        final boolean isPartialReply = replyDecoder.partial() > 0;
+        if (ErrorCode.OK != status)
+        {
+            onDenial(isPartialReply ? ErrorCode.ROUTE_INCOMPLETE : status);
+        }
+        else if (isExpectedPage())
+        {
+            // An older NameServer sends no count, and leaves out the brokers that its one datagram has no room for.
+            final int brokerCount = replyDecoder.brokerCount();
+            final int countBefore = brokers.size();
+            for (final RouteReplyDecoder.BrokersDecoder broker : replyDecoder.brokers())
+            {
+                brokers.add(decode(broker));
+            }
+            if (brokers.size() >= brokerCount && isPartialReply)
+            {
+                partialRoute = brokers.size() > partialRoute.size() ? List.copyOf(brokers) : partialRoute;
+                onDenial(ErrorCode.ROUTE_INCOMPLETE);
+            }
+            else if (brokers.size() >= brokerCount)
+            {
+                finish(brokers.isEmpty() ? ErrorCode.NO_BROKER : ErrorCode.OK);
+            }
+            isPageDue = brokers.size() > countBefore;
+        }
+    }
+
+    /** A NameServer that was just started does not have all brokers yet, so the others are queried, too. */
+    private void onDenial(final ErrorCode status)
+    {
+        polled.reason = ErrorCode.ROUTE_INCOMPLETE == status ? "its route is incomplete" : "it has no route";
+        if (null == source || polled == source)
+        {
+            source = null;
+            brokers.clear();
+            isPageDue = false;
+            final boolean isWeaker = ErrorCode.TOPIC_NOT_FOUND == denial ||
+                ErrorCode.ROUTE_INCOMPLETE == denial && ErrorCode.TOPIC_NOT_FOUND != status;
+            denial = isWeaker ? denial : status;
+            nextSendNs = polled == current ? pollTimeNs : nextSendNs;
+        }
+    }
+
+    /** Whether the page follows those that came before. A change of the table between two pages makes them all void. */
+    private boolean isExpectedPage()
+    {
+        final int firstBroker = Math.max(0, replyDecoder.firstBroker());
+        if (polled != source && 0 == firstBroker)
+        {
+            source = polled;
+            brokers.clear();
+        }
+        if (polled != source || firstBroker != brokers.size())
+        {
+            return false;
+        }
+        if (firstBroker > 0 && replyDecoder.tableVersion() != tableVersion)
+        {
+            brokers.clear();
+            isPageDue = true;
+            return false;
+        }
+
+        tableVersion = replyDecoder.tableVersion();
+        return true;
+    }
+
+    private static BrokerInfo decode(final RouteReplyDecoder.BrokersDecoder broker)
+    {
+        final long bootIdHigh = broker.bootIdHigh();
+        final long bootIdLow = broker.bootIdLow();
+        final int requestPort = broker.requestPort();
+        final int controlPort = broker.controlPort();
+        final int brokerId = broker.brokerId();
+        final long term = broker.term();
+        final int readQueueCount = broker.readQueueCount();
+        final int writeQueueCount = broker.writeQueueCount();
+        final int permission = broker.permission();
+        final String cluster = ClusterName.orDefault(broker.cluster());
+        // Texts come last and in the order of the schema.
+        final String name = broker.brokerName();
+        final String host = broker.host();
+        final String driverDirectory = broker.driverDirectory();
+        final BrokerAddress address = new BrokerAddress(
+            bootIdHigh, bootIdLow, driverDirectory, host, requestPort, controlPort);
+
+        return new BrokerInfo(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address,
+            Math.max(0, broker.memberId()));
+    }
+
+    /** No NameServer has a complete route. */
+    private void giveUp()
+    {
+        isPartial = !partialRoute.isEmpty();
+        brokers.clear();
+        brokers.addAll(partialRoute);
+        finish(isPartial ? ErrorCode.OK : ErrorCode.OK == denial ? ErrorCode.NAMESERVER_UNREACHABLE : denial);
+    }
+
+    private void finish(final ErrorCode code)
+    {
+        isPending = false;
+        result = code;
+        // The next query starts with the NameServer that answered.
+        next = ErrorCode.NAMESERVER_UNREACHABLE == code ? 0 : servers.indexOf(polled);
+    }
+
+    /** A NameServer during a query. */
+    private final class Server
+    {
+        private final InetSocketAddress unresolvedAddress;
+        private DatagramPort port;
+        private InetSocketAddress address;
+        private boolean isRefused;
+        private boolean isAsked;
+        private String reason = "no answer";
+
+        private Server(final InetSocketAddress unresolvedAddress)
+        {
+            this.unresolvedAddress = unresolvedAddress;
+        }
+
+        private boolean send()
+        {
+            if (null == port && !connect())
+            {
+                return false;
+            }
+
+            queryEncoder.wrapAndApplyHeader(queryBuffer, 0, headerEncoder)
+                .correlationId(correlationId)
+                .firstBroker(this == source ? brokers.size() : 0)
+                .scope(scope)
+                .topicName(topicName);
+            final boolean isSent = port.send(
+                address, queryBuffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + queryEncoder.encodedLength());
+            isAsked |= isSent;
+            return isSent;
+        }
+
+        /** The name is resolved for each query, because the NameServer may have moved. */
+        private boolean connect()
+        {
+            reason = "no answer";
+            address = context.datagrams().resolve(unresolvedAddress);
+            if (null == address)
+            {
+                refuse("unknown host");
+                return false;
+            }
+            try
+            {
+                port = context.datagrams().connect(address);
+                return true;
+            }
+            catch (final UncheckedIOException ignored)
+            {
+                refuse("no network route");
+                return false;
+            }
+        }
+
+        private void refuse(final String why)
+        {
+            isRefused = true;
+            reason = why;
+        }
+
+        private void close()
+        {
+            isRefused = false;
+            isAsked = false;
+            if (null != port)
+            {
+                port.close();
+                port = null;
+            }
+        }
+
+        @Override
+        public String toString()
+        {
+            return HostPort.text(unresolvedAddress.getHostString(), unresolvedAddress.getPort()) + " (" + reason + ")";
+        }
+    }
+}

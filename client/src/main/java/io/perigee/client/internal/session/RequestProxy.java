@@ -1,0 +1,135 @@
+package io.perigee.client.internal.session;
+
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.MessageQueryEncoder;
+import io.perigee.protocol.OffsetQueryEncoder;
+import io.perigee.protocol.TopicDescribeEncoder;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteOrder;
+
+/**
+ * Writes requests to a session. Each method returns the sequence of its frame, which the answer will name, or a
+ * negative transport result if it was not written.
+ */
+public class RequestProxy
+{
+    /** The offset that the group has committed. */
+    public static final int OFFSET_COMMITTED = 1;
+    /** The first offset that is stored. */
+    public static final int OFFSET_MIN = 2;
+    /** The next offset to be written. */
+    public static final int OFFSET_MAX = 3;
+
+    /** Messages with one of the producer's keys. */
+    public static final int SEARCH_KEY = 1;
+    /** Messages with a unique id. */
+    public static final int SEARCH_UNIQUE_ID = 2;
+
+    private static final int SEARCH_POSITION = 3;
+    private static final int SEARCH_TIME = 4;
+    private static final int SEARCH_BACKLOG = 5;
+    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
+    private static final int SCRATCH_LENGTH = 2048;
+
+    protected final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
+    protected final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+
+    private final TopicDescribeEncoder topicDescribeEncoder = new TopicDescribeEncoder();
+    private final OffsetQueryEncoder offsetQueryEncoder = new OffsetQueryEncoder();
+    private final MessageQueryEncoder messageQueryEncoder = new MessageQueryEncoder();
+    private final BrokerSession session;
+
+    public RequestProxy(final BrokerSession session)
+    {
+        this.session = session;
+    }
+
+    /**
+     * @param topic   name; empty to ask by id.
+     * @param topicId 0 to ask by name.
+     */
+    public final long topicDescribe(final String topic, final int topicId)
+    {
+        topicDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).topicId(topicId).topicName(topic);
+        return write(topicDescribeEncoder.encodedLength());
+    }
+
+    /**
+     * @param groupId 0 without a group.
+     * @param kind    one of the constants.
+     */
+    public final long offsetQuery(final int topicId, final int queueId, final int groupId, final int kind)
+    {
+        offsetQueryEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .topicId(topicId)
+            .queueId(queueId)
+            .groupId(groupId)
+            .kind(kind);
+        return write(offsetQueryEncoder.encodedLength());
+    }
+
+    /** Find the first message of a queue that was stored at a time or later. */
+    public final long offsetByTime(final int topicId, final int queueId, final long timestampMs)
+    {
+        return search(SEARCH_TIME, topicId, queueId, "", timestampMs, 0, 0, 1);
+    }
+
+    /** Look up the message at a position of the log. */
+    public final long messageAt(final long position)
+    {
+        return search(SEARCH_POSITION, 0, 0, "", 0, 0, position, 1);
+    }
+
+    /** Measure the messages of a queue from an offset on. */
+    public final long backlog(final int topicId, final int queueId, final long queueOffset)
+    {
+        return search(SEARCH_BACKLOG, topicId, queueId, "", 0, 0, queueOffset, 1);
+    }
+
+    /**
+     * @param kind             one of the constants; the others are 0 or empty where they do not matter for it.
+     * @param beginTimestampMs stored at this time or later.
+     * @param endTimestampMs   stored at this time or earlier.
+     */
+    public final long search(
+        final int kind,
+        final int topicId,
+        final int queueId,
+        final String key,
+        final long beginTimestampMs,
+        final long endTimestampMs,
+        final long position,
+        final int maxCount)
+    {
+        messageQueryEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .beginTimestampMs(beginTimestampMs)
+            .endTimestampMs(endTimestampMs)
+            .position(position)
+            .kind(kind)
+            .topicId(topicId)
+            .queueId(queueId)
+            .maxCount(maxCount)
+            .key(key);
+        return write(messageQueryEncoder.encodedLength());
+    }
+
+    /** Write the frame in the scratch buffer, which has its header and fields, but neither session nor sequence. */
+    protected final long write(final int encodedLength)
+    {
+        final int length = MessageHeaderEncoder.ENCODED_LENGTH + encodedLength;
+        final long sequence = session.claim(length);
+        if (sequence > 0)
+        {
+            scratch.putLong(SESSION_ID_OFFSET, session.sessionId(), ByteOrder.LITTLE_ENDIAN);
+            scratch.putLong(SEQUENCE_OFFSET, sequence, ByteOrder.LITTLE_ENDIAN);
+            session.buffer().putBytes(session.offset(), scratch, 0, length);
+            session.commit();
+        }
+
+        return sequence;
+    }
+}

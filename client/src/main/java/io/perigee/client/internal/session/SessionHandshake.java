@@ -1,0 +1,314 @@
+package io.perigee.client.internal.session;
+
+import io.perigee.client.ClientContext;
+import io.perigee.protocol.ConnectEncoder;
+import io.perigee.protocol.ConnectReplyDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.LeaderNoticeDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProtocolVersion;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.Lane;
+import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.client.ClientContext.CLIENT_ID;
+import static io.perigee.client.ClientContext.MAX_IN_FLIGHT;
+import static io.perigee.client.ClientContext.SESSION_TIMEOUT;
+
+/**
+ * The client asks with Connect, the broker grants with ConnectReply. The grants stay readable after the session has
+ * ended, until the next one starts.
+ */
+public final class SessionHandshake
+{
+    private static final String CLIENT_VERSION = "perigee-java/" + ProtocolVersion.toString(ProtocolVersion.CURRENT);
+
+    private final ClientContext context;
+    private final Lane lane;
+    private final ConnectEncoder connectEncoder = new ConnectEncoder();
+    private final ConnectReplyDecoder replyDecoder = new ConnectReplyDecoder();
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private long incarnation;
+    private long sessionId;
+    private long previousSessionId;
+    private long logId;
+    private long term;
+    private int protocolVersion;
+    private int schemaVersion;
+    private int brokerId;
+    private int memberCount;
+    private int leaderId;
+    private int traceInterval;
+    private boolean isStandby;
+    private long timeoutNs;
+    private int maxInFlight;
+    private int brokerMaxInFlight;
+    private int maxMessageLengthBytes;
+    private int maxAttributesLengthBytes;
+    private ErrorCode previousEnd = ErrorCode.OK;
+    private ErrorCode refusal = ErrorCode.OK;
+    private String explanation = "";
+    private String brokerName = "";
+
+    SessionHandshake(final ClientContext context, final Lane lane)
+    {
+        this.context = context;
+        this.lane = lane;
+    }
+
+    /** Nothing is granted yet. */
+    void begin()
+    {
+        incarnation = context.random().nextLong();
+        previousSessionId = 0 == sessionId ? previousSessionId : sessionId;
+        sessionId = 0;
+        refusal = ErrorCode.OK;
+        explanation = "";
+    }
+
+    /** Write Connect. Returns false if there is no room now. */
+    boolean send(final ClientLink link, final MessageHeaderEncoder headerEncoder)
+    {
+        final int maxLength = MessageHeaderEncoder.ENCODED_LENGTH + ConnectEncoder.BLOCK_LENGTH + 2 * Short.BYTES +
+            context.clientIdLength() + CLIENT_VERSION.length();
+        if (link.tryClaim(maxLength) < 0)
+        {
+            return false;
+        }
+
+        connectEncoder
+            .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .incarnation(incarnation)
+            .protocolVersion(ProtocolVersion.CURRENT)
+            .lane(lane.code())
+            .maxInFlight(context.get(MAX_IN_FLIGHT))
+            .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(context.get(SESSION_TIMEOUT)))
+            .previousSessionId(previousSessionId)
+            .standby(isStandby ? 1 : 0)
+            .traces(1)
+            .clientId(context.get(CLIENT_ID))
+            .clientVersion(CLIENT_VERSION);
+        link.commit();
+        return true;
+    }
+
+    /** Read the broker's first frame. Returns false if it answers another Connect than the one written last. */
+    boolean onFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (ConnectReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            return onReply(buffer, offset);
+        }
+
+        if (ErrorReplyDecoder.TEMPLATE_ID == templateId)
+        {
+            final ErrorReplyDecoder error = new ErrorReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+            refusal = BrokerSession.reasonOf(error.status());
+            explanation = error.explanation();
+        }
+        else
+        {
+            refusal = ErrorCode.FRAME_INVALID;
+            explanation = "the broker did not answer the connect first";
+        }
+
+        return true;
+    }
+
+    private boolean onReply(final DirectBuffer buffer, final int offset)
+    {
+        replyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        if (replyDecoder.incarnation() != incarnation)
+        {
+            return false;
+        }
+
+        final int version = replyDecoder.protocolVersion();
+        refusal = ErrorCode.of(replyDecoder.status());
+        if (ErrorCode.OK != refusal)
+        {
+            replyDecoder.skipBrokerName();
+            explanation = ErrorCode.VERSION_UNSUPPORTED == refusal ? versions(version) : replyDecoder.explanation();
+        }
+        else if (!ProtocolVersion.isSupported(version))
+        {
+            refusal = ErrorCode.VERSION_UNSUPPORTED;
+            explanation = versions(version);
+        }
+        else
+        {
+            onGranted();
+        }
+
+        return true;
+    }
+
+    /** Why the broker refused the client, or the client the broker; OK if neither did. */
+    ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    String explanation()
+    {
+        return explanation;
+    }
+
+    /** Id of the session; 0 if the broker has granted none since {@link #begin()}. */
+    long sessionId()
+    {
+        return sessionId;
+    }
+
+    /** The broker's reason for the end of the last session; OK if it has sent none. */
+    ErrorCode previousEnd()
+    {
+        return previousEnd;
+    }
+
+    String brokerName()
+    {
+        return brokerName;
+    }
+
+    /** Of the replica; 0 for a master. */
+    public int brokerId()
+    {
+        return brokerId;
+    }
+
+    /** Id of the broker's log. */
+    public long logId()
+    {
+        return logId;
+    }
+
+    /** Term of the broker: rises with every start. */
+    public long term()
+    {
+        return term;
+    }
+
+    /** Version of the broker's protocol, such as 1.0; 0.0 before the first session. */
+    public String protocolVersion()
+    {
+        return ProtocolVersion.toString(protocolVersion);
+    }
+
+    /** Version of the broker's schema, which decides the frames that it supports. */
+    public int schemaVersion()
+    {
+        return schemaVersion;
+    }
+
+    /** Silence after which the session is over. */
+    public long timeoutNs()
+    {
+        return timeoutNs;
+    }
+
+    public int maxInFlight()
+    {
+        return maxInFlight;
+    }
+
+    /** The broker's own limit, whatever this client's is; on the delivery lane that of pulls. */
+    public int brokerMaxInFlight()
+    {
+        return brokerMaxInFlight;
+    }
+
+    public int maxMessageLengthBytes()
+    {
+        return maxMessageLengthBytes;
+    }
+
+    /** Longest keys and properties of a message together. */
+    public int maxAttributesLengthBytes()
+    {
+        return maxAttributesLengthBytes;
+    }
+
+    /** Open sessions that wait at a follower until it leads. */
+    void standBy()
+    {
+        isStandby = true;
+    }
+
+    void onLeaderNotice(final LeaderNoticeDecoder notice)
+    {
+        brokerId = 0;
+        term = notice.term();
+        memberCount = notice.memberCount();
+    }
+
+    /** Sends for each one whose latency the broker measures; 0 for none. */
+    int traceInterval()
+    {
+        return traceInterval;
+    }
+
+    /** Of the broker's Raft group; 0 without one. */
+    int memberCount()
+    {
+        return memberCount;
+    }
+
+    /** The leader that a follower has named; 0 for none. */
+    int leaderId()
+    {
+        return leaderId;
+    }
+
+    /** Take over the grants of another session. */
+    void adopt(final SessionHandshake other)
+    {
+        sessionId = other.sessionId;
+        logId = other.logId;
+        term = other.term;
+        protocolVersion = other.protocolVersion;
+        brokerId = other.brokerId;
+        schemaVersion = other.schemaVersion;
+        memberCount = other.memberCount;
+        traceInterval = other.traceInterval;
+        maxInFlight = other.maxInFlight;
+        brokerMaxInFlight = other.brokerMaxInFlight;
+        maxMessageLengthBytes = other.maxMessageLengthBytes;
+        maxAttributesLengthBytes = other.maxAttributesLengthBytes;
+        timeoutNs = other.timeoutNs;
+        brokerName = other.brokerName;
+        previousEnd = ErrorCode.OK;
+        previousSessionId = 0;
+    }
+
+    private void onGranted()
+    {
+        sessionId = replyDecoder.sessionId();
+        logId = replyDecoder.logId();
+        term = replyDecoder.term();
+        protocolVersion = replyDecoder.protocolVersion();
+        brokerId = Math.max(0, replyDecoder.brokerId());
+        schemaVersion = headerDecoder.version();
+        memberCount = Math.max(0, replyDecoder.memberCount());
+        leaderId = Math.max(0, replyDecoder.leaderId());
+        traceInterval = Math.max(0, replyDecoder.traceInterval());
+        brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
+        maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), brokerMaxInFlight);
+        maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
+        timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));
+        previousEnd = ErrorCode.of(replyDecoder.previousStatus());
+        maxAttributesLengthBytes = replyDecoder.maxAttributesLengthBytes();
+        brokerName = replyDecoder.brokerName();
+        previousSessionId = 0;
+    }
+
+    private static String versions(final int brokerVersion)
+    {
+        return "the broker speaks " + ProtocolVersion.toString(brokerVersion) +
+            ", this client " + ProtocolVersion.toString(ProtocolVersion.CURRENT);
+    }
+}

@@ -1,0 +1,102 @@
+package io.perigee.client.internal.start;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What one member of a group has learned about the start of the group in a topic, at all brokers. The earliest start
+ * counts. Shared by the subscribers of the member.
+ */
+public final class TopicStart
+{
+    /** How long a new group waits for a broker that may have its start. If that one is late, messages come twice. */
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * How long it waits at least. A time that is carried to another broker becomes a few milliseconds earlier, and is
+     * still to lie within the member's connect.
+     */
+    private static final long MARGIN_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final int ownId;
+    private final Set<String> expectedBrokers = new HashSet<>();
+    private final Set<String> answeredBrokers = new HashSet<>();
+    private StartPoint own;
+    private StartPoint stored;
+    private boolean isGroupOlder;
+    private long firstAnswerNs;
+
+    /** For a member that has not expected messages yet. */
+    public TopicStart(final long memberId)
+    {
+        ownId = StartPoint.idOf(memberId);
+    }
+
+    /** These brokers have the topic. */
+    public void expect(final Collection<String> brokers)
+    {
+        expectedBrokers.addAll(brokers);
+    }
+
+    /**
+     * The application expects messages. Only the first call counts.
+     *
+     * @param sinceNs from when.
+     * @param nowNs   a stored start that is older than this stays: an application must not move its group back by
+     *                naming an earlier time.
+     */
+    public void onExpected(final long sinceNs, final long nowNs)
+    {
+        own = null == own ? new StartPoint(ownId, sinceNs, nowNs) : own;
+    }
+
+    /** The start of this member; null as long as it has none. */
+    public StartPoint own()
+    {
+        return own;
+    }
+
+    /** A broker has a start. Its first reading counts, so that a later step of the broker's clock has no effect. */
+    public void onStored(final StartPoint start)
+    {
+        stored = null == stored || start.supersedes(stored) ? start : stored;
+    }
+
+    /** A broker has offsets of the group, and no start. */
+    public void onOlderGroup()
+    {
+        isGroupOlder = true;
+    }
+
+    /** A broker has reported all that it has. */
+    public void onAnswered(final String broker, final long nowNs)
+    {
+        firstAnswerNs = answeredBrokers.isEmpty() ? nowNs : firstAnswerNs;
+        answeredBrokers.add(broker);
+    }
+
+    /** Whether to choose now; only after an answer. */
+    public boolean isDecided(final long nowNs)
+    {
+        return null != stored ||
+            nowNs - firstAnswerNs >= (answeredBrokers.containsAll(expectedBrokers) ? MARGIN_NS : WAIT_NS);
+    }
+
+    /** Whether a broker has shown that the group is not new. */
+    public boolean isKnown()
+    {
+        return null != stored || isGroupOlder;
+    }
+
+    /** The start of the group; null as long as neither the group nor this member has one. */
+    public StartPoint chosen()
+    {
+        if (null == stored)
+        {
+            return isGroupOlder ? StartPoint.UNKNOWN : own;
+        }
+
+        return null != own && (ownId == stored.id() || own.isBefore(stored)) ? own : stored;
+    }
+}

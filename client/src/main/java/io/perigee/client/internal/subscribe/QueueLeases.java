@@ -1,0 +1,455 @@
+package io.perigee.client.internal.subscribe;
+
+import io.perigee.client.GroupAssignment;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.subscribe.delivery.Pulls;
+import io.perigee.client.internal.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.subscribe.queue.QueueLease;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupMembersDecoder;
+import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.LeaseReplyDecoder;
+import io.perigee.protocol.Limit;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks the broker for the queues that this member of a group is to read, gives up the others, and renews the leases.
+ */
+final class QueueLeases
+{
+    private static final int MAX_REQUESTS = 128;
+    private static final int OFFER_VERSION = 9;
+    /** Renewals in the time of a lease. */
+    private static final int RENEWALS = 16;
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+    /** After a restart of the broker the other members join again, too: until then this one seems to have too much. */
+    private static final long REJOIN_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Connection connection;
+    private final SubscriberProxy requests;
+    private final GroupMembership membership;
+    private final SubscriberTopics topics;
+    private final GroupAssignment assignment;
+    private final SubscriptionListener listener;
+    private final SubscriptionSetup setup;
+    private final OffsetCommits commits;
+    private final Pulls pulls;
+    private Map<Long, String> members = new HashMap<>();
+    private boolean hasMembers;
+    private boolean wasMember;
+    private long assignedVersion;
+    private int pendingRequests;
+    private long pollSequence;
+    private long pollSentNs;
+    private long nextPollNs;
+    private long nowNs;
+    private long nextStepNs;
+    private long releaseNs;
+    private long graceEndNs;
+    private boolean lacksMembers;
+    private boolean isStepDue;
+    private boolean isSettled;
+
+    QueueLeases(
+        final Connection connection,
+        final SubscriberProxy requests,
+        final GroupMembership membership,
+        final SubscriberTopics topics,
+        final SubscriptionListener listener,
+        final SubscriptionSetup setup,
+        final OffsetCommits commits,
+        final Pulls pulls)
+    {
+        this.connection = connection;
+        this.requests = requests;
+        this.membership = membership;
+        this.topics = topics;
+        this.assignment = membership.assignment();
+        this.listener = listener;
+        this.setup = setup;
+        this.commits = commits;
+        this.pulls = pulls;
+    }
+
+    /** The session has joined the group, and the queues are known. */
+    void onJoined(final long newNowNs)
+    {
+        if (!membership.hasLeases())
+        {
+            return;
+        }
+        nowNs = newNowNs;
+        releaseNs = wasMember ? newNowNs + REJOIN_NS : newNowNs;
+        wasMember = true;
+        nextPollNs = newNowNs;
+        nextStepNs = newNowNs;
+        assignedVersion = -1;
+        for (final TopicSubscription topic : topics.topics())
+        {
+            assignment.onQueues(brokerName(), topic.name(), topic.isDescribed() ? topic.queueIds() : new int[0]);
+        }
+    }
+
+    void onSessionEnded()
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (queue.lease().isEnding())
+            {
+                lose(queue);
+                queue.lease().onReleased();
+            }
+            queue.lease().onSessionEnded();
+        }
+        hasMembers = false;
+        lacksMembers = false;
+        pendingRequests = 0;
+        pollSequence = 0;
+        isSettled = false;
+        if (null != connection.broker())
+        {
+            assignment.onBrokerLost(brokerName());
+        }
+    }
+
+    /** Whether each queue of this member is read, or still belongs to another one. */
+    boolean isSettled()
+    {
+        return isSettled || !membership.hasLeases();
+    }
+
+    /** At a broker without leases the only member of a group reads all queues. */
+    void acquireAll()
+    {
+        if (membership.isMember() && !membership.hasLeases())
+        {
+            for (final QueueSubscription queue : topics.queues())
+            {
+                listener.onQueueAcquired(queue.topic().name(), queue.queueId());
+            }
+        }
+    }
+
+    void poll(final long newNowNs)
+    {
+        if (!membership.hasLeases())
+        {
+            return;
+        }
+        nowNs = newNowNs;
+        if (0 == pollSequence && nowNs - nextPollNs >= 0)
+        {
+            pollSequence = Math.max(0, requests.groupPoll(membership));
+            pollSentNs = nowNs;
+            nextPollNs = 0 == pollSequence ? nowNs : nowNs + timeoutNs() / RENEWALS;
+        }
+        if (isStepDue || nowNs - nextStepNs >= 0 || assignedVersion != assignment.version())
+        {
+            checkMembers();
+            if (assignedVersion != assignment.version())
+            {
+                assign();
+            }
+            step();
+        }
+    }
+
+    void onMembers(final GroupMembersDecoder frame)
+    {
+        if (0 == frame.firstMember())
+        {
+            members = new HashMap<>();
+        }
+        for (final GroupMembersDecoder.MembersDecoder member : frame.members())
+        {
+            members.put(member.memberId(), member.clientId());
+        }
+        if (members.size() >= frame.memberCount())
+        {
+            hasMembers = true;
+            assignment.onMembers(brokerName(), members);
+            // The list is also sent when a queue has become free or wanted, or a topic was changed.
+            setup.checkSoon();
+            for (final QueueSubscription queue : topics.queues())
+            {
+                queue.lease().retry();
+            }
+            isStepDue = true;
+        }
+    }
+
+    /**
+     * The broker has answered a renewal.
+     *
+     * @return false if this did not ask.
+     */
+    boolean onPollReply(final GroupReplyDecoder reply)
+    {
+        if (0 == pollSequence || reply.requestSequence() != pollSequence)
+        {
+            return false;
+        }
+        pollSequence = 0;
+        if (ErrorCode.OK.status() != reply.status())
+        {
+            connection.session().end(ErrorCode.of(reply.status()), "");
+        }
+        else if (!isReclaiming())
+        {
+            membership.renew(pollSentNs, timeoutNs());
+        }
+
+        return true;
+    }
+
+    void onReply(final LeaseReplyDecoder reply)
+    {
+        final long sequence = reply.requestSequence();
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (queue.lease().isAnsweredBy(sequence))
+            {
+                pendingRequests--;
+                isStepDue = true;
+                if (queue.lease().isHeld())
+                {
+                    queue.lease().onOffered(ErrorCode.QUEUE_TAKEN.status() != reply.status(), nowNs);
+                }
+                else
+                {
+                    onReply(queue, reply);
+                }
+                return;
+            }
+        }
+    }
+
+    /** Whether a queue that was this member's before the session may belong to another one now. */
+    private boolean isReclaiming()
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (0 != queue.lease().lastGeneration())
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /** Members at other brokers have a session timeout to join here. Then they get no queues of this broker. */
+    private void checkMembers()
+    {
+        graceEndNs = lacksMembers ? graceEndNs : nowNs + timeoutNs();
+        lacksMembers = hasMembers && !assignment.isComplete(brokerName());
+        assignment.separate(brokerName(), lacksMembers && !isAwaitingMembers());
+    }
+
+    private boolean isAwaitingMembers()
+    {
+        return lacksMembers && nowNs - graceEndNs < 0;
+    }
+
+    private void assign()
+    {
+        // The next owner may have died, and is listed until its session times out.
+        final boolean isOffering = assignment.membersVersion() > assignedVersion &&
+            null == assignment.refusingBroker() && connection.session().handshake().schemaVersion() >= OFFER_VERSION;
+        final long offerEndNs = isOffering ? nowNs + timeoutNs() : nowNs;
+        assignedVersion = assignment.version();
+        for (final QueueSubscription queue : topics.queues())
+        {
+            queue.lease().assign(assignment.isOwn(brokerName(), queue.topic().name(), queue.queueId()), offerEndNs);
+        }
+    }
+
+    private void step()
+    {
+        isStepDue = false;
+        nextStepNs = nowNs + RETRY_NS;
+        // Until a new member has joined here, too, its queues would have no reader.
+        final boolean isReleasing = hasMembers && !isAwaitingMembers();
+        boolean areAllRead = hasMembers;
+        boolean isAnyHeld = false;
+        for (final QueueSubscription queue : topics.queues())
+        {
+            final QueueLease lease = queue.lease();
+            if (lease.isHeld() && (lease.isEnding() || isReleasing && !lease.isAssigned()))
+            {
+                release(queue);
+            }
+            else if (lease.isRequestDue(nowNs))
+            {
+                request(queue, SubscriberProxy.ACQUIRE);
+            }
+            else if (lease.isWanted())
+            {
+                stepAt(lease.retryNs());
+            }
+            if (!lease.isAssigned() && !lease.isHeld())
+            {
+                queue.clearRefusal();
+            }
+            isAnyHeld |= lease.isHeld();
+            areAllRead &= !lease.isAssigned() || isReadOrRefused(queue);
+        }
+        isSettled |= areAllRead;
+        isStepDue |= !isSettled;
+        if (null != assignment.refusingBroker() && !isAnyHeld)
+        {
+            // Members with another subscription are to have the queues of this broker, too.
+            connection.session().leave(ErrorCode.SUBSCRIPTION_DIFFERS, "at broker " + assignment.refusingBroker());
+        }
+    }
+
+    private static boolean isReadOrRefused(final QueueSubscription queue)
+    {
+        return QueueSubscription.State.PULLING == queue.state() || queue.lease().isRefused() || queue.isPaused();
+    }
+
+    private void stepAt(final long timeNs)
+    {
+        nextStepNs = timeNs - nextStepNs < 0 ? timeNs : nextStepNs;
+    }
+
+    private void request(final QueueSubscription queue, final int action)
+    {
+        if (pendingRequests < Math.min(MAX_REQUESTS, connection.session().handshake().maxInFlight()))
+        {
+            final long sequence = requests.lease(membership, queue, action);
+            if (sequence > 0)
+            {
+                queue.lease().onRequested(sequence);
+                pendingRequests++;
+            }
+            else
+            {
+                isStepDue = true;
+            }
+        }
+    }
+
+    /** Offer, stop reading, let the application finish, commit, release: each step when the one before is done. */
+    private void release(final QueueSubscription queue)
+    {
+        if (nowNs - releaseNs < 0)
+        {
+            stepAt(releaseNs);
+            return;
+        }
+        if (!queue.lease().isEnding())
+        {
+            if (isOffered(queue))
+            {
+                return;
+            }
+            queue.lease().end();
+            pulls.stop(queue);
+            queue.stop();
+        }
+        final boolean isReleased = listener.onQueueWanted(queue.topic().name(), queue.queueId()) &&
+            commits.sendLast(queue) && requests.lease(membership, queue, SubscriberProxy.RELEASE) > 0;
+        if (isReleased)
+        {
+            queue.lease().onReleased();
+            queue.forget();
+        }
+        isStepDue |= !isReleased;
+    }
+
+    /** Offer a queue; false when it is time to release it. */
+    private boolean isOffered(final QueueSubscription queue)
+    {
+        final QueueLease lease = queue.lease();
+        final boolean isKept = nowNs - lease.keepUntilNs() < 0;
+        if (isKept && !lease.isAwaitingReply() && !lease.isRefused())
+        {
+            request(queue, SubscriberProxy.OFFER);
+        }
+        stepAt(lease.keepUntilNs());
+        return isKept || lease.isAwaitingReply();
+    }
+
+    private void onReply(final QueueSubscription queue, final LeaseReplyDecoder reply)
+    {
+        final ErrorCode status = ErrorCode.of(reply.status());
+        final boolean wasOwn = 0 != queue.lease().lastGeneration();
+        switch (status)
+        {
+            case OK ->
+            {
+                final boolean isLost = wasOwn && 0 != reply.wasTaken();
+                if (isLost)
+                {
+                    lose(queue);
+                }
+                onLeaseAnswered(queue, status, reply.reachedLimit());
+                queue.lease().onGranted(reply.generation());
+                onGranted(queue, reply, !wasOwn || isLost);
+            }
+            case QUEUE_TAKEN, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, LIMIT_REACHED, STORAGE_FULL ->
+            {
+                if (wasOwn)
+                {
+                    lose(queue);
+                }
+                onLeaseAnswered(queue, status, reply.reachedLimit());
+                queue.lease().onRefused(
+                    nowNs + (reply.retryMs() > 0 ? TimeUnit.MILLISECONDS.toNanos(reply.retryMs()) : RETRY_NS));
+            }
+            default -> connection.session().end(status, queue.toString());
+        }
+        if (wasOwn && !isReclaiming())
+        {
+            // What was received before the session may be consumed again.
+            nextPollNs = nowNs;
+        }
+    }
+
+    private void onLeaseAnswered(final QueueSubscription queue, final ErrorCode status, final long reachedLimit)
+    {
+        if (ErrorCode.OK == status || ErrorCode.QUEUE_TAKEN == status)
+        {
+            queue.clearRefusal();
+        }
+        else
+        {
+            pulls.refusals().report(queue, status, Limit.describe(reachedLimit));
+        }
+    }
+
+    private void lose(final QueueSubscription queue)
+    {
+        queue.forget();
+        listener.onQueueLost(queue.topic().name(), queue.queueId());
+    }
+
+    private void onGranted(final QueueSubscription queue, final LeaseReplyDecoder reply, final boolean isNew)
+    {
+        setup.locator().onGroupOffset(queue, reply.queueOffset(), reply.resetEpoch());
+        if (isNew)
+        {
+            listener.onQueueAcquired(queue.topic().name(), queue.queueId());
+        }
+    }
+
+    private long timeoutNs()
+    {
+        return connection.session().handshake().timeoutNs();
+    }
+
+    private String brokerName()
+    {
+        return connection.broker().name();
+    }
+}

@@ -1,0 +1,209 @@
+package io.perigee.client.internal.subscribe;
+
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.session.BrokerSession;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.subscribe.delivery.Pulls;
+import io.perigee.client.internal.subscribe.queue.BrokerStart;
+import io.perigee.client.internal.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.subscribe.queue.QueueRefusals;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out where to go on in the queues that a session reads: at the offset of the group, or else at the start.
+ */
+final class QueueLocator
+{
+    private static final int MAX_QUERIES = 128;
+    /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
+    private static final int MAX_SEARCHES = 4;
+    private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final BrokerSession session;
+    private final SubscriberProxy requests;
+    private final SubscriptionListener listener;
+    private final SubscriberTopics topics;
+    private final GroupMembership membership;
+    private final OffsetCommits commits;
+    private final QueueRefusals refusals;
+    private final Pulls pulls;
+    private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
+    private boolean isDue;
+    private long nowNs;
+    private long pauseEndNs;
+
+    QueueLocator(
+        final BrokerSession session,
+        final SubscriberProxy requests,
+        final SubscriptionListener listener,
+        final SubscriberTopics topics,
+        final GroupMembership membership,
+        final OffsetCommits commits,
+        final QueueRefusals refusals,
+        final Pulls pulls)
+    {
+        this.session = session;
+        this.requests = requests;
+        this.listener = listener;
+        this.topics = topics;
+        this.membership = membership;
+        this.commits = commits;
+        this.refusals = refusals;
+        this.pulls = pulls;
+    }
+
+    void onSessionOpen(final long newNowNs)
+    {
+        pending.clear();
+        pauseEndNs = newNowNs;
+    }
+
+    /** A queue may have to be located that did not before. */
+    void resume()
+    {
+        isDue = true;
+    }
+
+    /** Returns whether each queue is located or refused. */
+    boolean poll(final long newNowNs)
+    {
+        nowNs = newNowNs;
+        if (isDue && nowNs - pauseEndNs >= 0)
+        {
+            isDue = false;
+            for (final QueueSubscription queue : topics.queues())
+            {
+                if (queue.isLocationDue() && !queue.isPaused())
+                {
+                    isDue = true;
+                    if (0 == queue.requestSequence() &&
+                        pending.size() < Math.min(MAX_QUERIES, session.handshake().maxInFlight()))
+                    {
+                        locate(queue);
+                    }
+                }
+            }
+        }
+
+        return !isDue;
+    }
+
+    /**
+     * Where to go on in a queue was answered.
+     *
+     * @param resetEpoch how often the group's offset was reset.
+     * @return false if this did not ask.
+     */
+    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final int resetEpoch)
+    {
+        final QueueSubscription queue = pending.remove(requestSequence);
+        if (null != queue && queue.requestSequence() == requestSequence)
+        {
+            queue.onRequested(0);
+            onOffset(queue, status, queueOffset, resetEpoch);
+        }
+
+        return null != queue;
+    }
+
+    private void locate(final QueueSubscription queue)
+    {
+        final TopicSubscription topic = queue.topic();
+        final BrokerStart start = TopicFilter.LATEST == queue.startOffset() ? topic.start() : null;
+        if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+        {
+            query(queue, membership.groupId(), RequestProxy.OFFSET_COMMITTED);
+        }
+        else if (null != start && QueuePosition.UNKNOWN != start.endOffset(queue.queueId()))
+        {
+            onStartOffset(queue, start.endOffset(queue.queueId()));
+        }
+        else if (null == start && TopicFilter.BY_TIME != queue.startOffset())
+        {
+            query(queue, 0,
+                TopicFilter.LATEST == queue.startOffset() ? RequestProxy.OFFSET_MAX : RequestProxy.OFFSET_MIN);
+        }
+        else if (pending.size() < MAX_SEARCHES)
+        {
+            onRequested(queue, requests.offsetByTime(
+                topic.topicId(), queue.queueId(), null == start ? topic.startTimestampMs() : start.startMs()));
+        }
+    }
+
+    private void query(final QueueSubscription queue, final int groupId, final int kind)
+    {
+        onRequested(queue, requests.offsetQuery(queue.topic().topicId(), queue.queueId(), groupId, kind));
+    }
+
+    private void onRequested(final QueueSubscription queue, final long sequence)
+    {
+        if (sequence > 0)
+        {
+            queue.onRequested(sequence);
+            pending.put(sequence, queue);
+        }
+    }
+
+    private void onOffset(
+        final QueueSubscription queue, final ErrorCode status, final long queueOffset, final int resetEpoch)
+    {
+        switch (status)
+        {
+            case OK ->
+            {
+                if (QueueSubscription.State.GROUP_OFFSET_DUE == queue.state())
+                {
+                    onGroupOffset(queue, queueOffset, resetEpoch);
+                }
+                else
+                {
+                    onStartOffset(queue, queueOffset);
+                }
+            }
+            case SEARCH_BUSY -> pauseEndNs = nowNs + BUSY_NS;
+            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND ->
+                refusals.refuse(queue, status, "its start was not found");
+            default -> session.end(status, "the start of " + queue);
+        }
+    }
+
+    /** The broker has reported where the group is in a queue. */
+    void onGroupOffset(final QueueSubscription queue, final long queueOffset, final int resetEpoch)
+    {
+        final long nextOffset = queue.position().nextOffset();
+        if (queue.onGroupOffset(queueOffset, resetEpoch))
+        {
+            listener.onOffsetMoved(
+                queue.topic().name(), queue.queueId(), nextOffset, queueOffset, ErrorCode.OFFSETS_RESET);
+        }
+        resume();
+        pulls.resume();
+    }
+
+    private void onStartOffset(final QueueSubscription queue, final long queueOffset)
+    {
+        // The application may have moved the queue since the request.
+        final boolean isStart = QueueSubscription.State.START_OFFSET_DUE == queue.state();
+        queue.onStartOffset(queueOffset);
+        pulls.resume();
+        if (membership.isMember())
+        {
+            if (isStart)
+            {
+                commits.commitStart(queue);
+            }
+            listener.onGroupStarted(queue.topic().name(), queue.queueId(), queueOffset,
+                TopicFilter.EARLIEST == queue.startOffset() ? 0 : Math.max(0, queueOffset - queue.minOffset()));
+        }
+    }
+}

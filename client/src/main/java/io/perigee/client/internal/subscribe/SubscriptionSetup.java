@@ -1,0 +1,360 @@
+package io.perigee.client.internal.subscribe;
+
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.TopicFilter;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.subscribe.queue.OffsetScan;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.client.internal.subscribe.queue.TopicSubscription;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.GroupStartReplyDecoder;
+import io.perigee.protocol.Limit;
+import io.perigee.protocol.TopicReplyDecoder;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Prepares each session of a subscriber: describes the topics, joins the group, settles its start, and finds out
+ * where to go on in the queues. Later it checks from time to time whether the topics have changed.
+ */
+final class SubscriptionSetup
+{
+    private static final int MAX_CHECKS = 64;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private enum Step
+    {
+        DESCRIBE, JOIN, START, LOCATE, DONE
+    }
+
+    private final Connection connection;
+    private final SubscriberProxy requests;
+    private final Subscription subscription;
+    private final SubscriberTopics topics;
+    private final GroupMembership membership;
+    private final SubscriberStarts starts;
+    private final QueueLocator locator;
+    private final OffsetScan minOffsets;
+    private final Long2ObjectHashMap<TopicSubscription> describing = new Long2ObjectHashMap<>();
+    private final long checkIntervalNs;
+    private Step step = Step.DESCRIBE;
+    private long joinSequence;
+    private int uncheckedCount;
+    private long pollTimeNs;
+    private long pauseEndNs;
+    private long nextCheckNs;
+    private long nextScanNs;
+
+    SubscriptionSetup(
+        final Connection connection,
+        final SubscriberProxy requests,
+        final Subscription subscription,
+        final SubscriberTopics topics,
+        final GroupMembership membership,
+        final SubscriberStarts starts,
+        final QueueLocator locator,
+        final long checkIntervalNs)
+    {
+        this.connection = connection;
+        this.requests = requests;
+        this.subscription = subscription;
+        this.topics = topics;
+        this.membership = membership;
+        this.starts = starts;
+        this.locator = locator;
+        this.minOffsets = new OffsetScan(requests, RequestProxy.OFFSET_MIN, QueueSubscription::minOffset);
+        this.checkIntervalNs = checkIntervalNs;
+    }
+
+    void onSessionOpen(final long nowNs)
+    {
+        step = Step.DESCRIBE;
+        joinSequence = 0;
+        uncheckedCount = 0;
+        describing.clear();
+        starts.onSessionOpen();
+        locator.onSessionOpen(nowNs);
+        minOffsets.onSessionOpen();
+        pollTimeNs = nowNs;
+        pauseEndNs = nowNs;
+        nextCheckNs = nowNs + checkIntervalNs;
+        for (final TopicSubscription topic : topics.topics())
+        {
+            topic.onSessionOpen();
+        }
+    }
+
+    boolean isJoining()
+    {
+        return Step.JOIN == step;
+    }
+
+    boolean isDone()
+    {
+        return Step.DONE == step;
+    }
+
+    /** A topic of the broker has changed: check whether it is one of these. */
+    void checkSoon()
+    {
+        nextCheckNs = pollTimeNs;
+    }
+
+    QueueLocator locator()
+    {
+        return locator;
+    }
+
+    /**
+     * @param isDeliveryOpen whether messages could be received at once.
+     */
+    void poll(final long nowNs, final boolean isDeliveryOpen)
+    {
+        pollTimeNs = nowNs;
+        if (nowNs - pauseEndNs >= 0)
+        {
+            switch (step)
+            {
+                case DESCRIBE -> describe();
+                case JOIN ->
+                {
+                    // Other members stop reading their queues for this one as soon as it has joined.
+                    if (isDeliveryOpen)
+                    {
+                        join();
+                    }
+                }
+                case START -> pollStarts();
+                case LOCATE -> locateQueues();
+                case DONE ->
+                {
+                    starts.poll(nowNs);
+                    locateQueues();
+                    trackMinOffsets();
+                    checkTopics();
+                }
+            }
+        }
+    }
+
+    void onTopicReply(final TopicReplyDecoder reply)
+    {
+        final TopicSubscription topic = describing.remove(reply.requestSequence());
+        if (null != topic && topic.isAnsweredBy(reply.requestSequence()))
+        {
+            onTopicReply(topic, reply);
+        }
+    }
+
+    private void onTopicReply(final TopicSubscription topic, final TopicReplyDecoder reply)
+    {
+        if (Step.DONE != step)
+        {
+            pauseAfter(topic.onReply(reply, connection.session().handshake().logId()), topic.name());
+            if (0 != topic.topicId())
+            {
+                topics.onDescribed(topic);
+            }
+            if (topic.isAbsent() && null != topic.start())
+            {
+                topic.start().onAbsent(pollTimeNs);
+            }
+        }
+        else
+        {
+            final ErrorCode change = topic.change(reply);
+            if (ErrorCode.OK != change)
+            {
+                connection.session().end(change, topic.name());
+            }
+        }
+        if (topic.isAwaited() && nextCheckNs - pollTimeNs > RETRY_NS)
+        {
+            nextCheckNs = pollTimeNs + RETRY_NS;
+        }
+    }
+
+    /** A few at a time, so that many topics do not hold up the renewals of leases. */
+    private void checkTopics()
+    {
+        final TopicSubscription[] all = topics.topics();
+        if (0 == uncheckedCount && pollTimeNs - nextCheckNs >= 0)
+        {
+            nextCheckNs = pollTimeNs + checkIntervalNs;
+            uncheckedCount = all.length;
+        }
+        while (uncheckedCount > 0 && describing.size() < MAX_CHECKS && describe(all[all.length - uncheckedCount]))
+        {
+            uncheckedCount--;
+        }
+    }
+
+    /** Returns false if there was no room for the request. */
+    private boolean describe(final TopicSubscription topic)
+    {
+        final long sequence = requests.topicDescribe(topic.name(), 0);
+        if (sequence > 0)
+        {
+            topic.onRequested(sequence);
+            describing.put(sequence, topic);
+        }
+
+        return sequence > 0;
+    }
+
+    void onGroupReply(final GroupReplyDecoder reply)
+    {
+        if (0 != joinSequence && reply.requestSequence() == joinSequence)
+        {
+            joinSequence = 0;
+            final ErrorCode status = ErrorCode.of(reply.status());
+            if (ErrorCode.OK == status || ErrorCode.SUBSCRIPTION_DIFFERS == status)
+            {
+                membership.assignment().onJoinAnswered(connection.broker().name(), ErrorCode.OK == status);
+            }
+            if (ErrorCode.OK == status)
+            {
+                membership.onJoined(reply.groupId(), reply.generation(), 1 == reply.hasLeases());
+                beginStarts();
+            }
+            final String limit = Limit.describe(reply.reachedLimit());
+            pauseAfter(status, subscription.group() + (limit.isEmpty() ? "" : ": " + limit));
+        }
+    }
+
+    void onStartReply(final GroupStartReplyDecoder reply)
+    {
+        starts.onReply(reply);
+    }
+
+    /**
+     * A query or a search for an offset was answered.
+     *
+     * @param resetEpoch how often the group's offset was reset.
+     * @return false if this did not ask.
+     */
+    boolean onOffset(final long requestSequence, final ErrorCode status, final long queueOffset, final int resetEpoch)
+    {
+        return locator.onOffset(requestSequence, status, queueOffset, resetEpoch) ||
+            minOffsets.onReply(requestSequence, status, queueOffset) ||
+            starts.onOffset(requestSequence, status, queueOffset, pollTimeNs);
+    }
+
+    /** A request could not be decoded or served. */
+    void onError(final long requestSequence, final ErrorCode code, final String explanation)
+    {
+        joinSequence = requestSequence == joinSequence ? 0 : joinSequence;
+        final TopicSubscription topic = describing.remove(requestSequence);
+        if (null != topic)
+        {
+            topic.onError(code);
+        }
+        pauseAfter(code, explanation);
+    }
+
+    private void describe()
+    {
+        boolean areAllKnown = true;
+        boolean isAnyDescribed = false;
+        for (final TopicSubscription topic : topics.topics())
+        {
+            areAllKnown &= topic.isDescribed() || topic.isAbsent();
+            isAnyDescribed |= topic.isDescribed();
+        }
+        if (!areAllKnown || !isAnyDescribed)
+        {
+            for (final TopicSubscription topic : topics.topics())
+            {
+                if (topic.isRequestDue())
+                {
+                    describe(topic);
+                }
+            }
+        }
+        else
+        {
+            topics.onAllDescribed();
+            if (subscription.hasGroup())
+            {
+                step = Step.JOIN;
+            }
+            else
+            {
+                beginStarts();
+            }
+        }
+    }
+
+    private void join()
+    {
+        final String refusingBroker = membership.assignment().refusingBroker();
+        if (null != refusingBroker && !refusingBroker.equals(connection.broker().name()))
+        {
+            pauseAfter(ErrorCode.SUBSCRIPTION_DIFFERS, subscription.group() + " at broker " + refusingBroker);
+        }
+        else if (0 == joinSequence)
+        {
+            joinSequence = Math.max(0, requests.groupJoin(subscription.group(), membership.assignment()));
+        }
+    }
+
+    private void beginStarts()
+    {
+        step = Step.START;
+        for (final QueueSubscription queue : topics.queues())
+        {
+            queue.onSessionOpen(membership, connection.session().handshake().logId(),
+                connection.session().handshake().term());
+        }
+        starts.begin(pollTimeNs);
+        nextScanNs = pollTimeNs + checkIntervalNs;
+        // A new group hears how many messages it leaves out.
+        minOffsets.begin(Stream.of(topics.queues())
+            .filter((queue) -> subscription.tracksMinOffsets() ||
+                membership.isMember() && TopicFilter.EARLIEST != queue.startOffset())
+            .toArray(QueueSubscription[]::new));
+    }
+
+    private void pollStarts()
+    {
+        minOffsets.poll();
+        if (starts.poll(pollTimeNs) && minOffsets.isDone())
+        {
+            step = Step.LOCATE;
+            locator.resume();
+            locateQueues();
+        }
+    }
+
+    private void locateQueues()
+    {
+        step = locator.poll(pollTimeNs) ? Step.DONE : step;
+    }
+
+    private void trackMinOffsets()
+    {
+        if (subscription.tracksMinOffsets() && pollTimeNs - nextScanNs >= 0 && minOffsets.isDone())
+        {
+            nextScanNs = pollTimeNs + checkIntervalNs;
+            minOffsets.begin(topics.queues());
+        }
+        minOffsets.poll();
+    }
+
+    /** Report an error, and try again after a pause. */
+    private void pauseAfter(final ErrorCode code, final String detail)
+    {
+        if (ErrorCode.OK != code)
+        {
+            connection.fault(code, detail);
+            pauseEndNs = pollTimeNs + RETRY_NS;
+        }
+    }
+}

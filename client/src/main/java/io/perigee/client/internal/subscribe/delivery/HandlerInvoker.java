@@ -1,0 +1,168 @@
+package io.perigee.client.internal.subscribe.delivery;
+
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.session.SessionTracer;
+import io.perigee.client.internal.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.subscribe.queue.Pull;
+import io.perigee.client.internal.subscribe.queue.QueuePosition;
+import io.perigee.client.internal.subscribe.queue.QueueSubscription;
+import io.perigee.journal.record.EntryReader;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+import org.agrona.LangUtil;
+
+/**
+ * Hands the next message of a queue to the handler of a poll, and moves the position, credit and commit of that queue.
+ */
+public final class HandlerInvoker
+{
+    private final Subscription subscription;
+    private final OffsetCommits commits;
+    private final SessionTracer tracer;
+    private final RecordView view = new RecordView();
+    private MessageHandler handler;
+    private int limit;
+    private int delivered;
+    private Throwable failure;
+
+    HandlerInvoker(final Subscription subscription, final OffsetCommits commits, final SessionTracer tracer)
+    {
+        this.subscription = subscription;
+        this.commits = commits;
+        this.tracer = tracer;
+    }
+
+    void beginPoll(final MessageHandler messageHandler, final int messageLimit)
+    {
+        handler = messageHandler;
+        limit = messageLimit;
+        delivered = 0;
+    }
+
+    void endPoll()
+    {
+        handler = null;
+    }
+
+    /** Messages that were handed out in this poll. */
+    int delivered()
+    {
+        return delivered;
+    }
+
+    boolean isAtLimit()
+    {
+        return delivered >= limit;
+    }
+
+    boolean hasFailed()
+    {
+        return null != failure;
+    }
+
+    /** Throw what the handler threw in the last poll. */
+    public void rethrowFailure()
+    {
+        if (null != failure)
+        {
+            final Throwable thrown = failure;
+            failure = null;
+            LangUtil.rethrowUnchecked(thrown);
+        }
+    }
+
+    /** Returns whether the message was handed out, or has another tag. */
+    boolean onRecord(final QueueSubscription queue, final DirectBuffer buffer, final int offset, final int length)
+    {
+        view.wrap(buffer, offset);
+        return onMessages(queue, view, view.queueOffset(), view.term(), length, null);
+    }
+
+    /**
+     * The same for the current entry of a batch record, and for the following ones that are like it. The result is
+     * about the entry that the reader is at afterwards.
+     */
+    boolean onEntries(final QueueSubscription queue, final EntryReader entry)
+    {
+        return onMessages(queue, entry.expand(), entry.queueOffset(), entry.term(), entry.expandedLength(), entry);
+    }
+
+    /** @param entry null for a message that has a record of its own. */
+    private boolean onMessages(
+        final QueueSubscription queue,
+        final RecordView message,
+        final long firstOffset,
+        final long term,
+        final int length,
+        final EntryReader entry)
+    {
+        final Pull pull = queue.pull();
+        final long pullId = pull.id();
+        final QueuePosition queuePosition = queue.position();
+        if (!queue.topic().tags().accepts(message))
+        {
+            queuePosition.onRead(firstOffset, term);
+            pull.onConsumed(length);
+            return true;
+        }
+
+        final boolean isKept = subscription.returnsCredit();
+        // A direct reader checks its credit between the calls.
+        final boolean mayContinue = null != entry && !isKept;
+        long queueOffset = firstOffset;
+        do
+        {
+            final long position = null == entry ? message.position() : entry.position();
+            queue.maxOffset(Math.max(queue.maxOffset(), queueOffset + 1));
+            if (!invoke(message))
+            {
+                return false;
+            }
+            onHandled(queue, queueOffset, position, isKept ? length : 0);
+            if (pull.id() != pullId)
+            {
+                break;
+            }
+            queuePosition.onRead(queueOffset++, term);
+            pull.onConsumed(isKept ? 0 : length);
+        }
+        while (mayContinue && entry.expandNextAlike());
+
+        return true;
+    }
+
+    /** These count even if the handler has moved the queue. */
+    private void onHandled(
+        final QueueSubscription queue, final long queueOffset, final long position, final int keptLength)
+    {
+        tracer.onHandled(position);
+        if (keptLength > 0)
+        {
+            queue.pull().onKept(keptLength);
+        }
+        if (subscription.commitsDelivered())
+        {
+            commits.commit(queue, queueOffset + 1);
+        }
+    }
+
+    private boolean invoke(final RecordView message)
+    {
+        if (isAtLimit() || hasFailed())
+        {
+            return false;
+        }
+        try
+        {
+            handler.onMessage(message);
+            delivered++;
+            return true;
+        }
+        catch (final Throwable thrown)
+        {
+            failure = thrown;
+            return false;
+        }
+    }
+}

@@ -1,0 +1,325 @@
+package io.perigee.client.internal.subscribe.queue;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.start.StartPoint;
+import io.perigee.client.internal.start.TopicStart;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartReplyDecoder;
+
+import java.util.Arrays;
+
+import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
+import static java.util.concurrent.TimeUnit.DAYS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+/**
+ * The start in a topic at one broker. In each session it reads what the broker has stored, lets the member choose among
+ * the answers of all brokers, and stores the result. Times are converted by a reading of the broker's clock, so the
+ * clocks of the hosts need not agree.
+ * <p>
+ * A group that is new everywhere first reads where the queues end, and sets its start after that: it needs no search,
+ * and begins exactly after the stored messages.
+ */
+public final class BrokerStart
+{
+    private static final int FIRST_VERSION = 12;
+    /** The round trip is the error of a converted time, so a slower reading is repeated. */
+    private static final long SLOW_READING_NS = MILLISECONDS.toNanos(20);
+    private static final int MAX_READINGS = 3;
+    private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
+    /** So that differences of times do not overflow. */
+    private static final long MAX_AGE_MS = DAYS.toMillis(36_500);
+
+    private enum State
+    {
+        IDLE, READING, FINDING_ENDS, CHOOSING, CORRECTING, STORING, DONE
+    }
+
+    private final ClientContext context;
+    private final Connection connection;
+    private final SubscriberProxy requests;
+    private final GroupMembership membership;
+    private final TopicSubscription topic;
+    private final TopicStart start;
+    private final OffsetScan endScan;
+    private State state = State.IDLE;
+    private long requestSequence;
+    private long sentNs;
+    private int readings;
+    /** The broker's clock has shown this time, or a later one, at {@link #clockNs}. */
+    private long clockMs;
+    private long clockNs;
+    private int storedId;
+    private long storedMs;
+    private StartPoint stored;
+    private boolean hasOffsets;
+    private boolean canStore;
+    private StartPoint chosen;
+    private StartCorrection correction;
+    /** By queue id, where the queues have ended before the start of this member. */
+    private long[] ends = {};
+
+    public BrokerStart(
+        final ClientContext context,
+        final Connection connection,
+        final SubscriberProxy requests,
+        final GroupMembership membership,
+        final TopicSubscription topic)
+    {
+        this.context = context;
+        this.connection = connection;
+        this.requests = requests;
+        this.membership = membership;
+        this.topic = topic;
+        this.start = membership.assignment().start(topic.name());
+        this.endScan = new OffsetScan(requests, RequestProxy.OFFSET_MAX, this::onEnd);
+    }
+
+    /** Take over the time that the application has named, if it has one by now. Returns whether the start is set. */
+    public boolean isOwnStartSet()
+    {
+        final long sinceMs = null == start.own() ? topic.startTimestampMs() : 0;
+        if (0 != sinceMs)
+        {
+            final long nowNs = context.nanoClock().nanoTime();
+            start.onExpected(before(nowNs, context.epochClock().time() - sinceMs + 1), nowNs);
+        }
+
+        return null != start.own();
+    }
+
+    /** The broker has not described the topic: what it gets later is after the start. */
+    public void onAbsent(final long nowNs)
+    {
+        start.onAnswered(connection.broker().name(), nowNs);
+        setOwnStart();
+    }
+
+    public void onSessionOpen()
+    {
+        endScan.onSessionOpen();
+        ends = new long[0];
+        storedId = StartPoint.NONE;
+        hasOffsets = false;
+        transition(State.IDLE);
+    }
+
+    /** The topic is described, and the session has joined its group, if it has one. */
+    public void begin(final long nowNs)
+    {
+        final boolean isSupported = connection.session().handshake().schemaVersion() >= FIRST_VERSION;
+        canStore = isSupported && membership.isMember() && connection.broker().isMaster();
+        if (isSupported)
+        {
+            transition(State.READING);
+        }
+        else
+        {
+            // An older broker does not report its clock.
+            clockMs = context.epochClock().time();
+            clockNs = context.nanoClock().nanoTime();
+            onRead(nowNs);
+        }
+    }
+
+    /** Whether the queues can be located. */
+    public boolean isSettled()
+    {
+        return State.DONE == state || State.IDLE == state;
+    }
+
+    /** Where a queue has ended just before the start; {@link QueuePosition#UNKNOWN} if a search must find that. */
+    public long endOffset(final int queueId)
+    {
+        return queueId < ends.length && effective() == start.own() ? ends[queueId] : UNKNOWN;
+    }
+
+    /** The start as a store time of the broker. */
+    public long startMs()
+    {
+        return toStoreTime(effective());
+    }
+
+    public void poll(final long nowNs)
+    {
+        if (State.READING == state && requestSequence <= 0)
+        {
+            sentNs = context.nanoClock().nanoTime();
+            requestSequence = requests.groupStart(
+                GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE);
+        }
+        if (State.FINDING_ENDS == state)
+        {
+            endScan.poll();
+            if (endScan.isDone())
+            {
+                onAnswered(nowNs);
+            }
+        }
+        if (State.CHOOSING == state && (hasOffsets || start.isDecided(nowNs)) ||
+            State.DONE == state && chosen != start.chosen())
+        {
+            choose(nowNs);
+        }
+        if (State.CORRECTING == state && requestSequence <= 0)
+        {
+            requestSequence = correction.poll(membership.groupId(), nowNs);
+        }
+        if (State.STORING == state && requestSequence <= 0)
+        {
+            requestSequence = requests.groupStart(GroupStartAction.STORE,
+                membership.groupId(), topic.topicId(), chosen.id(), toStoreTime(chosen), storedId);
+        }
+    }
+
+    public void onReply(final GroupStartReplyDecoder reply)
+    {
+        if (reply.requestSequence() != requestSequence)
+        {
+            return;
+        }
+
+        requestSequence = 0;
+        final ErrorCode status = ErrorCode.of(reply.status());
+        if (State.READING != state)
+        {
+            // Without room for the start the queues are read all the same. The next session tries again.
+            canStore = ErrorCode.OK == status;
+            transition(State.READING);
+        }
+        else if (ErrorCode.OK == status)
+        {
+            onReading(reply);
+        }
+        else
+        {
+            connection.session().end(status, "the start in " + topic.name());
+        }
+    }
+
+    /** Returns false if this did not ask. */
+    public boolean onOffset(final long sequence, final ErrorCode status, final long queueOffset, final long nowNs)
+    {
+        return State.CORRECTING == state ?
+            correction.onFound(sequence, status, queueOffset, nowNs) : endScan.onReply(sequence, status, queueOffset);
+    }
+
+    private void onReading(final GroupStartReplyDecoder reply)
+    {
+        clockMs = reply.nowMs();
+        clockNs = context.nanoClock().nanoTime();
+        if (clockNs - sentNs > SLOW_READING_NS && ++readings < MAX_READINGS)
+        {
+            return;
+        }
+
+        storedId = reply.startId();
+        storedMs = reply.startMs();
+        hasOffsets = 0 != reply.hasOffsets();
+        if (storedId > StartPoint.UNKNOWN.id())
+        {
+            final long ageMs = clockMs - storedMs;
+            stored = new StartPoint(storedId, before(sentNs, ageMs + 1), before(clockNs, ageMs - 1));
+            start.onStored(stored);
+        }
+        else if (hasOffsets || StartPoint.UNKNOWN.id() == storedId)
+        {
+            start.onOlderGroup();
+        }
+        onRead(clockNs);
+    }
+
+    private void onRead(final long nowNs)
+    {
+        if (isOwnStartSet() || start.isKnown())
+        {
+            onAnswered(nowNs);
+            return;
+        }
+
+        ends = new long[Math.max(topic.queueCount(), Arrays.stream(topic.queueIds()).max().orElse(0) + 1)];
+        Arrays.fill(ends, UNKNOWN);
+        endScan.begin(topic.queues());
+        transition(State.FINDING_ENDS);
+    }
+
+    /** An answer that comes after the start may count messages that the application expects. */
+    private void onEnd(final QueueSubscription queue, final long queueOffset)
+    {
+        ends[queue.queueId()] = isOwnStartSet() ? UNKNOWN : queueOffset;
+    }
+
+    private void onAnswered(final long nowNs)
+    {
+        start.onAnswered(connection.broker().name(), nowNs);
+        transition(State.CHOOSING);
+    }
+
+    private void choose(final long nowNs)
+    {
+        setOwnStart();
+        chosen = start.chosen();
+        final boolean isOlderHere = StartPoint.NONE == storedId ? hasOffsets : StartPoint.UNKNOWN.id() == storedId;
+        if (!canStore || isOlderHere || storedId == chosen.id())
+        {
+            transition(State.DONE);
+        }
+        else if (StartPoint.NONE != storedId && chosen.isBefore(stored))
+        {
+            correction =
+                new StartCorrection(requests, topic, storedId, storedMs, chosen.id(), toStoreTime(chosen), nowNs);
+            transition(State.CORRECTING);
+        }
+        else
+        {
+            transition(StartPoint.NONE == storedId || chosen.supersedes(stored) ? State.STORING : State.DONE);
+        }
+    }
+
+    private void setOwnStart()
+    {
+        if (!isOwnStartSet())
+        {
+            final long nowNs = context.nanoClock().nanoTime();
+            start.onExpected(nowNs, nowNs);
+        }
+    }
+
+    /** A group without a start that is known here has left out the queues without an offset by its own choice. */
+    private StartPoint effective()
+    {
+        if (StartPoint.UNKNOWN.id() == storedId)
+        {
+            return StartPoint.UNKNOWN;
+        }
+
+        return hasOffsets && StartPoint.UNKNOWN == start.chosen() ? start.own() : start.chosen();
+    }
+
+    private long toStoreTime(final StartPoint point)
+    {
+        if (StartPoint.UNKNOWN == point)
+        {
+            return 0;
+        }
+
+        return point.id() == storedId ?
+            storedMs : Math.max(0, clockMs + Math.floorDiv(point.earliestNs() - clockNs, MILLISECOND_NS));
+    }
+
+    private static long before(final long timeNs, final long ageMs)
+    {
+        return timeNs - NANOSECONDS.convert(Math.max(-MAX_AGE_MS, Math.min(ageMs, MAX_AGE_MS)), MILLISECONDS);
+    }
+
+    private void transition(final State next)
+    {
+        state = next;
+        requestSequence = 0;
+        readings = 0;
+    }
+}

@@ -1,0 +1,150 @@
+package io.perigee.client.internal.subscribe.queue;
+
+/**
+ * The right of a member to read a queue for its group.
+ */
+public final class QueueLease
+{
+    private long generation;
+    private long lastGeneration;
+    private long requestSequence;
+    private boolean isAssigned;
+    private boolean isRefused;
+    private boolean isEnding;
+    private long retryNs;
+    private long keepUntilNs;
+
+    /** Generation of the lease that the member has in this session; 0 if it has none. */
+    long generation()
+    {
+        return generation;
+    }
+
+    /** Generation of the lease that the member had when it lost its session; 0 if it had none. */
+    public long lastGeneration()
+    {
+        return lastGeneration;
+    }
+
+    public boolean isHeld()
+    {
+        return 0 != generation;
+    }
+
+    /** Whether the member is to read the queue, by the list of members that it knows. */
+    public boolean isAssigned()
+    {
+        return isAssigned;
+    }
+
+    /**
+     * @param offerEndNs until when to go on reading a queue that is not assigned any more, unless a member asks for it.
+     */
+    public void assign(final boolean isOwn, final long offerEndNs)
+    {
+        keepUntilNs = isAssigned || !isHeld() ? offerEndNs : keepUntilNs;
+        isAssigned = isOwn;
+    }
+
+    /** Until when the queue is kept, if it is not assigned. */
+    public long keepUntilNs()
+    {
+        return keepUntilNs;
+    }
+
+    public boolean isAwaitingReply()
+    {
+        return 0 != requestSequence;
+    }
+
+    /** The broker has answered whether another member waits for the queue. */
+    public void onOffered(final boolean isAwaited, final long nowNs)
+    {
+        requestSequence = 0;
+        isRefused = !isAwaited;
+        retryNs = nowNs;
+        keepUntilNs = isAwaited ? nowNs : keepUntilNs;
+    }
+
+    /** Whether the last request or offer was refused. */
+    public boolean isRefused()
+    {
+        return isRefused;
+    }
+
+    /** Whether the member is giving the queue up. */
+    public boolean isEnding()
+    {
+        return isEnding;
+    }
+
+    public void end()
+    {
+        isEnding = true;
+    }
+
+    public boolean isAnsweredBy(final long sequence)
+    {
+        return 0 != requestSequence && requestSequence == sequence;
+    }
+
+    /** Whether to ask for the queue: it is assigned to this member, or was its own before the session. */
+    public boolean isWanted()
+    {
+        return 0 == generation && 0 == requestSequence && (isAssigned || 0 != lastGeneration);
+    }
+
+    public boolean isRequestDue(final long nowNs)
+    {
+        return isWanted() && (!isRefused || nowNs - retryNs >= 0);
+    }
+
+    /** When to ask again, after a refusal. */
+    public long retryNs()
+    {
+        return retryNs;
+    }
+
+    public void onRequested(final long sequence)
+    {
+        requestSequence = sequence;
+    }
+
+    public void onGranted(final long newGeneration)
+    {
+        generation = newGeneration;
+        lastGeneration = 0;
+        requestSequence = 0;
+        isRefused = false;
+        isEnding = false;
+    }
+
+    public void onRefused(final long newRetryNs)
+    {
+        lastGeneration = 0;
+        requestSequence = 0;
+        isRefused = true;
+        retryNs = newRetryNs;
+    }
+
+    /** The group has changed: ask at once. */
+    public void retry()
+    {
+        isRefused = false;
+    }
+
+    public void onReleased()
+    {
+        generation = 0;
+        isEnding = false;
+    }
+
+    public void onSessionEnded()
+    {
+        lastGeneration = 0 == generation ? lastGeneration : generation;
+        generation = 0;
+        requestSequence = 0;
+        isRefused = false;
+        isEnding = false;
+    }
+}

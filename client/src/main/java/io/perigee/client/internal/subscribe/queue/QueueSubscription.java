@@ -1,0 +1,333 @@
+package io.perigee.client.internal.subscribe.queue;
+
+import io.perigee.client.Subscriber;
+import io.perigee.protocol.ErrorCode;
+
+import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
+
+/**
+ * A queue that a subscriber reads. Lives as long as the subscriber; in each session it is located, then pulled.
+ */
+public final class QueueSubscription
+{
+    /**
+     * Steps of a session.
+     */
+    public enum State
+    {
+        /** Another member of the group reads it, or none. */
+        NOT_OWNED,
+        /** To ask where the group is: another member may have read on between two sessions. */
+        GROUP_OFFSET_DUE,
+        /** To ask where to start. */
+        START_OFFSET_DUE,
+        /** The position is known, and no pull is open. */
+        PULL_DUE,
+        /** The broker sends messages. */
+        PULLING
+    }
+
+    private final TopicSubscription topic;
+    private final int queueId;
+    private final QueuePosition position = new QueuePosition();
+    private final QueueCommit commit = new QueueCommit();
+    private final QueueLease lease = new QueueLease();
+    private final Pull pull = new Pull();
+    private State state = State.START_OFFSET_DUE;
+    private String reason = "new";
+    private long requestSequence;
+    private long groupOffset = UNKNOWN;
+    private long minOffset = UNKNOWN;
+    private int resetEpoch = -1;
+    private boolean isSought;
+    private long maxOffset = UNKNOWN;
+    private long missedMessages;
+    private ErrorCode refusal = ErrorCode.OK;
+    private String refusalDetail = "";
+    private boolean isPaused;
+    private boolean wasPulled;
+
+    QueueSubscription(final TopicSubscription topic, final int queueId)
+    {
+        this.topic = topic;
+        this.queueId = queueId;
+    }
+
+    public TopicSubscription topic()
+    {
+        return topic;
+    }
+
+    public int queueId()
+    {
+        return queueId;
+    }
+
+    /** Where to start without a committed offset: an offset, or one of the constants of the filter. */
+    public long startOffset()
+    {
+        return topic.startOffset(queueId);
+    }
+
+    public QueuePosition position()
+    {
+        return position;
+    }
+
+    public QueueCommit commit()
+    {
+        return commit;
+    }
+
+    public QueueLease lease()
+    {
+        return lease;
+    }
+
+    public Pull pull()
+    {
+        return pull;
+    }
+
+    public State state()
+    {
+        return state;
+    }
+
+    /** Whether the broker must be asked where to go on. */
+    public boolean isLocationDue()
+    {
+        return State.GROUP_OFFSET_DUE == state || State.START_OFFSET_DUE == state;
+    }
+
+    /** Sequence of the request that asks where to go on; 0 if none waits for its answer. */
+    public long requestSequence()
+    {
+        return requestSequence;
+    }
+
+    public void onRequested(final long sequence)
+    {
+        requestSequence = sequence;
+    }
+
+    /** Offset that the group has committed in the log of the session; {@link QueuePosition#UNKNOWN} if none. */
+    public long groupOffset()
+    {
+        return groupOffset;
+    }
+
+    /** First stored offset, as the broker last reported it; {@link QueuePosition#UNKNOWN} if it has not. */
+    public long minOffset()
+    {
+        return minOffset;
+    }
+
+    public void minOffset(final long queueOffset)
+    {
+        minOffset = queueOffset;
+    }
+
+    /** Why the queue could not be read last; OK since it was read again. */
+    public ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    String refusalDetail()
+    {
+        return refusalDetail;
+    }
+
+    void refusal(final ErrorCode code, final String detail)
+    {
+        refusal = code;
+        refusalDetail = detail;
+    }
+
+    /** Whether it waits for the next attempt after a refusal. */
+    public boolean isPaused()
+    {
+        return isPaused;
+    }
+
+    void isPaused(final boolean isToBePaused)
+    {
+        isPaused = isToBePaused;
+        wasPulled &= !isToBePaused;
+    }
+
+    /** Whether it was pulled since it was last located or refused. */
+    public boolean wasPulled()
+    {
+        return wasPulled;
+    }
+
+    /** How often the group's offset was reset; less than 0 if this is not known. */
+    int resetEpoch()
+    {
+        return resetEpoch;
+    }
+
+    public long maxOffset()
+    {
+        return maxOffset;
+    }
+
+    public void maxOffset(final long queueOffset)
+    {
+        maxOffset = queueOffset;
+    }
+
+    public long missedMessages()
+    {
+        return missedMessages;
+    }
+
+    /** The broker cannot send some messages any more. */
+    public void onMissed(final long count)
+    {
+        missedMessages += Math.max(0, count);
+    }
+
+    public void onSessionOpen(final GroupMembership membership, final long brokerLogId, final long brokerTerm)
+    {
+        commit.onSessionOpen(position.onSessionOpen(brokerLogId, brokerTerm));
+        pull.end();
+        requestSequence = 0;
+        groupOffset = UNKNOWN;
+        isPaused = false;
+        wasPulled = false;
+        startAtFixedOffset();
+        transition(!membership.isMember() ? afterGroupOffset() :
+            membership.hasLeases() ? State.NOT_OWNED : State.GROUP_OFFSET_DUE, "session opened");
+    }
+
+    private void startAtFixedOffset()
+    {
+        if (!position.isKnown() && startOffset() >= 0)
+        {
+            position.moveTo(startOffset());
+            isSought = true;
+        }
+    }
+
+    /** Read no more: another member is to own the queue. */
+    public void stop()
+    {
+        pull.end();
+        transition(State.NOT_OWNED, "wanted by another member");
+    }
+
+    /** Another member owns the queue: when it returns, the committed offset of the group counts. */
+    public void forget()
+    {
+        position.moveTo(UNKNOWN);
+        commit.forget();
+        clearRefusal();
+        isSought = false;
+        pull.end();
+        transition(State.NOT_OWNED, "owned by another member");
+    }
+
+    /**
+     * The broker reports where the group is. Go on there, if the group has read on without this member, or its offset
+     * was reset.
+     *
+     * @return whether it was reset since this member has last heard of it.
+     */
+    public boolean onGroupOffset(final long queueOffset, final int newResetEpoch)
+    {
+        // A lower epoch is that of an older copy of the log.
+        final boolean isReset = resetEpoch >= 0 && newResetEpoch > resetEpoch;
+        requestSequence = 0;
+        groupOffset = queueOffset;
+        resetEpoch = newResetEpoch;
+        if (isReset)
+        {
+            isSought = false;
+            commit.offset(UNKNOWN);
+        }
+        // Offsets of two logs do not compare; in another log the broker names the position.
+        if (isReset || queueOffset > position.nextOffset() && !isSought && position.isInBrokersLog())
+        {
+            position.moveTo(queueOffset);
+        }
+        startAtFixedOffset();
+        transition(afterGroupOffset(), "group offset " + queueOffset);
+
+        return isReset;
+    }
+
+    public void onStartOffset(final long queueOffset)
+    {
+        requestSequence = 0;
+        if (State.START_OFFSET_DUE == state)
+        {
+            position.moveTo(Math.max(0, queueOffset));
+            transition(State.PULL_DUE, "start offset " + queueOffset);
+        }
+    }
+
+    public void onPulled()
+    {
+        transition(State.PULLING, "pulled");
+    }
+
+    /** The application moves the subscriber, whatever the group has committed. */
+    public void seek(final Subscriber.Position newPosition)
+    {
+        position.moveTo(newPosition);
+        isSought = true;
+        clearRefusal();
+        pull.end();
+        final boolean mustWait = State.NOT_OWNED == state || State.GROUP_OFFSET_DUE == state;
+        transition(mustWait ? state : State.PULL_DUE, "sought");
+    }
+
+    /** The broker sends messages where this subscriber has asked for them. */
+    public void onConfirmed()
+    {
+        position.confirm();
+        commit.release();
+        refusal = ErrorCode.OK;
+    }
+
+    public void onPullEnd(final ErrorCode status)
+    {
+        pull.end();
+        transition(State.PULL_DUE, status.name());
+    }
+
+    /** The broker goes on at another offset. */
+    public void onMoved(final long queueOffset)
+    {
+        position.moveTo(queueOffset);
+        commit.moveBackTo(queueOffset);
+    }
+
+    @Override
+    public String toString()
+    {
+        return "queue " + queueId + " of '" + topic.name() + "' at offset " + position.nextOffset() + " (" + state +
+            ": " + reason + ")";
+    }
+
+    public void clearRefusal()
+    {
+        refusal = ErrorCode.OK;
+        isPaused = false;
+    }
+
+    private State afterGroupOffset()
+    {
+        return position.isKnown() ? State.PULL_DUE : State.START_OFFSET_DUE;
+    }
+
+    private void transition(final State next, final String why)
+    {
+        state = next;
+        reason = why;
+        wasPulled = State.PULLING == next || State.PULL_DUE == next && wasPulled;
+    }
+}

@@ -1,0 +1,194 @@
+package io.perigee.client.internal.subscribe.queue;
+
+import io.perigee.client.GroupAssignment;
+import io.perigee.client.internal.session.BrokerSession;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.start.StartPoint;
+import io.perigee.protocol.CreditEncoder;
+import io.perigee.protocol.DirectReportEncoder;
+import io.perigee.protocol.GroupJoinEncoder;
+import io.perigee.protocol.GroupPollEncoder;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartEncoder;
+import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.OffsetCommitEncoder;
+import io.perigee.protocol.PullEncoder;
+import io.perigee.protocol.PullStopEncoder;
+import io.perigee.protocol.SendBackEncoder;
+import io.perigee.protocol.WindowRequestEncoder;
+
+/**
+ * Writes the requests of a subscriber to one of its two sessions.
+ */
+public final class SubscriberProxy extends RequestProxy
+{
+    public static final int ACQUIRE = 0;
+    public static final int RELEASE = 1;
+    public static final int OFFER = 2;
+
+    private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
+    private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
+    private final GroupStartEncoder groupStartEncoder = new GroupStartEncoder();
+    private final LeaseRequestEncoder leaseRequestEncoder = new LeaseRequestEncoder();
+    private final OffsetCommitEncoder offsetCommitEncoder = new OffsetCommitEncoder();
+    private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
+    private final PullEncoder pullEncoder = new PullEncoder();
+    private final CreditEncoder creditEncoder = new CreditEncoder();
+    private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
+    private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
+    private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
+
+    public SubscriberProxy(final BrokerSession session)
+    {
+        super(session);
+    }
+
+    public long groupJoin(final String group, final GroupAssignment assignment)
+    {
+        groupJoinEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .memberId(assignment.memberId())
+            .subscriptionHash(assignment.subscriptionHash())
+            .tagsHash(assignment.tagsHash())
+            .groupName(group);
+        return write(groupJoinEncoder.encodedLength());
+    }
+
+    public long groupPoll(final GroupMembership membership)
+    {
+        groupPollEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .generation(membership.generation())
+            .groupId(membership.groupId());
+        return write(groupPollEncoder.encodedLength());
+    }
+
+    /** Read or store the start of a group. */
+    long groupStart(
+        final int action,
+        final int groupId,
+        final int topicId,
+        final int startId,
+        final long startMs,
+        final int replacedId)
+    {
+        groupStart(action, groupId, topicId, replacedId).argument(startMs).queueId(0).startId(startId);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    /** Move a group back in a queue, as long as the broker has the start that is replaced. */
+    long moveBack(final int groupId, final int topicId, final int queueId, final long queueOffset, final int replacedId)
+    {
+        groupStart(GroupStartAction.MOVE_BACK, groupId, topicId, replacedId)
+            .argument(queueOffset).queueId(queueId).startId(StartPoint.NONE);
+        return write(groupStartEncoder.encodedLength());
+    }
+
+    private GroupStartEncoder groupStart(final int action, final int groupId, final int topicId, final int replacedId)
+    {
+        return groupStartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .action(action)
+            .groupId(groupId)
+            .topicId(topicId)
+            .replacedId(replacedId);
+    }
+
+    /** Acquire, release or offer a queue. */
+    public long lease(final GroupMembership membership, final QueueSubscription queue, final int action)
+    {
+        leaseRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .generation(ACQUIRE == action ? queue.lease().lastGeneration() : queue.lease().generation())
+            .topicId(queue.topic().topicId())
+            .queueId(queue.queueId())
+            .groupId(membership.groupId())
+            .release(action);
+        return write(leaseRequestEncoder.encodedLength());
+    }
+
+    long offsetCommit(final GroupMembership membership, final QueueSubscription queue, final boolean isDurable)
+    {
+        offsetCommitEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .generation(membership.hasLeases() ? queue.lease().generation() : membership.generation())
+            .queueOffset(queue.commit().offset())
+            .topicId(queue.topic().topicId())
+            .queueId(queue.queueId())
+            .groupId(membership.groupId())
+            .durable(isDurable ? 1 : 0)
+            .logId(queue.position().logId())
+            .resetEpoch(queue.resetEpoch());
+        return write(offsetCommitEncoder.encodedLength());
+    }
+
+    public long sendBack(
+        final int groupId,
+        final QueueSubscription queue,
+        final long position,
+        final int delayLevel,
+        final int maxReconsumeCount)
+    {
+        sendBackEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .position(position)
+            .topicId(queue.topic().topicId())
+            .queueId(queue.queueId())
+            .groupId(groupId)
+            .delayLevel(delayLevel)
+            .maxReconsumeCount(maxReconsumeCount);
+        return write(sendBackEncoder.encodedLength());
+    }
+
+    public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
+    {
+        final long[] tagHashes = queue.topic().tagHashes();
+        final PullEncoder.TagHashesEncoder hashes = pullEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .queueOffset(queue.position().nextOffset())
+            .lastTerm(queue.position().lastTerm())
+            .creditLimitBytes(queue.pull().creditLimitBytes())
+            .topicId(queue.topic().topicId())
+            .queueId(queue.queueId())
+            .longPollMs(longPollMs)
+            .logId(queue.position().logId())
+            .positionTerm(queue.position().term())
+            .generation(queue.lease().generation())
+            .groupId(queue.lease().isHeld() ? membership.groupId() : 0)
+            .takesExcerpts(1)
+            .tagHashesCount(tagHashes.length);
+        for (final long hash : tagHashes)
+        {
+            hashes.next().tagHash(hash);
+        }
+
+        return write(pullEncoder.encodedLength());
+    }
+
+    public long credit(final long pullId, final long creditLimitBytes)
+    {
+        creditEncoder
+            .wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pullId)
+            .creditLimitBytes(creditLimitBytes);
+        return write(creditEncoder.encodedLength());
+    }
+
+    public long pullStop(final long pullId)
+    {
+        pullStopEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).pullId(pullId);
+        return write(pullStopEncoder.encodedLength());
+    }
+
+    public long windowRequest(final long epoch)
+    {
+        windowRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).epoch(epoch);
+        return write(windowRequestEncoder.encodedLength());
+    }
+
+    public long directReport(final QueueSubscription queue, final long creditLimitBytes)
+    {
+        directReportEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .nextQueueOffset(queue.position().nextOffset())
+            .messageCount(queue.pull().direct().messageCount)
+            .creditLimitBytes(creditLimitBytes);
+        return write(directReportEncoder.encodedLength());
+    }
+}

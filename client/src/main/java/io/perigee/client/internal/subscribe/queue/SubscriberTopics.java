@@ -1,0 +1,66 @@
+package io.perigee.client.internal.subscribe.queue;
+
+import io.perigee.client.internal.TopicFilter;
+import org.agrona.collections.Int2ObjectHashMap;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The topics of a subscriber, and all their queues in one array.
+ */
+public final class SubscriberTopics
+{
+    private final TopicSubscription[] topics;
+    private final Map<String, TopicSubscription> byName = new HashMap<>();
+    private final Int2ObjectHashMap<TopicSubscription> byId = new Int2ObjectHashMap<>();
+    private QueueSubscription[] queues = {};
+
+    public SubscriberTopics(final List<TopicFilter> filters)
+    {
+        topics = filters.stream().map(TopicSubscription::new).toArray(TopicSubscription[]::new);
+        Stream.of(topics).forEach((topic) -> byName.put(topic.name(), topic));
+    }
+
+    public TopicSubscription[] topics()
+    {
+        return topics;
+    }
+
+    /** The queues as of the last time that all topics were described. */
+    public QueueSubscription[] queues()
+    {
+        return queues;
+    }
+
+    public void onAllDescribed()
+    {
+        queues = Stream.of(topics).filter(TopicSubscription::isDescribed).flatMap((topic) -> Stream.of(topic.queues()))
+            .toArray(QueueSubscription[]::new);
+    }
+
+    /** Whether a queue is still read: its topic may have been deleted or changed. */
+    boolean contains(final QueueSubscription queue)
+    {
+        return queue.topic().isDescribed() && queue == queue.topic().queue(queue.queueId());
+    }
+
+    /** The broker has described a topic, which may have another id now. */
+    public void onDescribed(final TopicSubscription topic)
+    {
+        byId.put(topic.topicId(), topic);
+    }
+
+    public TopicSubscription topic(final int topicId)
+    {
+        final TopicSubscription topic = byId.get(topicId);
+        return null != topic && topic.topicId() == topicId ? topic : null;
+    }
+
+    public TopicSubscription topic(final String name)
+    {
+        return byName.get(name);
+    }
+}

@@ -1,0 +1,265 @@
+package io.perigee.client.internal.subscribe.queue;
+
+import io.perigee.client.internal.TagFilter;
+import io.perigee.client.internal.TopicFilter;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Permission;
+import io.perigee.protocol.TopicReplyDecoder;
+
+import java.util.Arrays;
+
+/**
+ * A topic that a subscriber reads. Lives as long as the subscriber; the broker describes the topic in each session.
+ */
+public final class TopicSubscription
+{
+    /** A broker refuses a pull with more. */
+    private static final int MAX_TAG_HASHES = 64;
+
+    private final TopicFilter filter;
+    private final TagFilter tags;
+    private final long[] tagHashes;
+    private BrokerStart start;
+    private QueueSubscription[] queues = {};
+    private int topicId;
+    private int queueCount;
+    /** When the subscriber was connected first. */
+    private int firstQueueCount;
+    private long logId;
+    private boolean wasMissing;
+    private boolean isDescribed;
+    private boolean isAbsent;
+    private boolean isMissing;
+    private long requestSequence;
+
+    TopicSubscription(final TopicFilter filter)
+    {
+        this.filter = filter;
+        this.tags = new TagFilter(filter.tags());
+        final long[] hashes = filter.tagHashes();
+        this.tagHashes = hashes.length > MAX_TAG_HASHES ? new long[0] : hashes;
+    }
+
+    public String name()
+    {
+        return filter.name();
+    }
+
+    public int topicId()
+    {
+        return topicId;
+    }
+
+    public int queueCount()
+    {
+        return queueCount;
+    }
+
+    public TagFilter tags()
+    {
+        return tags;
+    }
+
+    /** That the broker filters by; none if it sends all messages. */
+    public long[] tagHashes()
+    {
+        return tagHashes;
+    }
+
+    /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
+    public boolean hasTimedStart(final boolean hasGroup)
+    {
+        return TopicFilter.LATEST == filter.startOffset() && (hasGroup || filter.hasStartTimestamp());
+    }
+
+    /** Null without a timed start. */
+    public BrokerStart start()
+    {
+        return start;
+    }
+
+    public void start(final BrokerStart newStart)
+    {
+        start = newStart;
+    }
+
+    /** Where to start in a queue. One that was created after its subscriber is read from its first message. */
+    long startOffset(final int queueId)
+    {
+        final boolean isNew = wasMissing || queueId >= firstQueueCount;
+        return isNew && TopicFilter.LATEST == filter.startOffset() ? TopicFilter.EARLIEST : filter.startOffset();
+    }
+
+    public long startTimestampMs()
+    {
+        return filter.startTimestampMs();
+    }
+
+    QueueSubscription[] queues()
+    {
+        return queues;
+    }
+
+    public int[] queueIds()
+    {
+        return Arrays.stream(queues).mapToInt(QueueSubscription::queueId).toArray();
+    }
+
+    /** Returns null if the subscriber does not read that queue. */
+    public QueueSubscription queue(final int queueId)
+    {
+        if (filter.hasAllQueues())
+        {
+            return queueId >= 0 && queueId < queues.length ? queues[queueId] : null;
+        }
+        for (final QueueSubscription queue : queues)
+        {
+            if (queue.queueId() == queueId)
+            {
+                return queue;
+            }
+        }
+
+        return null;
+    }
+
+    public void onSessionOpen()
+    {
+        isDescribed = false;
+        isAbsent = false;
+        requestSequence = 0;
+    }
+
+    public boolean isDescribed()
+    {
+        return isDescribed;
+    }
+
+    /** Whether the topic does not exist or may not be read, so that other topics must not wait for it. */
+    public boolean isAbsent()
+    {
+        return isAbsent;
+    }
+
+    /** Whether the broker did not have the topic at the start of the session. */
+    public boolean isMissing()
+    {
+        return isMissing;
+    }
+
+    /** Whether the application has named the topic, and the broker has not had it since. */
+    public boolean isAwaited()
+    {
+        return isMissing && 0 == topicId && !filter.isOptional();
+    }
+
+    public boolean isRequestDue()
+    {
+        return !isDescribed && 0 == requestSequence;
+    }
+
+    public void onRequested(final long sequence)
+    {
+        requestSequence = sequence;
+    }
+
+    public boolean isAnsweredBy(final long sequence)
+    {
+        return 0 != requestSequence && requestSequence == sequence;
+    }
+
+    /**
+     * The broker has described the topic.
+     *
+     * @param brokerLogId log of the session: a topic with another id in the same log was created again.
+     * @return QUEUE_NOT_FOUND if the topic has never had all queues of the filter.
+     */
+    public ErrorCode onReply(final TopicReplyDecoder reply, final long brokerLogId)
+    {
+        final ErrorCode status = status(reply);
+        isMissing = ErrorCode.TOPIC_NOT_FOUND == status;
+        if (isMissing && filter.isOptional())
+        {
+            isAbsent = true;
+            onError(status);
+            return ErrorCode.OK;
+        }
+        if (ErrorCode.OK != status)
+        {
+            isAbsent = ErrorCode.TOPIC_NOT_READABLE == status || isMissing;
+            onError(status);
+            return status;
+        }
+
+        requestSequence = 0;
+        if (0 != topicId && reply.topicId() != topicId && brokerLogId == logId)
+        {
+            wasMissing = true;
+            queues = new QueueSubscription[0];
+        }
+        logId = brokerLogId;
+        topicId = reply.topicId();
+        queueCount = readQueueCount(reply);
+        firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
+        final int[] queueIds = filter.queueIds();
+        if (lacksQueues(queueCount))
+        {
+            isAbsent = true;
+            return ErrorCode.QUEUE_NOT_FOUND;
+        }
+
+        isDescribed = true;
+        final int countBefore = queues.length;
+        queues = Arrays.copyOf(queues, filter.hasAllQueues() ? queueCount : queueIds.length);
+        for (int i = countBefore; i < queues.length; i++)
+        {
+            queues[i] = new QueueSubscription(this, filter.hasAllQueues() ? i : queueIds[i]);
+        }
+
+        return ErrorCode.OK;
+    }
+
+    /**
+     * Compare a later description with the one that this session has begun with.
+     *
+     * @return OK, TOPIC_CHANGED, or why the topic cannot be read any more.
+     */
+    public ErrorCode change(final TopicReplyDecoder reply)
+    {
+        requestSequence = 0;
+        final ErrorCode status = status(reply);
+        if (ErrorCode.OK != status || lacksQueues(readQueueCount(reply)))
+        {
+            return isDescribed ? status : ErrorCode.OK;
+        }
+
+        return isDescribed && reply.topicId() == topicId && readQueueCount(reply) == queueCount ?
+            ErrorCode.OK : ErrorCode.TOPIC_CHANGED;
+    }
+
+    /** A queue that the topic loses later is refused by the broker, and the others go on. */
+    private boolean lacksQueues(final int count)
+    {
+        return 0 == queues.length &&
+            Arrays.stream(filter.queueIds()).anyMatch((queueId) -> queueId < 0 || queueId >= count);
+    }
+
+    private static ErrorCode status(final TopicReplyDecoder reply)
+    {
+        // Fields that an older broker does not send are negative.
+        final ErrorCode status = ErrorCode.of(reply.status());
+        final boolean isReadable = reply.permission() < 0 || Permission.isReadable(reply.permission());
+        return ErrorCode.OK == status && !isReadable ? ErrorCode.TOPIC_NOT_READABLE : status;
+    }
+
+    private static int readQueueCount(final TopicReplyDecoder reply)
+    {
+        return reply.readQueueCount() < 0 ? reply.queueCount() : reply.readQueueCount();
+    }
+
+    public void onError(final ErrorCode code)
+    {
+        requestSequence = 0;
+        wasMissing |= ErrorCode.TOPIC_NOT_FOUND == code;
+    }
+}

@@ -1,0 +1,43 @@
+package io.perigee.client.internal.thread;
+
+/**
+ * Starts and awaits the threads of producers and consumers.
+ */
+final class ClientThreads
+{
+    private ClientThreads()
+    {
+    }
+
+    /** Start a thread that keeps the JVM alive. It may outlive its creator's application, so it inherits nothing. */
+    static Thread start(final String name, final Runnable task)
+    {
+        final Thread thread = new Thread(null, task, name, 0, false);
+        thread.setDaemon(false);
+        thread.setPriority(Thread.NORM_PRIORITY);
+        thread.setContextClassLoader(ClientThreads.class.getClassLoader());
+        thread.start();
+        return thread;
+    }
+
+    /** Wait for the end of a thread, whatever interrupts there are, and keep the interrupt flag. */
+    static void join(final Thread thread)
+    {
+        boolean isInterrupted = false;
+        while (thread.isAlive())
+        {
+            try
+            {
+                thread.join();
+            }
+            catch (final InterruptedException ex)
+            {
+                isInterrupted = true;
+            }
+        }
+        if (isInterrupted)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.perigee.client.internal.thread;
+
+import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.ClientTransport;
+import io.perigee.transport.Lane;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.AeronClientTransport;
+import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.idle.Doorbell;
+import io.perigee.transport.mux.MuxClientTransport;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/**
+ * The transport of the producers and consumers of a process: one Aeron client for each media driver, and one trunk for
+ * each broker and lane. The first of them opens it, and the last one closes it.
+ */
+public final class SharedTransport
+{
+    /** For the own media driver and the first links; each link checks for its own memory. */
+    private static final long MIN_SHARED_MEMORY_BYTES = 24L * 1024 * 1024;
+    private static final int COUNTERS_LENGTH = 1024 * 1024;
+    /** Holds eight of the longest datagrams. */
+    private static final int TRUNK_TERM_LENGTH = 512 * 1024;
+    /** The open transports by their settings, which system properties may change; guarded by the class. */
+    private static final Map<List<Object>, SharedTransport> TRANSPORTS = new HashMap<>();
+    private static volatile SharedTransport[] open = {};
+
+    private final MuxClientTransport transport;
+    private int leaseCount;
+    /** The one client whose publishers have links of their own: usually all producers of a process are that client. */
+    private Lease bulkLease;
+
+    private SharedTransport(final AeronClientContext context)
+    {
+        context.set(AeronClientContext.REQUEST_TERM_LENGTH, TRUNK_TERM_LENGTH).driver()
+            .set(MediaDriverContext.MIN_SHARED_MEMORY, MIN_SHARED_MEMORY_BYTES)
+            .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH)
+            .isQuiet(IoThreads::isQuiet);
+        this.transport = new MuxClientTransport(AeronClientTransport.launch(context), context.nanoClock());
+    }
+
+    /** Read for all clients, and wake those that have got frames. Returns 0 unless a trunk is connecting. */
+    static int pollAll()
+    {
+        int workCount = 0;
+        for (final SharedTransport shared : open)
+        {
+            workCount += shared.transport.poll();
+        }
+        return workCount;
+    }
+
+    /** One thread cannot wait for several transports, which only changed settings lead to. */
+    static Doorbell doorbell()
+    {
+        final SharedTransport[] all = open;
+        return 1 == all.length ? all[0].transport.doorbell() : Doorbell.NONE;
+    }
+
+    /**
+     * The transport for a further client.
+     *
+     * @throws IllegalArgumentException if a setting is not valid.
+     */
+    public static synchronized Lease lease()
+    {
+        final AeronClientContext context = new AeronClientContext();
+        final List<Object> settings = List.of(
+            context.get(AeronClientContext.CHANNEL),
+            context.get(AeronClientContext.SEND_TERM_LENGTH),
+            context.get(AeronClientContext.UDP_MTU_LENGTH),
+            context.get(AeronClientContext.UDP_THREADING),
+            context.driver().get(MediaDriverContext.DIRECTORY),
+            context.driver().get(MediaDriverContext.IS_EXTERNAL));
+        final SharedTransport shared = TRANSPORTS.computeIfAbsent(settings, (key) -> new SharedTransport(context));
+        open = TRANSPORTS.values().toArray(SharedTransport[]::new);
+        shared.leaseCount++;
+        return shared.new Lease();
+    }
+
+    private boolean tryReserveBulk(final Lease lease)
+    {
+        synchronized (SharedTransport.class)
+        {
+            bulkLease = null == bulkLease ? lease : bulkLease;
+            return lease == bulkLease;
+        }
+    }
+
+    private void release(final Lease lease)
+    {
+        synchronized (SharedTransport.class)
+        {
+            bulkLease = lease == bulkLease ? null : bulkLease;
+            if (--leaseCount > 0)
+            {
+                return;
+            }
+            TRANSPORTS.values().remove(this);
+            open = TRANSPORTS.values().toArray(SharedTransport[]::new);
+        }
+        transport.close();
+    }
+
+    /** The transport as one client has it. Closing it ends the links of that client. */
+    public final class Lease implements ClientTransport
+    {
+        private final List<Runnable> wakes = new CopyOnWriteArrayList<>();
+        private volatile ClientLink[] links = {};
+        private boolean isClosed;
+
+        @Override
+        public ClientLink connect(final BrokerAddress address, final Lane lane)
+        {
+            return add(transport.connect(address, lane, this::wake));
+        }
+
+        @Override
+        public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
+        {
+            return tryReserveBulk(this) ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+        }
+
+        @Override
+        public boolean mayShareClock(final BrokerAddress address)
+        {
+            return transport.mayShareClock(address);
+        }
+
+        @Override
+        public synchronized void close()
+        {
+            if (!isClosed)
+            {
+                isClosed = true;
+                Arrays.stream(links).forEach(ClientLink::close);
+                release(this);
+            }
+        }
+
+        /** Add what any thread runs when frames have arrived for the client. */
+        void onFrames(final Runnable wake)
+        {
+            wakes.add(wake);
+        }
+
+        /** Whether the client has frames that it has not read, or links that do not wake it. */
+        boolean needsPolling()
+        {
+            for (final ClientLink link : links)
+            {
+                if (!link.isClosed() && (!MuxClientTransport.isBranch(link) || link.hasUnread() || !link.isConnected()))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Whether the client has frames that it has not read, or branches that are connecting. */
+        boolean isBehind()
+        {
+            for (final ClientLink link : links)
+            {
+                if (MuxClientTransport.isBranch(link) && !link.isClosed() && (link.hasUnread() || !link.isConnected()))
+                {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        private void wake()
+        {
+            wakes.forEach(Runnable::run);
+        }
+
+        private synchronized ClientLink add(final ClientLink link)
+        {
+            links = Stream.concat(Arrays.stream(links).filter((other) -> !other.isClosed()), Stream.of(link))
+                .toArray(ClientLink[]::new);
+            if (isClosed)
+            {
+                link.close();
+            }
+            return link;
+        }
+    }
+}

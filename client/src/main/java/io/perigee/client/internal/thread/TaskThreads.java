@@ -1,0 +1,355 @@
+package io.perigee.client.internal.thread;
+
+import io.perigee.transport.thread.ThreadPlacement;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Threads that run tasks of I/O threads, such as callbacks. While tasks come often, one idle thread polls for them:
+ * waking a thread takes longer than a message through the broker. Other idle threads sleep, and the last one that went
+ * to sleep wakes first. Threads start on demand and end after a minute without tasks; after a second if many
+ * threads of the process sleep.
+ * <p>
+ * One thread at a time searches for a task: the one that polls, or one that was woken and has not run yet. It wakes the
+ * next one if it leaves tasks, so a burst of short tasks wakes few threads.
+ */
+public final class TaskThreads implements Executor
+{
+    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
+    /** Silence after which a thread gives its {@link PollingTurn} back. */
+    private static final long TURN_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    /** Time for the tasks of one cycle after which the other threads help. */
+    private static final long TURN_TASKS_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_KEPT_THREADS = 32;
+    /** Sleeping threads of all clients that stay for the whole minute. */
+    private static final AtomicInteger KEPT_COUNT = new AtomicInteger();
+
+    private final TaskQueue tasks = new TaskQueue();
+    private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
+    private final AtomicBoolean isSearched = new AtomicBoolean();
+    private final AtomicInteger threadCount = new AtomicInteger();
+    private final ThreadFactory factory;
+    private final NanoClock clock;
+    /** That of the application: the I/O threads that start these threads serve other applications, too. */
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+    private volatile PollingTurn turn;
+    private volatile Thread lastPoller;
+    private volatile int maxThreads;
+    private volatile boolean isClosed;
+
+    /**
+     * @param maxThreads that run tasks at the same time.
+     */
+    public TaskThreads(final int maxThreads, final ThreadFactory factory, final NanoClock clock)
+    {
+        this.maxThreads = maxThreads;
+        this.factory = factory;
+        this.clock = clock;
+    }
+
+    @Override
+    public void execute(final Runnable task)
+    {
+        executeAll(new Runnable[]{task});
+    }
+
+    /**
+     * Hand tasks over at once. They start in their order, each in any of the threads.
+     *
+     * @param run which the caller must not use again.
+     */
+    public void executeAll(final Runnable[] run)
+    {
+        tasks.add(run);
+        wakeOne();
+    }
+
+    /** An idle thread polls the agent that brings the tasks from now on, and runs them without a hand-over. */
+    public void pollWith(final PollingTurn pollingTurn)
+    {
+        turn = pollingTurn;
+    }
+
+    /** Whether tasks wait for a thread. */
+    public boolean hasTasks()
+    {
+        return !tasks.isEmpty();
+    }
+
+    /** Run a task in the thread of the caller, as a simulation without threads does; returns false if there is none. */
+    public boolean runNext()
+    {
+        final Runnable task = tasks.poll();
+        if (null != task)
+        {
+            task.run();
+        }
+        return null != task;
+    }
+
+    /** End the threads when all tasks are done. Later tasks start new ones. */
+    public void close()
+    {
+        isClosed = true;
+        final PollingTurn current = turn;
+        if (null != current)
+        {
+            current.end();
+        }
+        sleeping.forEach(LockSupport::unpark);
+    }
+
+    /** Threads beyond the new limit end after their task. */
+    public void maxThreads(final int newMaxThreads)
+    {
+        maxThreads = newMaxThreads;
+        if (!tasks.isEmpty())
+        {
+            wakeOne();
+        }
+    }
+
+    int threadCount()
+    {
+        return threadCount.get();
+    }
+
+    /** Called after a task was added, and by a thread that takes one and leaves others. */
+    private void wakeOne()
+    {
+        while (!isSearched.get() && (!sleeping.isEmpty() || threadCount.get() < maxThreads) && !tasks.isEmpty() &&
+            isSearched.compareAndSet(false, true))
+        {
+            if (CompileBoundary.call(TaskThreads::wakeOrStart, this) > 0)
+            {
+                return;
+            }
+            isSearched.set(false);
+        }
+    }
+
+    /** Pass the search on to another thread; returns 0 if there is none. */
+    private int wakeOrStart()
+    {
+        final Thread thread = sleeping.pollLast();
+        if (null != thread)
+        {
+            LockSupport.unpark(thread);
+            return 1;
+        }
+        final int count = threadCount.get();
+        if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
+        {
+            startThread();
+            return 1;
+        }
+        return 0;
+    }
+
+    /** If the system has no more threads, the next task tries again. */
+    private void startThread()
+    {
+        try
+        {
+            final Thread thread = factory.newThread(this::run);
+            thread.setDaemon(false);
+            thread.setContextClassLoader(classLoader);
+            thread.start();
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            final int count = threadCount.decrementAndGet();
+            isSearched.set(false);
+            if (0 == count)
+            {
+                throw ex;
+            }
+        }
+    }
+
+    private void run()
+    {
+        try
+        {
+            Runnable task = search();
+            while (null != task || null != (task = next()))
+            {
+                runTask(task);
+                task = null;
+            }
+        }
+        finally
+        {
+            threadCount.decrementAndGet();
+            wakeOne();
+        }
+    }
+
+    private static void runTask(final Runnable task)
+    {
+        CompileBoundary.call((next) ->
+        {
+            next.run();
+            return 1;
+        }, task);
+        Thread.interrupted(); // an interrupt of the task must not keep the thread awake
+    }
+
+    /** The next task; null if the thread must end. */
+    private Runnable next()
+    {
+        boolean hasSearched = false;
+        while (threadCount.get() <= maxThreads)
+        {
+            Runnable task = take();
+            if (null == task && !hasSearched && isSearched.compareAndSet(false, true))
+            {
+                hasSearched = true;
+                task = search();
+            }
+            else if (null == task)
+            {
+                final Waking waking = sleep();
+                if (Waking.TO_END == waking)
+                {
+                    return null;
+                }
+                task = Waking.TO_SEARCH == waking ? search() : null;
+            }
+            if (null != task)
+            {
+                return task;
+            }
+        }
+        return null;
+    }
+
+    private Runnable take()
+    {
+        final Runnable task = tasks.poll();
+        if (null != task)
+        {
+            wakeOne();
+        }
+        return task;
+    }
+
+    /** Called by the thread that may search; it may not afterwards. Returns null if no task has come. */
+    private Runnable search()
+    {
+        if (threadCount.get() > maxThreads)
+        {
+            endSearch();
+            return null;
+        }
+        if (tasks.isEmpty() && !isClosed)
+        {
+            final long startNs = clock.nanoTime();
+            final PollingTurn current = turn;
+            if (null != current && current.tryTake(startNs, this::endSearch))
+            {
+                serve(current);
+                return take();
+            }
+            while (tasks.isEmpty() && clock.nanoTime() - startNs < POLL_NS)
+            {
+                Thread.yield();
+            }
+        }
+        isSearched.set(false);
+        return take();
+    }
+
+    private void endSearch()
+    {
+        isSearched.set(false);
+        wakeOne();
+    }
+
+    /** Poll the agent and run its tasks, until there is a silence or the tasks are slow. */
+    private void serve(final PollingTurn current)
+    {
+        try
+        {
+            if (Thread.currentThread() != lastPoller)
+            {
+                ThreadPlacement.unfollow(lastPoller);
+                lastPoller = Thread.currentThread();
+                ThreadPlacement.follow();
+            }
+            long nowNs = clock.nanoTime();
+            long lastWorkNs = nowNs;
+            while (!isClosed && nowNs - lastWorkNs < TURN_SILENCE_NS && current.isHeldByCaller())
+            {
+                final int workCount = current.poll(nowNs);
+                final boolean hasTasks = !tasks.isEmpty();
+                if (hasTasks && !runBriefly())
+                {
+                    return;
+                }
+                if (0 == workCount)
+                {
+                    Thread.yield();
+                }
+                nowNs = clock.nanoTime();
+                lastWorkNs = hasTasks || workCount > 0 ? nowNs : lastWorkNs;
+            }
+        }
+        finally
+        {
+            current.leave();
+        }
+    }
+
+    /** Returns false if the tasks take too long for one thread. */
+    private boolean runBriefly()
+    {
+        final long startNs = clock.nanoTime();
+        Runnable task;
+        while (null != (task = tasks.poll()))
+        {
+            runTask(task);
+            if (!tasks.isEmpty() && clock.nanoTime() - startNs >= TURN_TASKS_NS)
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Waking sleep()
+    {
+        final Thread thread = Thread.currentThread();
+        final long startNs = clock.nanoTime();
+        final boolean isKept = KEPT_COUNT.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
+        final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
+        sleeping.addLast(thread);
+        // A thread that searches takes the tasks, and wakes this one if it leaves some.
+        if (!isClosed && (tasks.isEmpty() || isSearched.get()))
+        {
+            LockSupport.parkNanos(keepAliveNs);
+            Thread.interrupted();
+        }
+        KEPT_COUNT.addAndGet(isKept ? -1 : 0);
+        if (!sleeping.remove(thread))
+        {
+            return Waking.TO_SEARCH;
+        }
+        return !tasks.isEmpty() || !isClosed && clock.nanoTime() - startNs < keepAliveNs ?
+            Waking.BY_ITSELF : Waking.TO_END;
+    }
+
+    private enum Waking
+    {
+        TO_SEARCH, BY_ITSELF, TO_END
+    }
+}

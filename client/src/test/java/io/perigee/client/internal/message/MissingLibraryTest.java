@@ -1,0 +1,41 @@
+package io.perigee.client.internal.message;
+
+import io.perigee.common.compression.CompressionType;
+import org.junit.jupiter.api.Test;
+
+import java.net.URL;
+import java.net.URLClassLoader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class MissingLibraryTest
+{
+    @Test
+    void shouldNameTheLibraryThatIsMissing() throws Exception
+    {
+        final URL[] clientOnly = {BodyCompression.class.getProtectionDomain().getCodeSource().getLocation()};
+        try (URLClassLoader loader = new URLClassLoader(clientOnly, ClassLoader.getPlatformClassLoader()))
+        {
+            assertTrue(explain(loader, "LZ4:100").contains("lz4-java"));
+            assertTrue(explain(loader, "ZSTD:100").contains("zstd-jni"));
+            assertFalse(explain(loader, "ZLIB:100").contains("library"));
+        }
+        assertFalse(BodyCompression.explainFailure("LZ4:100").contains("library"));
+    }
+
+    @Test
+    void shouldFindATypeByItsName()
+    {
+        assertEquals(CompressionType.ZSTD, CompressionType.of(" zstd "));
+        assertThrows(IllegalArgumentException.class, () -> CompressionType.of("gzip"));
+    }
+
+    private static String explain(final ClassLoader loader, final String mark) throws Exception
+    {
+        return (String)loader.loadClass(BodyCompression.class.getName())
+            .getMethod("explainFailure", String.class).invoke(null, mark);
+    }
+}

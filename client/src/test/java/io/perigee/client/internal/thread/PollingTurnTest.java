@@ -1,0 +1,164 @@
+package io.perigee.client.internal.thread;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SystemNanoClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+
+@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class PollingTurnTest implements Agent
+{
+    private final PerigeeClient client =
+        PerigeeClient.connect(new ClientContext().transportLauncher(SharedTransport::lease));
+    private final SharedAgent runner = new SharedAgent(this, client, () -> false);
+    private final TaskThreads threads = new TaskThreads(2, PollingTurnTest::quietThread, SystemNanoClock.INSTANCE);
+    private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();
+    private final CompletableFuture<Void> gate = new CompletableFuture<>();
+    private volatile Thread lastPoller;
+
+    @BeforeEach
+    void before()
+    {
+        threads.pollWith(runner.pollingTurn());
+        runner.start();
+    }
+
+    @AfterEach
+    void after()
+    {
+        gate.complete(null);
+        threads.close();
+        runner.close(client::close);
+    }
+
+    @Test
+    void shouldRunTasksInThePollingThreadUntilASilence()
+    {
+        final Thread poller = runInTurn(() -> {});
+
+        await(() -> !runner.pollingTurn().isTaken() && poller != lastPoller);
+    }
+
+    @Test
+    void shouldGoOnWhileATaskBlocksThePollingThread()
+    {
+        final Thread blocked = runInTurn(gate::join);
+        final CompletableFuture<Thread> next = new CompletableFuture<>();
+        arrive(() -> next.complete(Thread.currentThread()));
+
+        assertNotSame(blocked, next.join());
+        assertNotSame(blocked, runInTurn(() -> {}));
+    }
+
+    @Test
+    void shouldGoOnAfterATaskThatThrows()
+    {
+        final Thread failed = runInTurn(() ->
+        {
+            throw new AssertionError("of the application");
+        });
+
+        assertNotSame(failed, runInTurn(() -> {}));
+    }
+
+    @Test
+    void shouldLetATaskCloseTheAgent()
+    {
+        final CompletableFuture<Void> closed = new CompletableFuture<>();
+        runInTurn(() ->
+        {
+            runner.close(client::close);
+            closed.complete(null);
+        });
+
+        closed.join();
+    }
+
+    @Test
+    void shouldRunTasksAfterTheEndOfTheAgentWhileThePollingThreadBlocks() throws InterruptedException
+    {
+        runInTurn(gate::join);
+        runner.close(client::close);
+        final CountDownLatch hasRun = new CountDownLatch(1);
+        threads.execute(hasRun::countDown);
+        threads.close();
+
+        hasRun.await();
+    }
+
+    @Override
+    public int doWork()
+    {
+        lastPoller = Thread.currentThread();
+        final Runnable task = arriving.poll();
+        if (null == task)
+        {
+            return 0;
+        }
+        threads.execute(task);
+        return 1;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "probe";
+    }
+
+    /** Returns when the thread that has polled for the task has begun to run it. */
+    private Thread runInTurn(final Runnable task)
+    {
+        Thread poller = null;
+        while (null == poller)
+        {
+            final CompletableFuture<Thread> begun = new CompletableFuture<>();
+            arrive(() ->
+            {
+                final boolean isInTurn = Thread.currentThread() == lastPoller && !runner.isInCycle() &&
+                    runner.pollingTurn().isHeldByCaller();
+                begun.complete(isInTurn ? Thread.currentThread() : null);
+                if (isInTurn)
+                {
+                    task.run();
+                }
+            });
+            poller = begun.join();
+        }
+        return poller;
+    }
+
+    private void arrive(final Runnable task)
+    {
+        arriving.add(task);
+        runner.wake();
+    }
+
+    private static Thread quietThread(final Runnable task)
+    {
+        final Thread thread = new Thread(task);
+        thread.setUncaughtExceptionHandler((failed, ex) -> {});
+        return thread;
+    }
+
+    private static void await(final BooleanSupplier condition)
+    {
+        while (!condition.getAsBoolean())
+        {
+            assertFalse(Thread.interrupted());
+            Thread.yield();
+        }
+    }
+}

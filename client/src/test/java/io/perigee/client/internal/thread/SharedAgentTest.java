@@ -1,0 +1,188 @@
+package io.perigee.client.internal.thread;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import org.agrona.concurrent.Agent;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class SharedAgentTest
+{
+    private final PerigeeClient client =
+        PerigeeClient.connect(new ClientContext().transportLauncher(SharedTransport::lease));
+    private final List<Probe> probes = new ArrayList<>();
+
+    @AfterEach
+    void after()
+    {
+        probes.forEach(Probe::close);
+        client.close();
+    }
+
+    @Test
+    void shouldRunIdleAgentsRarelyInOneThreadThatEndsWithTheLast()
+    {
+        final long startNs = System.nanoTime();
+        Stream.generate(() -> start(() -> 0)).limit(100).toList()
+            .forEach((probe) -> await(() -> probe.cycles.get() >= 4));
+
+        assertTrue(System.nanoTime() - startNs > SharedAgent.REST_NS);
+        assertTrue(probes.stream().map((probe) -> probe.thread).distinct().count() < 4);
+        final Thread thread = probes.get(0).thread;
+        probes.forEach(Probe::close);
+        assertFalse(thread.isAlive());
+    }
+
+    @Test
+    void shouldNotInheritFromTheStartingThread() throws InterruptedException
+    {
+        final Thread starter = new Thread(() -> start(() -> 0));
+        starter.setDaemon(true);
+        starter.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        starter.start();
+        starter.join();
+        final Probe probe = probes.get(0);
+        await(() -> null != probe.thread);
+
+        assertFalse(probe.thread.isDaemon());
+        assertSame(SharedAgent.class.getClassLoader(), probe.thread.getContextClassLoader());
+    }
+
+    @Test
+    void shouldGiveAnAgentItsOwnThreadWhileItIsBusy()
+    {
+        final AtomicInteger work = new AtomicInteger(1);
+        final Probe busy = start(work::get);
+        await(() -> null != busy.thread && "probe".equals(busy.thread.getName()));
+
+        work.set(0);
+        await(() -> "perigee-io".equals(busy.thread.getName()));
+    }
+
+    @Test
+    void shouldRunTheOthersWhileAnAgentBlocksOrFails()
+    {
+        final CompletableFuture<Integer> gate = new CompletableFuture<>();
+        final Probe blocked = start(gate::join);
+        await(() -> null != blocked.thread);
+        final AtomicInteger failures = new AtomicInteger(1);
+        final Probe failing = start(() ->
+        {
+            if (failures.getAndDecrement() > 0)
+            {
+                throw new AssertionError("of the application's strategy");
+            }
+            return 0;
+        });
+
+        await(() -> failing.cycles.get() > 1);
+        assertEquals(1, blocked.cycles.get());
+        gate.complete(0);
+        await(() -> blocked.cycles.get() > 1);
+    }
+
+    @Test
+    void shouldCloseCompletelyOnAnInterruptedThreadAndKeepTheFlag()
+    {
+        final Probe probe = start(() -> 0);
+
+        Thread.currentThread().interrupt();
+        probe.close();
+        probe.close();
+
+        assertTrue(Thread.interrupted());
+        assertEquals(List.of("closed", "released"), probe.ends);
+    }
+
+    @Test
+    void shouldCloseAfterTheCycleThatAsksForIt()
+    {
+        final CompletableFuture<Probe> self = new CompletableFuture<>();
+        final Probe other = start(() -> 0);
+        final Probe probe = start(() ->
+        {
+            self.join().close();
+            other.close();
+            self.join().ends.add("other " + other.ends);
+            return 1;
+        });
+        self.complete(probe);
+        await(() -> null != probe.thread);
+
+        probe.close();
+
+        assertEquals(List.of("other [closed, released]", "closed", "released"), probe.ends);
+        assertEquals(1, probe.cycles.get());
+    }
+
+    private Probe start(final IntSupplier work)
+    {
+        final Probe probe = new Probe(work);
+        probes.add(probe);
+        probe.runner.start();
+        return probe;
+    }
+
+    private static void await(final BooleanSupplier condition)
+    {
+        while (!condition.getAsBoolean())
+        {
+            assertFalse(Thread.interrupted());
+            Thread.yield();
+        }
+    }
+
+    private final class Probe implements Agent
+    {
+        private final SharedAgent runner = new SharedAgent(this, client, () -> false);
+        private final AtomicInteger cycles = new AtomicInteger();
+        private final List<String> ends = new ArrayList<>();
+        private final IntSupplier work;
+        private volatile Thread thread;
+
+        Probe(final IntSupplier work)
+        {
+            this.work = work;
+        }
+
+        @Override
+        public int doWork()
+        {
+            cycles.incrementAndGet();
+            thread = Thread.currentThread();
+            return work.getAsInt();
+        }
+
+        @Override
+        public void onClose()
+        {
+            ends.add(Thread.currentThread().isInterrupted() ? "interrupted" : "closed");
+        }
+
+        @Override
+        public String roleName()
+        {
+            return "probe";
+        }
+
+        void close()
+        {
+            runner.close(() -> ends.add("released"));
+        }
+    }
+}
