@@ -94,7 +94,7 @@ class ArchitectureTest
             .resideInAnyPackage(
                 "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.settings",
                 "io.aeron..", "org.agrona..", "java..")
-            .because("the transport does not interpret frames"));
+            .because("clients and brokers are built on it"));
     }
 
     @Test

@@ -2,20 +2,13 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
-import io.perigee.protocol.FrameGuard;
-import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.RouteQueryEncoder;
-import io.perigee.protocol.RouteReplyDecoder;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.DatagramPort;
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.perigee.transport.session.NameServerQuery;
 
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,15 +19,13 @@ final class MasterLookup implements SourceLookup
 {
     private static final Pattern ADDRESS = Pattern.compile("([!-~]{1,255}) ([0-9]{1,5}) ([0-9]{1,5})");
 
-    private final UnsafeBuffer query = new UnsafeBuffer(new byte[DatagramPort.MAX_DATAGRAM_LENGTH]);
     private final MasterAccess access;
     private final String brokerName;
     private final long timeoutNs;
-    private DatagramPort port;
+    /** Null between two look-ups. */
+    private NameServerQuery<Map.Entry<String, BrokerAddress>> query;
     private BrokerAddress address;
-    private long queryCount;
-    private long deadlineNs;
-    private boolean isAnswered;
+    private int nextServer;
 
     MasterLookup(final BrokerContext ctx)
     {
@@ -50,19 +41,24 @@ final class MasterLookup implements SourceLookup
     @Override
     public boolean poll(final long nowNs)
     {
-        if (null == port)
+        if (null == query)
         {
-            deadlineNs = nowNs + timeoutNs;
-            return !send();
+            final InetSocketAddress nameServer = access.nameServers().get(nextServer);
+            nextServer = (nextServer + 1) % access.nameServers().size();
+            query = new NameServerQuery<>(access.datagrams(), List.of(nameServer), () -> nowNs, timeoutNs, timeoutNs,
+                RouteScope.NAMED_MASTER, (broker, name, found) -> Map.entry(name, found));
+            query.begin(brokerName, nowNs);
         }
-
-        port.poll(this::onDatagram, 1);
-        final boolean isOver = isAnswered || port.wasRefused() || nowNs - deadlineNs >= 0;
-        if (isOver)
+        query.poll(nowNs);
+        if (query.isPending())
         {
-            close();
+            return false;
         }
-        return isOver;
+        // An older NameServer takes the name for that of a topic.
+        address = query.brokers().stream().filter((broker) -> brokerName.equals(broker.getKey()))
+            .map(Map.Entry::getValue).findFirst().orElse(address);
+        close();
+        return true;
     }
 
     @Override
@@ -81,51 +77,10 @@ final class MasterLookup implements SourceLookup
     @Override
     public void close()
     {
-        CloseHelper.close(port);
-        port = null;
-        isAnswered = false;
-    }
-
-    private boolean send()
-    {
-        final InetSocketAddress nameServer =
-            access.datagrams().resolve(access.nameServers().get((int)(queryCount++ % access.nameServers().size())));
-        try
+        if (null != query)
         {
-            port = null == nameServer ? null : access.datagrams().connect(nameServer);
-        }
-        catch (final UncheckedIOException ignore)
-        {
-            // There is no network route to this one.
-        }
-
-        if (null != port)
-        {
-            final RouteQueryEncoder encoder = new RouteQueryEncoder()
-                .wrapAndApplyHeader(query, 0, new MessageHeaderEncoder())
-                .correlationId(deadlineNs).firstBroker(0).scope(RouteScope.NAMED_MASTER).topicName(brokerName);
-            port.send(nameServer, query, 0, encoder.limit());
-        }
-        return null != port;
-    }
-
-    private void onDatagram(
-        final InetSocketAddress sender, final DirectBuffer buffer, final int offset, final int length)
-    {
-        if (RouteReplyDecoder.TEMPLATE_ID != FrameGuard.check(buffer, offset, length))
-        {
-            return;
-        }
-
-        final RouteReplyDecoder reply =
-            new RouteReplyDecoder().wrapAndApplyHeader(buffer, offset, new MessageHeaderDecoder());
-        final RouteReplyDecoder.BrokersDecoder broker = reply.brokers();
-        isAnswered = deadlineNs == reply.correlationId();
-        if (isAnswered && broker.hasNext() && brokerName.equals(broker.next().brokerName()))
-        {
-            final String host = broker.host();
-            address = new BrokerAddress(broker.bootIdHigh(), broker.bootIdLow(), broker.driverDirectory(), host,
-                broker.requestPort(), broker.controlPort());
+            query.close();
+            query = null;
         }
     }
 }

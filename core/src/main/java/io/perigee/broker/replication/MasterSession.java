@@ -2,42 +2,28 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.protocol.AuthorizeEncoder;
-import io.perigee.protocol.CloseSessionDecoder;
-import io.perigee.protocol.ConnectEncoder;
-import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.FrameGuard;
-import io.perigee.protocol.KeepAliveDecoder;
-import io.perigee.protocol.KeepAliveEncoder;
-import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
-import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.BrokerAddress;
-import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
-import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Lane;
-import io.perigee.transport.Link;
-import io.perigee.transport.TransportResult;
-import org.agrona.CloseHelper;
+import io.perigee.transport.Transitions;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.SessionHandshake;
+import io.perigee.transport.session.SessionOptions;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.concurrent.TimeUnit;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
 /**
- * A session with a master or another member of a group: look-up, handshake, sequences and keep-alives. One owner at
- * a time. {@link #connect} may wait for the transport; {@link #poll} and {@link #send} never wait or allocate.
+ * Keeps a {@link BrokerSession} with a master or another member of a group: looks it up, checks who answers, shows the
+ * token, and pauses after a failure. One owner at a time. {@link #connect} may wait for the transport; {@link #poll}
+ * and {@link #send} never wait, and do not allocate while the session is open.
  */
 final class MasterSession implements AutoCloseable
 {
     private static final int FIRST_SCHEMA_VERSION = 9;
     private static final int FRAME_LIMIT = 16;
     private static final int MAX_REQUEST_LENGTH = 2048;
-    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
-    private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
 
     /** Gets the frames of an open session. Must not wait or throw. */
     interface Handler
@@ -47,14 +33,16 @@ final class MasterSession implements AutoCloseable
 
     private enum State
     {
-        LOOKING, LINKING, HANDSHAKE, AUTHORIZING, OPEN, ENDED
+        LOOKING, CONNECTING, OPEN, ENDED
     }
 
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.LOOKING, State.CONNECTING, State.ENDED)
+        .from(State.CONNECTING, State.OPEN, State.ENDED)
+        .from(State.OPEN, State.ENDED)
+        .from(State.ENDED, State.LOOKING);
+
     private final UnsafeBuffer request = new UnsafeBuffer(new byte[MAX_REQUEST_LENGTH]);
-    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
-    private final KeepAliveEncoder keepAliveEncoder = new KeepAliveEncoder();
-    private final FrameHandler frameHandler = this::onFrame;
     private final BrokerContext ctx;
     private final SourceLookup lookup;
     private final Lane lane;
@@ -62,17 +50,14 @@ final class MasterSession implements AutoCloseable
     private final long keepAliveNs;
     private final long timeoutNs;
     private State state = State.LOOKING;
-    private ClientLink link;
+    /** Null while the master is looked up. */
+    private BrokerSession session;
     private ErrorCode endCode = ErrorCode.OK;
     private boolean isUnreachable;
     private boolean isMaster;
     private long logId;
-    private long sessionId;
-    private long sentSequence;
-    private long receivedSequence;
     private long nowNs;
-    private long lastSentNs;
-    private long deadlineNs;
+    private long pauseEndNs;
 
     MasterSession(final BrokerContext ctx, final SourceLookup lookup, final Lane lane, final Handler handler)
     {
@@ -92,16 +77,18 @@ final class MasterSession implements AutoCloseable
         if (State.ENDED == state)
         {
             close();
-            state = nowNs - deadlineNs >= 0 ? State.LOOKING : state;
+            if (nowNs - pauseEndNs >= 0)
+            {
+                transition(State.LOOKING);
+            }
         }
         else if (State.LOOKING != state)
         {
             poll(nowNs);
-            sendHandshake();
         }
         else if (lookup.poll(nowNs))
         {
-            openLink();
+            openSession();
         }
         return before == state ? 0 : 1;
     }
@@ -110,15 +97,12 @@ final class MasterSession implements AutoCloseable
     int poll(final long newNowNs)
     {
         nowNs = newNowNs;
-        final int frames = link.poll(frameHandler, FRAME_LIMIT);
-        if (0 == frames && (link.isClosed() || nowNs - deadlineNs >= 0))
+        final int frames = session.poll(nowNs, FRAME_LIMIT);
+        if (State.CONNECTING == state && !session.handshake().brokerName().isEmpty())
         {
-            end(ErrorCode.BROKER_UNREACHABLE);
+            onAnswer(session.handshake());
         }
-        else if (isOpen() && nowNs - lastSentNs >= keepAliveNs)
-        {
-            send(keepAliveEncoder.wrapAndApplyHeader(request, 0, headerEncoder).limit());
-        }
+        noticeEnd();
         return frames;
     }
 
@@ -131,10 +115,8 @@ final class MasterSession implements AutoCloseable
     /** Send that frame, with the session's id and sequence; false if there is no room now. */
     boolean send(final int length)
     {
-        request.putLong(SESSION_ID_OFFSET, sessionId, LITTLE_ENDIAN);
-        request.putLong(SEQUENCE_OFFSET, sentSequence + 1, LITTLE_ENDIAN);
-        final boolean isSent = offer(length);
-        sentSequence += isSent ? 1 : 0;
+        final boolean isSent = session.send(request, length) > 0;
+        noticeEnd();
         return isSent;
     }
 
@@ -180,8 +162,9 @@ final class MasterSession implements AutoCloseable
         {
             isUnreachable = !isOpen();
             endCode = code;
-            state = State.ENDED;
-            deadlineNs = nowNs + (ErrorCode.CORRUPT == code ? timeoutNs : keepAliveNs);
+            transition(State.ENDED);
+            endSession();
+            pauseEndNs = nowNs + (ErrorCode.CORRUPT == code ? timeoutNs : keepAliveNs);
         }
     }
 
@@ -197,11 +180,16 @@ final class MasterSession implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(lookup, link);
-        link = null;
+        lookup.close();
+        if (null != session)
+        {
+            endSession();
+            session.close();
+            session = null;
+        }
     }
 
-    private void openLink()
+    private void openSession()
     {
         final BrokerAddress master = lookup.address();
         final BrokerAddress own = ctx.transport().address();
@@ -212,99 +200,68 @@ final class MasterSession implements AutoCloseable
             return;
         }
 
-        link = ctx.masterAccess().links().connect(master, lane);
-        deadlineNs = ctx.nanoClock().nanoTime() + timeoutNs;
-        sentSequence = 0;
-        receivedSequence = 0;
-        state = State.LINKING;
+        session = new BrokerSession(new SessionOptions(ctx.masterAccess().links(), ctx.nanoClock(), () -> nowNs,
+            "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true), lane, this::onFrame);
+        session.connect(master, nowNs);
+        transition(State.CONNECTING);
     }
 
-    private void sendHandshake()
+    /** The broker has granted or refused the session. */
+    private void onAnswer(final SessionHandshake handshake)
     {
-        if (State.LINKING == state && link.isConnected())
+        final boolean isMember = ctx.replica().isMember();
+        final boolean isGranted = 0 != handshake.sessionId();
+        isMaster = isGranted && 0 == handshake.brokerId();
+        final boolean isSource = isMember ? handshake.memberCount() > 0 : isMaster;
+        if (!ctx.get(BrokerContext.NAME).equals(handshake.brokerName()) || isGranted && !isSource)
         {
-            final ConnectEncoder connect = new ConnectEncoder().wrapAndApplyHeader(request, 0, headerEncoder)
-                .incarnation(nowNs)
-                .protocolVersion(ProtocolVersion.CURRENT)
-                .lane(lane.code())
-                .standby(0)
-                .maxInFlight(1)
-                .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(timeoutNs))
-                .previousSessionId(0)
-                .clientId("slave-" + ctx.replica().brokerId())
-                .clientVersion("");
-            state = offer(connect.limit()) ? State.HANDSHAKE : state;
+            end(isMember ? ErrorCode.MEMBERS_DISAGREE : ErrorCode.BROKER_UNREACHABLE);
         }
-        else if (State.AUTHORIZING == state)
+        else if (isGranted && handshake.schemaVersion() < FIRST_SCHEMA_VERSION)
         {
-            final AuthorizeEncoder authorize = new AuthorizeEncoder().wrapAndApplyHeader(request, 0, headerEncoder);
-            if (send(authorize.token(ctx.get(BrokerContext.ADMIN_TOKEN)).limit()))
+            end(ErrorCode.VERSION_UNSUPPORTED);
+        }
+        else if (isGranted)
+        {
+            logId = handshake.logId();
+            endCode = ErrorCode.OK;
+            if (send(new AuthorizeEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder())
+                .token(ctx.get(BrokerContext.ADMIN_TOKEN)).limit()))
             {
-                state = State.OPEN;
+                transition(State.OPEN);
             }
         }
     }
 
-    private boolean offer(final int length)
+    private FrameAction onFrame(final int templateId, final DirectBuffer buffer, final int offset)
     {
-        final long result = link.offer(request, 0, length, request, 0, 0);
-        if (result >= 0)
-        {
-            lastSentNs = nowNs;
-        }
-        else if (!TransportResult.isRetryable(result))
-        {
-            end(ErrorCode.BROKER_UNREACHABLE);
-        }
-        return result >= 0;
-    }
-
-    private FrameAction onFrame(final Link from, final DirectBuffer buffer, final int offset, final int length)
-    {
-        final int templateId = FrameGuard.check(buffer, offset, length);
-        if (State.ENDED == state || templateId < 0 || length < SEQUENCE_OFFSET + Long.BYTES)
-        {
-            end(ErrorCode.FRAME_INVALID);
-            return FrameAction.BREAK;
-        }
-
-        deadlineNs = nowNs + timeoutNs;
-        if (State.HANDSHAKE == state && ConnectReplyDecoder.TEMPLATE_ID == templateId)
-        {
-            onConnectReply(new ConnectReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
-        }
-        else if (++receivedSequence != buffer.getLong(offset + SEQUENCE_OFFSET, LITTLE_ENDIAN))
-        {
-            end(ErrorCode.SEQUENCE_GAP);
-        }
-        else if (CloseSessionDecoder.TEMPLATE_ID == templateId)
-        {
-            end(ErrorCode.of(new CloseSessionDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder).status()));
-        }
-        else if (KeepAliveDecoder.TEMPLATE_ID != templateId && isOpen())
+        if (isOpen())
         {
             handler.onFrame(templateId, buffer, offset);
         }
         return FrameAction.CONTINUE;
     }
 
-    private void onConnectReply(final ConnectReplyDecoder reply)
+    private void noticeEnd()
     {
-        isMaster = reply.brokerId() <= 0;
-        final boolean isSource = ctx.replica().isMember() ? reply.memberCount() > 0 : isMaster;
-        final ErrorCode stranger = ctx.replica().isMember() ? ErrorCode.MEMBERS_DISAGREE : ErrorCode.BROKER_UNREACHABLE;
-        final ErrorCode status = !ctx.get(BrokerContext.NAME).equals(reply.brokerName()) || !isSource ? stranger :
-            headerDecoder.version() < FIRST_SCHEMA_VERSION ?
-            ErrorCode.VERSION_UNSUPPORTED : ErrorCode.of(reply.status());
-        if (ErrorCode.OK != status)
+        if (session.hasEnded())
         {
-            end(status);
-            return;
+            // A silent broker and one that is gone get the same notice.
+            end(ErrorCode.SESSION_EXPIRED == session.endCode() ? ErrorCode.BROKER_UNREACHABLE : session.endCode());
         }
+    }
 
-        sessionId = reply.sessionId();
-        logId = reply.logId();
-        endCode = ErrorCode.OK;
-        state = State.AUTHORIZING;
+    /** A replica leaves without a CloseSession. */
+    private void endSession()
+    {
+        if (null != session)
+        {
+            session.end(endCode, "");
+        }
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 }

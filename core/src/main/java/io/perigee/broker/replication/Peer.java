@@ -115,11 +115,7 @@ final class Peer
                 .recoveryId(message.recoveryId).kind(message.type.ordinal())
                 .limitPosition(message.limitPosition).unfit(message.isUnfit ? 1 : 0);
             FrameChecksum.seal(session.request(), 0, PeerMessageEncoder.checksumEncodingOffset());
-            if (!session.send(messageEncoder.limit()))
-            {
-                // The transport refuses once at the end of each of its buffers.
-                session.send(messageEncoder.limit());
-            }
+            session.send(messageEncoder.limit());
         }
     }
 }

@@ -2,7 +2,6 @@ package io.perigee.client.internal.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.BrokerAlterEncoder;
@@ -17,6 +16,7 @@ import io.perigee.protocol.ReplicaRequestEncoder;
 import io.perigee.protocol.TopicAlterEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.protocol.TopicDeleteEncoder;
+import io.perigee.transport.session.BrokerSession;
 
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;

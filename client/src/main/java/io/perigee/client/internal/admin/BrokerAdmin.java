@@ -15,7 +15,6 @@ import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.BrokerQuery;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
@@ -25,6 +24,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.net.InetSocketAddress;

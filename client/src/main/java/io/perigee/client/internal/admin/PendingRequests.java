@@ -1,6 +1,5 @@
 package io.perigee.client.internal.admin;
 
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
@@ -13,6 +12,7 @@ import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;

@@ -9,7 +9,6 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.Names;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
@@ -21,6 +20,7 @@ import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;

@@ -4,6 +4,8 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
+import io.perigee.transport.session.NameServerQuery;
 
 import java.time.Duration;
 import java.util.List;
@@ -26,13 +28,13 @@ public final class BrokerQuery
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ClientContext context;
-    private final List<NameServerQuery> queries;
+    private final List<NameServerQuery<BrokerInfo>> queries;
 
     public BrokerQuery(final ClientContext context)
     {
         this.context = context;
         this.queries = context.nameServerAddresses().stream()
-            .map((address) -> new NameServerQuery(context, List.of(address)).withSlaves()).toList();
+            .map((address) -> Sessions.newQuery(context, List.of(address), RouteScope.REPLICAS)).toList();
     }
 
     /**
@@ -72,7 +74,7 @@ public final class BrokerQuery
         while (queries.stream().anyMatch(NameServerQuery::isPending) && !deadline.isOver())
         {
             int workCount = 0;
-            for (final NameServerQuery query : queries)
+            for (final NameServerQuery<BrokerInfo> query : queries)
             {
                 workCount += query.poll(context.nanoClock().nanoTime());
             }

@@ -4,7 +4,12 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.Lane;
+import io.perigee.transport.Transitions;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.NameServerQuery;
+import io.perigee.transport.session.SessionHandshake;
 
 import java.util.Comparator;
 import java.util.List;
@@ -37,10 +42,16 @@ public final class Connection
         PAUSING, QUERYING, CONNECTED, CLOSED
     }
 
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.PAUSING, State.QUERYING, State.CONNECTED, State.CLOSED)
+        .from(State.QUERYING, State.QUERYING, State.CONNECTED, State.PAUSING, State.CLOSED)
+        .from(State.CONNECTED, State.PAUSING, State.CLOSED)
+        .from(State.CLOSED, State.CLOSED);
+
     private final ClientContext context;
     private final String topic;
     private final ConnectionHandler handler;
-    private final NameServerQuery query;
+    private final NameServerQuery<BrokerInfo> query;
     private final BrokerSession session;
     private final int minBrokerId;
     private final int maxBrokerId;
@@ -79,8 +90,8 @@ public final class Connection
         final ConnectionHandler handler)
     {
         this(context, topic, brokerName, brokerId, ANY_REPLICA == brokerId ? Integer.MAX_VALUE : brokerId, handler,
-            new BrokerSession(context, Lane.REQUEST, handler));
-        session.isBulk = handler instanceof Publisher;
+            Sessions.newSession(context, Lane.REQUEST, handler));
+        session.bulk(handler instanceof Publisher);
     }
 
     /** Open a session of the caller, on any lane, with one replica. */
@@ -105,7 +116,7 @@ public final class Connection
         this.minBrokerId = minBrokerId;
         this.maxBrokerId = maxBrokerId;
         this.handler = handler;
-        this.query = MASTER == maxBrokerId ? new NameServerQuery(context) : new NameServerQuery(context).withSlaves();
+        this.query = Sessions.newQuery(context, MASTER == maxBrokerId ? RouteScope.MASTERS : RouteScope.REPLICAS);
         this.session = session;
     }
 
@@ -200,7 +211,7 @@ public final class Connection
 
     public void close()
     {
-        state = State.CLOSED;
+        transition(State.CLOSED);
         closeStandbys();
         closeProbe();
         query.close();
@@ -305,7 +316,7 @@ public final class Connection
         else if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
         {
             probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, ConnectionHandler.NONE,
-                new BrokerSession(context, Lane.REQUEST, ConnectionHandler.NONE));
+                Sessions.newSession(context, Lane.REQUEST, ConnectionHandler.NONE));
             probe.replicas = replicas.subList(0, replicas.indexOf(broker));
         }
         handler.onSessionOpen();
@@ -340,7 +351,7 @@ public final class Connection
             query.close();
             session.adopt(leader.session);
             broker = leader.member.as(MASTER, session.handshake().term());
-            state = State.CONNECTED;
+            transition(State.CONNECTED);
             clearFault();
             onOpen();
         }
@@ -378,7 +389,7 @@ public final class Connection
 
     private void query(final String name, final long nowNs)
     {
-        state = State.QUERYING;
+        transition(State.QUERYING);
         isQueryForAll = name.isEmpty();
         query.begin(name, nowNs);
     }
@@ -468,7 +479,7 @@ public final class Connection
 
     private void connect(final long nowNs)
     {
-        state = State.CONNECTED;
+        transition(State.CONNECTED);
         failedConnects++;
         if (null != standbys && (0 == broker.memberId() || !standbys.name().equals(broker.name())))
         {
@@ -476,7 +487,7 @@ public final class Connection
         }
         if (null == standbys && 0 != broker.memberId() && minBrokerId <= MASTER)
         {
-            standbys = new Standbys(context, broker.name(), session.isBulk, nowNs);
+            standbys = new Standbys(context, broker.name(), session.isBulk(), nowNs);
         }
         session.connect(broker.address(), nowNs);
     }
@@ -488,8 +499,13 @@ public final class Connection
         closeProbe();
         failures++;
         pauseEndNs = nowNs + longestNs / 2 + context.random().nextLong(longestNs / 2 + 1);
-        state = State.PAUSING;
+        transition(State.PAUSING);
         fault(code, text);
         handler.onSessionEnded(code, text);
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
 
 /**

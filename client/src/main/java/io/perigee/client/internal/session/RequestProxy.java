@@ -4,9 +4,8 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.OffsetQueryEncoder;
 import io.perigee.protocol.TopicDescribeEncoder;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.ByteOrder;
 
 /**
  * Writes requests to a session. Each method returns the sequence of its frame, which the answer will name, or a
@@ -29,8 +28,6 @@ public class RequestProxy
     private static final int SEARCH_POSITION = 3;
     private static final int SEARCH_TIME = 4;
     private static final int SEARCH_BACKLOG = 5;
-    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
-    private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
     private static final int SCRATCH_LENGTH = 2048;
 
     protected final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
@@ -120,16 +117,6 @@ public class RequestProxy
     /** Write the frame in the scratch buffer, which has its header and fields, but neither session nor sequence. */
     protected final long write(final int encodedLength)
     {
-        final int length = MessageHeaderEncoder.ENCODED_LENGTH + encodedLength;
-        final long sequence = session.claim(length);
-        if (sequence > 0)
-        {
-            scratch.putLong(SESSION_ID_OFFSET, session.sessionId(), ByteOrder.LITTLE_ENDIAN);
-            scratch.putLong(SEQUENCE_OFFSET, sequence, ByteOrder.LITTLE_ENDIAN);
-            session.buffer().putBytes(session.offset(), scratch, 0, length);
-            session.commit();
-        }
-
-        return sequence;
+        return session.send(scratch, MessageHeaderEncoder.ENCODED_LENGTH + encodedLength);
     }
 }

@@ -4,6 +4,8 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
+import io.perigee.transport.session.NameServerQuery;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.Comparator;
@@ -30,7 +32,7 @@ public final class RouteQueries implements TopicRoutes
     /** All routes but the queried one. */
     private final TreeSet<Route> schedule = new TreeSet<>(
         Comparator.<Route>comparingLong((route) -> route.dueNs).thenComparingLong((route) -> route.number));
-    private final NameServerQuery query;
+    private final NameServerQuery<BrokerInfo> query;
     private final Listener listener;
     private final NanoClock clock;
     private final long startNs;
@@ -42,7 +44,7 @@ public final class RouteQueries implements TopicRoutes
 
     public RouteQueries(final ClientContext context, final Listener listener)
     {
-        this.query = new NameServerQuery(context).withSlaves();
+        this.query = Sessions.newQuery(context, RouteScope.REPLICAS);
         this.listener = listener;
         this.clock = context.nanoClock();
         this.startNs = clock.nanoTime();

@@ -5,8 +5,13 @@ import io.perigee.client.ClientContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.LeaderNoticeDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.RouteScope;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.NameServerQuery;
+import io.perigee.transport.session.SessionFrameHandler;
+import io.perigee.transport.session.SessionHandshake;
 import org.agrona.DirectBuffer;
 
 import java.util.ArrayList;
@@ -24,7 +29,7 @@ final class Standbys
 
     private final List<Standby> standbys = new ArrayList<>();
     private final ClientContext context;
-    private final NameServerQuery query;
+    private final NameServerQuery<BrokerInfo> query;
     private final String name;
     private final boolean isBulk;
     private int memberCount = Integer.MAX_VALUE;
@@ -35,13 +40,13 @@ final class Standbys
     /** The session with one member. */
     final class Standby implements SessionFrameHandler
     {
-        final BrokerSession session = new BrokerSession(context, Lane.REQUEST, this);
+        final BrokerSession session = Sessions.newSession(context, Lane.REQUEST, this);
         BrokerInfo member;
 
         private Standby(final BrokerInfo member)
         {
             this.member = member;
-            session.isBulk = isBulk;
+            session.bulk(isBulk);
             session.handshake().standBy();
         }
 
@@ -67,7 +72,7 @@ final class Standbys
         this.context = context;
         this.name = name;
         this.isBulk = isBulk;
-        query = new NameServerQuery(context).withSlaves();
+        query = Sessions.newQuery(context, RouteScope.REPLICAS);
         nextPollNs = nowNs;
         lastQueryNs = nowNs;
     }

@@ -7,7 +7,6 @@ import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
@@ -22,6 +21,7 @@ import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;

@@ -2,7 +2,6 @@ package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.TopicFilter;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.BrokerStart;
@@ -15,6 +14,7 @@ import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,5 @@
 package io.perigee.client.internal.subscribe;
 
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
@@ -13,6 +12,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 /**

@@ -8,6 +8,8 @@ import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportResult;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +25,7 @@ class BrokerSessionTest implements SessionFrameHandler
     private final Fixture fixture = new Fixture();
     private final FakeBroker broker = fixture.broker;
     private final List<String> events = new ArrayList<>();
-    private final BrokerSession session = new BrokerSession(fixture.context.conclude(), Lane.DELIVERY, this);
+    private final BrokerSession session = Sessions.newSession(fixture.context.conclude(), Lane.DELIVERY, this);
 
     @Test
     void shouldOpenSession()

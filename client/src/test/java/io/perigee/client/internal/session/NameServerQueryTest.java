@@ -4,6 +4,8 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.FakeDatagrams;
 import io.perigee.client.Fixture;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
+import io.perigee.transport.session.NameServerQuery;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -17,7 +19,7 @@ class NameServerQueryTest
 {
     private final Fixture fixture = new Fixture();
     private final FakeDatagrams servers = fixture.datagrams;
-    private NameServerQuery query;
+    private NameServerQuery<BrokerInfo> query;
 
     @Test
     void shouldDecodeRoute()
@@ -185,7 +187,7 @@ class NameServerQueryTest
     private void begin(final String nameServers)
     {
         fixture.context.nameServers(nameServers).conclude();
-        query = new NameServerQuery(fixture.context);
+        query = Sessions.newQuery(fixture.context, RouteScope.MASTERS);
         query.begin("orders", fixture.clock.nanoTime());
     }
 

@@ -4,8 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.BrokerSession;
-import io.perigee.client.internal.session.SessionFrameHandler;
+import io.perigee.client.internal.session.Sessions;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.Pull;
@@ -28,6 +27,8 @@ import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import io.perigee.transport.session.BrokerSession;
+import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -83,7 +84,7 @@ public final class DeliverySession implements SessionFrameHandler
         this.context = context;
         this.subscription = subscription;
         this.commits = commits;
-        this.session = new BrokerSession(context, Lane.DELIVERY, this);
+        this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = new Pulls(
             session,
@@ -101,7 +102,7 @@ public final class DeliverySession implements SessionFrameHandler
         this.context = master.context;
         this.subscription = master.subscription;
         this.commits = master.commits;
-        this.session = new BrokerSession(context, Lane.DELIVERY, this);
+        this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = master.pulls;
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, true);

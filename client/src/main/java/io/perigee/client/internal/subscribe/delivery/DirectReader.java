@@ -2,7 +2,6 @@ package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.DirectReadState;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
@@ -15,6 +14,7 @@ import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

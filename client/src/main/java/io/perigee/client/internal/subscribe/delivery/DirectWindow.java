@@ -2,12 +2,12 @@ package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.DirectReadState;
 import io.perigee.client.internal.WindowMapper;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.WindowLayout;
 import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 

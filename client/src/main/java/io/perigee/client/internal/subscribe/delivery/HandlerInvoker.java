@@ -2,13 +2,13 @@ package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.SessionTracer;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.Pull;
 import io.perigee.client.internal.subscribe.queue.QueuePosition;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.journal.record.EntryReader;
 import io.perigee.journal.record.RecordView;
+import io.perigee.transport.session.SessionTracer;
 import org.agrona.DirectBuffer;
 import org.agrona.LangUtil;
 

@@ -1,11 +1,11 @@
 package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
+import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.util.Locale;

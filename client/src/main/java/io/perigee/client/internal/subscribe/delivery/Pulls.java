@@ -1,13 +1,13 @@
 package io.perigee.client.internal.subscribe.delivery;
 
 import io.perigee.client.Subscriber;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.Pull;
 import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.BrokerSession;
 
 import java.util.concurrent.TimeUnit;
 

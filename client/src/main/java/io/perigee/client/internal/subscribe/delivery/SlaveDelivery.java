@@ -4,8 +4,8 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.SessionHandshake;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.session.SessionHandshake;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

@@ -1,7 +1,6 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.GroupAssignment;
-import io.perigee.client.internal.session.BrokerSession;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
@@ -16,6 +15,7 @@ import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
+import io.perigee.transport.session.BrokerSession;
 
 /**
  * Writes the requests of a subscriber to one of its two sessions.

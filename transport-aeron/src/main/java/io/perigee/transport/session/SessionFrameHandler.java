@@ -1,4 +1,4 @@
-package io.perigee.client.internal.session;
+package io.perigee.transport.session;
 
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;

@@ -1,8 +1,5 @@
-package io.perigee.client.internal.session;
+package io.perigee.transport.session;
 
-import io.perigee.client.BrokerInfo;
-import io.perigee.client.ClientContext;
-import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -13,6 +10,7 @@ import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,22 +19,38 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-
-import static io.perigee.client.ClientContext.NAMESERVER_RESEND;
-import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
 
 /**
  * Queries the NameServers for a route, one after the other, until one of them has it: the next one after a short
  * silence, or at once when nothing listens at the last one's port or it has no route; late answers still count. All
  * pages of a route come from one NameServer and one version of its table. A partial route counts only if no
  * NameServer has a complete one. One query at a time; stepped by its owner.
+ *
+ * @param <B> the owner's description of a broker.
  */
-public final class NameServerQuery
+public final class NameServerQuery<B>
 {
     private static final int DATAGRAM_LIMIT = 8;
 
-    private final ClientContext context;
+    /**
+     * Describes a broker of a route.
+     *
+     * @param <B> the description.
+     */
+    public interface BrokerReader<B>
+    {
+        /** The texts of the broker have been read; its other fields can be. */
+        B read(RouteReplyDecoder.BrokersDecoder broker, String name, BrokerAddress address);
+    }
+
+    private final DatagramTransport datagrams;
+    private final LongSupplier ids;
+    private final long timeoutNs;
+    private final long resendNs;
+    private final int scope;
+    private final BrokerReader<B> reader;
     private final List<Server> servers;
     private final DatagramHandler onDatagram = this::onDatagram;
     private final UnsafeBuffer queryBuffer = new UnsafeBuffer(new byte[DatagramPort.MAX_DATAGRAM_LENGTH]);
@@ -44,11 +58,10 @@ public final class NameServerQuery
     private final RouteQueryEncoder queryEncoder = new RouteQueryEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final RouteReplyDecoder replyDecoder = new RouteReplyDecoder();
-    private final List<BrokerInfo> brokers = new ArrayList<>();
+    private final List<B> brokers = new ArrayList<>();
     /** The longest partial route so far. */
-    private List<BrokerInfo> partialRoute = List.of();
+    private List<B> partialRoute = List.of();
     private String topicName = "";
-    private int scope = RouteScope.MASTERS;
     private int next;
     private Server current;
     private Server polled;
@@ -66,26 +79,32 @@ public final class NameServerQuery
     private ErrorCode denial = ErrorCode.OK;
     private ErrorCode result = ErrorCode.OK;
 
-    public NameServerQuery(final ClientContext context)
+    /**
+     * @param ids       gives another number for each query.
+     * @param timeoutNs of a query.
+     * @param resendNs  silence after which the next NameServer is queried.
+     * @param scope     a {@link RouteScope}.
+     */
+    public NameServerQuery(
+        final DatagramTransport datagrams,
+        final List<InetSocketAddress> addresses,
+        final LongSupplier ids,
+        final long timeoutNs,
+        final long resendNs,
+        final int scope,
+        final BrokerReader<B> reader)
     {
-        this(context, context.nameServerAddresses());
-    }
-
-    NameServerQuery(final ClientContext context, final List<InetSocketAddress> addresses)
-    {
-        this.context = context;
+        this.datagrams = datagrams;
         this.servers = addresses.stream().map(Server::new).toList();
-    }
-
-    /** Find slaves, too. */
-    NameServerQuery withSlaves()
-    {
-        scope = RouteScope.REPLICAS;
-        return this;
+        this.ids = ids;
+        this.timeoutNs = timeoutNs;
+        this.resendNs = resendNs;
+        this.scope = scope;
+        this.reader = reader;
     }
 
     /** Start the next query at another NameServer than the one that has answered. */
-    void skipServer()
+    public void skipServer()
     {
         next = (next + 1) % servers.size();
     }
@@ -93,15 +112,15 @@ public final class NameServerQuery
     /**
      * @param topic empty for all brokers.
      */
-    void begin(final String topic, final long nowNs)
+    public void begin(final String topic, final long nowNs)
     {
         close();
         brokers.clear();
         source = null;
         isPageDue = false;
         topicName = topic;
-        correlationId = context.random().nextLong();
-        deadlineNs = nowNs + context.get(NAMESERVER_TIMEOUT);
+        correlationId = ids.getAsLong();
+        deadlineNs = nowNs + timeoutNs;
         nextSendNs = nowNs;
         isPending = true;
         isPartial = false;
@@ -110,7 +129,7 @@ public final class NameServerQuery
         result = ErrorCode.OK;
     }
 
-    int poll(final long nowNs)
+    public int poll(final long nowNs)
     {
         if (!isPending)
         {
@@ -128,7 +147,7 @@ public final class NameServerQuery
             isPageDue = false;
             current = source;
             current.send();
-            nextSendNs = nowNs + context.get(NAMESERVER_RESEND);
+            nextSendNs = nowNs + resendNs;
         }
         else if (isPending && nowNs - nextSendNs >= 0)
         {
@@ -144,35 +163,35 @@ public final class NameServerQuery
         return workCount;
     }
 
-    boolean isPending()
+    public boolean isPending()
     {
         return isPending;
     }
 
     /** Result of the last query: OK with brokers, or the error. */
-    ErrorCode result()
+    public ErrorCode result()
     {
         return result;
     }
 
     /** Whether the result is OK, but brokers may be missing. */
-    boolean isPartial()
+    public boolean isPartial()
     {
         return isPartial;
     }
 
-    List<BrokerInfo> brokers()
+    public List<B> brokers()
     {
         return brokers;
     }
 
     /** The NameServers, each with the reason why it did not answer, for error texts. */
-    String servers()
+    public String servers()
     {
         return servers.stream().map(Server::toString).collect(Collectors.joining(", "));
     }
 
-    void close()
+    public void close()
     {
         isPending = false;
         servers.forEach(Server::close);
@@ -207,7 +226,7 @@ public final class NameServerQuery
             final boolean isSkipped = current.isRefused || ErrorCode.OK != denial && current.isAsked;
             if (!isSkipped && current.send())
             {
-                nextSendNs = nowNs + context.get(NAMESERVER_RESEND);
+                nextSendNs = nowNs + resendNs;
                 return;
             }
         }
@@ -305,27 +324,13 @@ public final class NameServerQuery
         return true;
     }
 
-    private static BrokerInfo decode(final RouteReplyDecoder.BrokersDecoder broker)
+    private B decode(final RouteReplyDecoder.BrokersDecoder broker)
     {
-        final long bootIdHigh = broker.bootIdHigh();
-        final long bootIdLow = broker.bootIdLow();
-        final int requestPort = broker.requestPort();
-        final int controlPort = broker.controlPort();
-        final int brokerId = broker.brokerId();
-        final long term = broker.term();
-        final int readQueueCount = broker.readQueueCount();
-        final int writeQueueCount = broker.writeQueueCount();
-        final int permission = broker.permission();
-        final String cluster = ClusterName.orDefault(broker.cluster());
-        // Texts come last and in the order of the schema.
+        // Texts are read in the order of the schema.
         final String name = broker.brokerName();
         final String host = broker.host();
-        final String driverDirectory = broker.driverDirectory();
-        final BrokerAddress address = new BrokerAddress(
-            bootIdHigh, bootIdLow, driverDirectory, host, requestPort, controlPort);
-
-        return new BrokerInfo(name, cluster, brokerId, term, readQueueCount, writeQueueCount, permission, address,
-            Math.max(0, broker.memberId()));
+        return reader.read(broker, name, new BrokerAddress(broker.bootIdHigh(), broker.bootIdLow(),
+            broker.driverDirectory(), host, broker.requestPort(), broker.controlPort()));
     }
 
     /** No NameServer has a complete route. */
@@ -382,7 +387,7 @@ public final class NameServerQuery
         private boolean connect()
         {
             reason = "no answer";
-            address = context.datagrams().resolve(unresolvedAddress);
+            address = datagrams.resolve(unresolvedAddress);
             if (null == address)
             {
                 refuse("unknown host");
@@ -390,7 +395,7 @@ public final class NameServerQuery
             }
             try
             {
-                port = context.datagrams().connect(address);
+                port = datagrams.connect(address);
                 return true;
             }
             catch (final UncheckedIOException ignored)

@@ -1,6 +1,5 @@
-package io.perigee.client.internal.session;
+package io.perigee.transport.session;
 
-import io.perigee.client.ClientContext;
 import io.perigee.protocol.ConnectEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -13,11 +12,8 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import org.agrona.DirectBuffer;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-
-import static io.perigee.client.ClientContext.CLIENT_ID;
-import static io.perigee.client.ClientContext.MAX_IN_FLIGHT;
-import static io.perigee.client.ClientContext.SESSION_TIMEOUT;
 
 /**
  * The client asks with Connect, the broker grants with ConnectReply. The grants stay readable after the session has
@@ -27,7 +23,7 @@ public final class SessionHandshake
 {
     private static final String CLIENT_VERSION = "perigee-java/" + ProtocolVersion.toString(ProtocolVersion.CURRENT);
 
-    private final ClientContext context;
+    private final SessionOptions options;
     private final Lane lane;
     private final ConnectEncoder connectEncoder = new ConnectEncoder();
     private final ConnectReplyDecoder replyDecoder = new ConnectReplyDecoder();
@@ -54,16 +50,16 @@ public final class SessionHandshake
     private String explanation = "";
     private String brokerName = "";
 
-    SessionHandshake(final ClientContext context, final Lane lane)
+    SessionHandshake(final SessionOptions options, final Lane lane)
     {
-        this.context = context;
+        this.options = options;
         this.lane = lane;
     }
 
     /** Nothing is granted yet. */
     void begin()
     {
-        incarnation = context.random().nextLong();
+        incarnation = options.incarnations().getAsLong();
         previousSessionId = 0 == sessionId ? previousSessionId : sessionId;
         sessionId = 0;
         refusal = ErrorCode.OK;
@@ -73,8 +69,9 @@ public final class SessionHandshake
     /** Write Connect. Returns false if there is no room now. */
     boolean send(final ClientLink link, final MessageHeaderEncoder headerEncoder)
     {
+        final String version = options.isReplica() ? "" : CLIENT_VERSION;
         final int maxLength = MessageHeaderEncoder.ENCODED_LENGTH + ConnectEncoder.BLOCK_LENGTH + 2 * Short.BYTES +
-            context.clientIdLength() + CLIENT_VERSION.length();
+            options.clientId().getBytes(StandardCharsets.UTF_8).length + version.length();
         if (link.tryClaim(maxLength) < 0)
         {
             return false;
@@ -85,13 +82,13 @@ public final class SessionHandshake
             .incarnation(incarnation)
             .protocolVersion(ProtocolVersion.CURRENT)
             .lane(lane.code())
-            .maxInFlight(context.get(MAX_IN_FLIGHT))
-            .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(context.get(SESSION_TIMEOUT)))
+            .maxInFlight(options.maxInFlight())
+            .sessionTimeoutMs((int)TimeUnit.NANOSECONDS.toMillis(options.timeoutNs()))
             .previousSessionId(previousSessionId)
             .standby(isStandby ? 1 : 0)
-            .traces(1)
-            .clientId(context.get(CLIENT_ID))
-            .clientVersion(CLIENT_VERSION);
+            .traces(options.isReplica() ? 0 : 1)
+            .clientId(options.clientId())
+            .clientVersion(version);
         link.commit();
         return true;
     }
@@ -131,7 +128,7 @@ public final class SessionHandshake
         refusal = ErrorCode.of(replyDecoder.status());
         if (ErrorCode.OK != refusal)
         {
-            replyDecoder.skipBrokerName();
+            brokerName = replyDecoder.brokerName();
             explanation = ErrorCode.VERSION_UNSUPPORTED == refusal ? versions(version) : replyDecoder.explanation();
         }
         else if (!ProtocolVersion.isSupported(version))
@@ -159,18 +156,19 @@ public final class SessionHandshake
     }
 
     /** Id of the session; 0 if the broker has granted none since {@link #begin()}. */
-    long sessionId()
+    public long sessionId()
     {
         return sessionId;
     }
 
     /** The broker's reason for the end of the last session; OK if it has sent none. */
-    ErrorCode previousEnd()
+    public ErrorCode previousEnd()
     {
         return previousEnd;
     }
 
-    String brokerName()
+    /** Of the broker that has answered last, also with a refusal. */
+    public String brokerName()
     {
         return brokerName;
     }
@@ -234,12 +232,12 @@ public final class SessionHandshake
     }
 
     /** Open sessions that wait at a follower until it leads. */
-    void standBy()
+    public void standBy()
     {
         isStandby = true;
     }
 
-    void onLeaderNotice(final LeaderNoticeDecoder notice)
+    public void onLeaderNotice(final LeaderNoticeDecoder notice)
     {
         brokerId = 0;
         term = notice.term();
@@ -253,13 +251,13 @@ public final class SessionHandshake
     }
 
     /** Of the broker's Raft group; 0 without one. */
-    int memberCount()
+    public int memberCount()
     {
         return memberCount;
     }
 
     /** The leader that a follower has named; 0 for none. */
-    int leaderId()
+    public int leaderId()
     {
         return leaderId;
     }
@@ -297,7 +295,7 @@ public final class SessionHandshake
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
-        maxInFlight = Math.min(context.get(MAX_IN_FLIGHT), brokerMaxInFlight);
+        maxInFlight = Math.min(options.maxInFlight(), brokerMaxInFlight);
         maxMessageLengthBytes = replyDecoder.maxMessageLengthBytes();
         timeoutNs = TimeUnit.MILLISECONDS.toNanos(Math.max(1, replyDecoder.sessionTimeoutMs()));
         previousEnd = ErrorCode.of(replyDecoder.previousStatus());

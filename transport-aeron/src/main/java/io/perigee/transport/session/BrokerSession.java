@@ -1,6 +1,5 @@
-package io.perigee.client.internal.session;
+package io.perigee.transport.session;
 
-import io.perigee.client.ClientContext;
 import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.CloseSessionEncoder;
 import io.perigee.protocol.ConnectReplyDecoder;
@@ -17,15 +16,13 @@ import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
+import io.perigee.transport.Transitions;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
-
-import static io.perigee.client.ClientContext.CONNECT_TIMEOUT;
-import static io.perigee.client.ClientContext.KEEP_ALIVE_INTERVAL;
 
 /**
  * A session on one lane: handshake, frame sequences in both directions, keep-alives, end. It does not reconnect;
@@ -49,10 +46,13 @@ public final class BrokerSession
         IDLE, LINKING, HANDSHAKE, OPEN
     }
 
-    /** Whether the owner sends messages, and should get a link of its own. */
-    boolean isBulk;
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.IDLE, State.LINKING, State.OPEN, State.IDLE)
+        .from(State.LINKING, State.LINKING, State.HANDSHAKE, State.IDLE)
+        .from(State.HANDSHAKE, State.OPEN, State.IDLE)
+        .from(State.OPEN, State.IDLE);
 
-    private final ClientContext context;
+    private final SessionOptions options;
     private final Lane lane;
     private final SessionHandshake handshake;
     private final SessionTracer tracer;
@@ -75,41 +75,55 @@ public final class BrokerSession
     private long pollTimeNs;
     private long lastSentNs;
     private long lastReceivedNs;
+    /** Whether the owner sends messages, and should get a link of its own. */
+    private boolean isBulk;
     private boolean hasSent;
     private boolean isHeld;
-    /** Of this poll. They are no work: a thread that polls on after work would never rest with many sessions. */
+    /** Of this poll. They are no work for a client: with many sessions its thread would never rest. */
     private int keepAlives;
     private int maxFrameLengthBytes;
     private ErrorCode endCode;
     private String endExplanation = "";
 
-    public BrokerSession(final ClientContext context, final Lane lane, final SessionFrameHandler handler)
+    public BrokerSession(final SessionOptions options, final Lane lane, final SessionFrameHandler handler)
     {
-        this.context = context;
+        this.options = options;
         this.lane = lane;
-        this.handshake = new SessionHandshake(context, lane);
-        this.tracer = new SessionTracer(this, context.nanoClock());
-        this.keepAliveIntervalNs = context.get(KEEP_ALIVE_INTERVAL);
+        this.handshake = new SessionHandshake(options, lane);
+        this.tracer = new SessionTracer(this, options.nanoClock());
+        this.keepAliveIntervalNs = options.keepAliveIntervalNs();
         this.handler = handler;
+    }
+
+    /** Whether the next sessions get a link of their own. */
+    public void bulk(final boolean isBulk)
+    {
+        this.isBulk = isBulk;
+    }
+
+    public boolean isBulk()
+    {
+        return isBulk;
     }
 
     /** Start to open a session. */
     public void connect(final BrokerAddress address, final long nowNs)
     {
         this.address = address;
-        link = isBulk ? context.transport().connectForBulk(address, lane) : context.transport().connect(address, lane);
+        link = isBulk ? options.transport().connectForBulk(address, lane) : options.transport().connect(address, lane);
         handshake.begin();
         tracer.reset();
-        tracer.sharesClock = context.transport().mayShareClock(address);
+        tracer.sharesClock = options.transport().mayShareClock(address);
         sessionId = 0;
         nextOutSequence = 1;
         nextInSequence = 1;
-        deadlineNs = nowNs + context.get(CONNECT_TIMEOUT);
+        // The transport may have taken time.
+        deadlineNs = options.nanoClock().nanoTime() + options.connectTimeoutNs();
         pollTimeNs = nowNs;
         hasSent = false;
         isHeld = false;
         endCode = null;
-        state = State.LINKING;
+        transition(State.LINKING);
     }
 
     /** Deliver frames, keep the session alive, notice its end. */
@@ -129,7 +143,7 @@ public final class BrokerSession
         {
             workCount += State.OPEN == state ? keepAlive(before, nowNs, pauseNs) : open(nowNs);
         }
-        if (null != endCode)
+        if (null != endCode && !options.isReplica())
         {
             close();
             workCount++;
@@ -190,6 +204,29 @@ public final class BrokerSession
         link.abort();
     }
 
+    /**
+     * Write a frame that has its header and fields, but neither session id nor sequence.
+     *
+     * @return as {@link #claim}.
+     */
+    public long send(final MutableDirectBuffer frame, final int lengthBytes)
+    {
+        if (!isOpen())
+        {
+            return TransportResult.NOT_CONNECTED;
+        }
+
+        frame.putLong(SESSION_ID_OFFSET, sessionId, ByteOrder.LITTLE_ENDIAN);
+        frame.putLong(SEQUENCE_OFFSET, nextOutSequence, ByteOrder.LITTLE_ENDIAN);
+        long result = TransportResult.ADMIN_ACTION;
+        for (int attempt = 0; attempt < CLAIM_ATTEMPTS && TransportResult.ADMIN_ACTION == result; attempt++)
+        {
+            result = link.offer(frame, 0, lengthBytes, frame, 0, 0);
+        }
+        hasSent |= result >= 0;
+        return result >= 0 ? nextOutSequence++ : onClaimFailed(result);
+    }
+
     /** Write no keep-alives for a while: a message is not written completely. */
     public void hold(final boolean isHeld)
     {
@@ -225,7 +262,7 @@ public final class BrokerSession
             link = null;
         }
         maxFrameLengthBytes = 0;
-        state = State.IDLE;
+        transition(State.IDLE);
     }
 
     /** End the session like {@link #close()}, for a reason of this client. */
@@ -244,7 +281,13 @@ public final class BrokerSession
     /** Whether the session is open, and the last poll with a frame of the broker is less than this time ago. */
     public boolean hasHeardWithin(final long intervalNs)
     {
-        return isOpen() && context.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
+        return isOpen() && options.nanoClock().nanoTime() - lastReceivedNs < intervalNs;
+    }
+
+    /** Whether the session, or the attempt to open it, has ended with {@link #endCode()}. */
+    public boolean hasEnded()
+    {
+        return null != endCode;
     }
 
     /** Whether there is no session and none is being opened. */
@@ -292,7 +335,7 @@ public final class BrokerSession
     }
 
     /** Continue an open session of another owner, which becomes idle. This one is idle. */
-    void adopt(final BrokerSession other)
+    public void adopt(final BrokerSession other)
     {
         handshake.adopt(other.handshake);
         tracer.reset();
@@ -307,9 +350,9 @@ public final class BrokerSession
         maxFrameLengthBytes = other.maxFrameLengthBytes;
         isHeld = false;
         endCode = null;
-        state = State.OPEN;
+        transition(State.OPEN);
         other.link = null;
-        other.state = State.IDLE;
+        other.transition(State.IDLE);
     }
 
     private int open(final long nowNs)
@@ -324,7 +367,7 @@ public final class BrokerSession
         }
         else if (State.LINKING == state && link.isConnected() && handshake.send(link, headerEncoder))
         {
-            state = State.HANDSHAKE;
+            transition(State.HANDSHAKE);
             return 1;
         }
         else if (nowNs - deadlineNs >= 0)
@@ -337,7 +380,7 @@ public final class BrokerSession
 
     private int keepAlive(final long nextInSequenceBefore, final long nowNs, final long pauseNs)
     {
-        if (nextInSequence != nextInSequenceBefore || link.hasUnread())
+        if (nextInSequence != nextInSequenceBefore || !options.isReplica() && link.hasUnread())
         {
             // Frames that wait to be read count: this client was late, not the broker.
             lastReceivedNs = nowNs;
@@ -425,7 +468,7 @@ public final class BrokerSession
         }
         else if (KeepAliveDecoder.TEMPLATE_ID == templateId)
         {
-            keepAlives++;
+            keepAlives += options.isReplica() ? 0 : 1;
         }
         else
         {
@@ -467,16 +510,25 @@ public final class BrokerSession
         {
             end(handshake.refusal(), handshake.explanation());
         }
+        else if (State.HANDSHAKE != state)
+        {
+            end(ErrorCode.FRAME_INVALID, "the broker answered before the connect");
+        }
         else
         {
             sessionId = handshake.sessionId();
             lastReceivedNs = pollTimeNs;
             lastSentNs = pollTimeNs;
             maxFrameLengthBytes = link.maxFrameLengthBytes();
-            state = State.OPEN;
+            transition(State.OPEN);
         }
 
         return null == endCode ? FrameAction.CONTINUE : FrameAction.BREAK;
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 
     static ErrorCode reasonOf(final int status)

@@ -1,4 +1,4 @@
-package io.perigee.client.internal.session;
+package io.perigee.transport.session;
 
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -69,7 +69,7 @@ public final class SessionTracer
         }
     }
 
-    /** As {@link io.perigee.client.Subscriber#deferHandled(long)}. */
+    /** Take over the sample of a message that is handled later; null if it has none. Any thread runs the result. */
     public Runnable defer(final long messagePosition)
     {
         if (messagePosition != position)
