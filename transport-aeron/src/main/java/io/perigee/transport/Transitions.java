@@ -1,5 +1,7 @@
 package io.perigee.transport;
 
+import java.util.Arrays;
+
 /**
  * The legal transitions of a state machine, declared once in a constant. A check does not allocate.
  *
@@ -17,6 +19,17 @@ public final class Transitions<S extends Enum<S>>
         for (final S next : nextStates)
         {
             targets[state.ordinal()] |= 1L << next.ordinal();
+        }
+        return this;
+    }
+
+    /** Allow these states after each one. */
+    @SafeVarargs
+    public final Transitions<S> fromAny(final S... nextStates)
+    {
+        for (final S next : nextStates)
+        {
+            Arrays.setAll(targets, (ordinal) -> targets[ordinal] | 1L << next.ordinal());
         }
         return this;
     }

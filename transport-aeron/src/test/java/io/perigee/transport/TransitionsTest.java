@@ -13,10 +13,11 @@ class TransitionsTest
     @Test
     void shouldAllowOnlyTheDeclaredTransitions()
     {
-        final Transitions<Thread.State> legal = new Transitions<Thread.State>().from(NEW, RUNNABLE, TERMINATED);
+        final Transitions<Thread.State> legal =
+            new Transitions<Thread.State>().from(NEW, RUNNABLE).fromAny(TERMINATED);
 
         assertEquals(RUNNABLE, legal.check(NEW, RUNNABLE));
-        assertEquals(TERMINATED, legal.check(NEW, TERMINATED));
+        assertEquals(TERMINATED, legal.check(RUNNABLE, TERMINATED));
         assertThrows(IllegalStateException.class, () -> legal.check(NEW, NEW));
         assertEquals("java.lang.Thread$State cannot change from RUNNABLE to NEW",
             assertThrows(IllegalStateException.class, () -> legal.check(RUNNABLE, NEW)).getMessage());

@@ -47,10 +47,10 @@ public final class BrokerSession
     }
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
-        .from(State.IDLE, State.LINKING, State.OPEN, State.IDLE)
-        .from(State.LINKING, State.LINKING, State.HANDSHAKE, State.IDLE)
-        .from(State.HANDSHAKE, State.OPEN, State.IDLE)
-        .from(State.OPEN, State.IDLE);
+        .from(State.IDLE, State.LINKING, State.OPEN)
+        .from(State.LINKING, State.LINKING, State.HANDSHAKE)
+        .from(State.HANDSHAKE, State.OPEN)
+        .fromAny(State.IDLE);
 
     private final SessionOptions options;
     private final Lane lane;

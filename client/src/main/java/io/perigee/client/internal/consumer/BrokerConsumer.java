@@ -8,6 +8,7 @@ import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.HashMap;
@@ -37,6 +38,12 @@ public final class BrokerConsumer implements SubscriptionListener
         STORING,
         CLOSED
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.CONSUMING, State.DRAINING, State.SENDING_BACK)
+        .from(State.DRAINING, State.SENDING_BACK)
+        .from(State.SENDING_BACK, State.STORING)
+        .fromAny(State.CLOSED);
 
     private final Subscriber subscriber;
     private final MessageDispatcher dispatcher;
@@ -474,7 +481,7 @@ public final class BrokerConsumer implements SubscriptionListener
 
     private void transition(final State next)
     {
-        state = next;
+        state = TRANSITIONS.check(state, next);
         stateSinceNs = clock.nanoTime();
     }
 }

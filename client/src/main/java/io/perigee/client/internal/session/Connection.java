@@ -43,10 +43,10 @@ public final class Connection
     }
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
-        .from(State.PAUSING, State.QUERYING, State.CONNECTED, State.CLOSED)
-        .from(State.QUERYING, State.QUERYING, State.CONNECTED, State.PAUSING, State.CLOSED)
-        .from(State.CONNECTED, State.PAUSING, State.CLOSED)
-        .from(State.CLOSED, State.CLOSED);
+        .from(State.PAUSING, State.QUERYING, State.CONNECTED)
+        .from(State.QUERYING, State.QUERYING, State.CONNECTED, State.PAUSING)
+        .from(State.CONNECTED, State.PAUSING)
+        .fromAny(State.CLOSED);
 
     private final ClientContext context;
     private final String topic;

@@ -15,6 +15,7 @@ import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.transport.Transitions;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,13 @@ final class SubscriptionSetup
     {
         DESCRIBE, JOIN, START, LOCATE, DONE
     }
+
+    private static final Transitions<Step> TRANSITIONS = new Transitions<Step>()
+        .from(Step.DESCRIBE, Step.JOIN, Step.START)
+        .from(Step.JOIN, Step.START)
+        .from(Step.START, Step.LOCATE)
+        .from(Step.LOCATE, Step.DONE)
+        .fromAny(Step.DESCRIBE);
 
     private final Connection connection;
     private final SubscriberProxy requests;
@@ -75,7 +83,7 @@ final class SubscriptionSetup
 
     void onSessionOpen(final long nowNs)
     {
-        step = Step.DESCRIBE;
+        transition(Step.DESCRIBE);
         joinSequence = 0;
         uncheckedCount = 0;
         describing.clear();
@@ -136,7 +144,7 @@ final class SubscriptionSetup
                 case DONE ->
                 {
                     starts.poll(nowNs);
-                    locateQueues();
+                    locator.poll(nowNs);
                     trackMinOffsets();
                     checkTopics();
                 }
@@ -283,7 +291,7 @@ final class SubscriptionSetup
             topics.onAllDescribed();
             if (subscription.hasGroup())
             {
-                step = Step.JOIN;
+                transition(Step.JOIN);
             }
             else
             {
@@ -307,7 +315,7 @@ final class SubscriptionSetup
 
     private void beginStarts()
     {
-        step = Step.START;
+        transition(Step.START);
         for (final QueueSubscription queue : topics.queues())
         {
             queue.onSessionOpen(membership, connection.session().handshake().logId(),
@@ -327,7 +335,7 @@ final class SubscriptionSetup
         minOffsets.poll();
         if (starts.poll(pollTimeNs) && minOffsets.isDone())
         {
-            step = Step.LOCATE;
+            transition(Step.LOCATE);
             locator.resume();
             locateQueues();
         }
@@ -335,7 +343,10 @@ final class SubscriptionSetup
 
     private void locateQueues()
     {
-        step = locator.poll(pollTimeNs) ? Step.DONE : step;
+        if (locator.poll(pollTimeNs))
+        {
+            transition(Step.DONE);
+        }
     }
 
     private void trackMinOffsets()
@@ -356,5 +367,10 @@ final class SubscriptionSetup
             connection.fault(code, detail);
             pauseEndNs = pollTimeNs + RETRY_NS;
         }
+    }
+
+    private void transition(final Step next)
+    {
+        step = TRANSITIONS.check(step, next);
     }
 }

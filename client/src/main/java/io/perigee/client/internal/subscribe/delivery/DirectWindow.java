@@ -7,9 +7,17 @@ import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.WindowLayout;
 import io.perigee.protocol.WindowReplyDecoder;
+import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.perigee.client.DirectReadState.CONNECTING;
+import static io.perigee.client.DirectReadState.NEWER_RECORDS;
+import static io.perigee.client.DirectReadState.NO_ACCESS;
+import static io.perigee.client.DirectReadState.OLD_BROKER;
+import static io.perigee.client.DirectReadState.OTHER_HOST;
+import static io.perigee.client.DirectReadState.READY;
 
 /**
  * The broker's tail window during one delivery session: asks for it, maps it, and reports that to the broker.
@@ -17,11 +25,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class DirectWindow
 {
     private static final int SCHEMA_VERSION = 12;
+    private static final Transitions<DirectReadState> TRANSITIONS = new Transitions<DirectReadState>()
+        .from(CONNECTING, READY, OLD_BROKER, OTHER_HOST, NEWER_RECORDS, NO_ACCESS)
+        .fromAny(CONNECTING);
 
     private final BrokerSession session;
     private final SubscriberProxy requests;
     private final WindowMapper mapper;
-    private DirectReadState state = DirectReadState.CONNECTING;
+    private DirectReadState state = CONNECTING;
     private boolean isSameHost;
     private boolean isRequestDue = true;
     private long epoch;
@@ -56,9 +67,9 @@ final class DirectWindow
     /** Send the request that is due. The session is open. */
     void poll()
     {
-        if (isRequestDue && session.handshake().schemaVersion() < SCHEMA_VERSION)
+        if (CONNECTING == state && session.handshake().schemaVersion() < SCHEMA_VERSION)
         {
-            state = DirectReadState.OLD_BROKER;
+            transition(OLD_BROKER);
             isRequestDue = false;
         }
         isRequestDue = isRequestDue && requests.windowRequest(epoch) < 0;
@@ -66,11 +77,11 @@ final class DirectWindow
 
     void onReply(final WindowReplyDecoder reply)
     {
-        if (DirectReadState.CONNECTING == state)
+        if (CONNECTING == state)
         {
-            state = !isSameHost || 0 == reply.epoch() ? DirectReadState.OTHER_HOST :
-                reply.recordVersion() > RecordFormat.CURRENT.version() ? DirectReadState.NEWER_RECORDS :
-                map(reply.epoch(), reply.lengthBytes(), reply.path());
+            transition(!isSameHost || 0 == reply.epoch() ? OTHER_HOST :
+                reply.recordVersion() > RecordFormat.CURRENT.version() ? NEWER_RECORDS :
+                map(reply.epoch(), reply.lengthBytes(), reply.path()));
         }
     }
 
@@ -78,7 +89,7 @@ final class DirectWindow
     void close()
     {
         unmap();
-        state = DirectReadState.CONNECTING;
+        transition(CONNECTING);
         isRequestDue = true;
         epoch = 0;
     }
@@ -92,12 +103,12 @@ final class DirectWindow
         if (null == reader || !reader.hasEpoch())
         {
             unmap();
-            return DirectReadState.NO_ACCESS;
+            return NO_ACCESS;
         }
 
         epoch = newEpoch;
         isRequestDue = true;
-        return DirectReadState.READY;
+        return READY;
     }
 
     private void unmap()
@@ -108,5 +119,10 @@ final class DirectWindow
         }
         mapping = null;
         reader = null;
+    }
+
+    private void transition(final DirectReadState next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 }

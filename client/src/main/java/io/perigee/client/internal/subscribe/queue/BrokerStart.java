@@ -8,6 +8,7 @@ import io.perigee.client.internal.start.TopicStart;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartReplyDecoder;
+import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
 
@@ -38,6 +39,16 @@ public final class BrokerStart
     {
         IDLE, READING, FINDING_ENDS, CHOOSING, CORRECTING, STORING, DONE
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.IDLE, State.READING, State.FINDING_ENDS, State.CHOOSING)
+        .from(State.READING, State.FINDING_ENDS, State.CHOOSING)
+        .from(State.FINDING_ENDS, State.CHOOSING)
+        .from(State.CHOOSING, State.CORRECTING, State.STORING, State.DONE)
+        .from(State.CORRECTING, State.READING)
+        .from(State.STORING, State.READING)
+        .from(State.DONE, State.CORRECTING, State.STORING, State.DONE)
+        .fromAny(State.IDLE);
 
     private final ClientContext context;
     private final Connection connection;
@@ -178,7 +189,7 @@ public final class BrokerStart
 
     public void onReply(final GroupStartReplyDecoder reply)
     {
-        if (reply.requestSequence() != requestSequence)
+        if (requestSequence <= 0 || reply.requestSequence() != requestSequence)
         {
             return;
         }
@@ -318,7 +329,7 @@ public final class BrokerStart
 
     private void transition(final State next)
     {
-        state = next;
+        state = TRANSITIONS.check(state, next);
         requestSequence = 0;
         readings = 0;
     }

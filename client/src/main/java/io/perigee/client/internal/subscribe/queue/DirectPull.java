@@ -1,5 +1,7 @@
 package io.perigee.client.internal.subscribe.queue;
 
+import io.perigee.transport.Transitions;
+
 /**
  * The part of a {@link Pull} during which the broker sends nothing, and the subscriber reads the tail window.
  */
@@ -15,6 +17,10 @@ public final class DirectPull
         /** The broker is to send the next message, and has not been told yet. */
         RETURNING
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.READING, State.RETURNING)
+        .fromAny(State.OFF, State.READING);
 
     private State state = State.OFF;
 
@@ -32,7 +38,7 @@ public final class DirectPull
 
     public void transition(final State next)
     {
-        state = next;
+        state = TRANSITIONS.check(state, next);
     }
 
     public boolean isReading()

@@ -1,16 +1,34 @@
 package io.perigee.client.internal.subscribe.queue;
 
+import io.perigee.transport.Transitions;
+
 /**
  * The right of a member to read a queue for its group.
  */
 public final class QueueLease
 {
+    private enum State
+    {
+        FREE, REQUESTED, HELD,
+        /** Held, while the broker is asked whether another member waits for the queue. */
+        OFFERED,
+        /** Held, until the application has finished and the last offset is sent. */
+        ENDING
+    }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.FREE, State.REQUESTED)
+        .from(State.REQUESTED, State.HELD)
+        .from(State.HELD, State.OFFERED, State.ENDING)
+        .from(State.OFFERED, State.HELD)
+        .fromAny(State.FREE);
+
+    private State state = State.FREE;
     private long generation;
     private long lastGeneration;
     private long requestSequence;
     private boolean isAssigned;
     private boolean isRefused;
-    private boolean isEnding;
     private long retryNs;
     private long keepUntilNs;
 
@@ -54,13 +72,13 @@ public final class QueueLease
 
     public boolean isAwaitingReply()
     {
-        return 0 != requestSequence;
+        return State.REQUESTED == state || State.OFFERED == state;
     }
 
     /** The broker has answered whether another member waits for the queue. */
     public void onOffered(final boolean isAwaited, final long nowNs)
     {
-        requestSequence = 0;
+        transition(State.HELD);
         isRefused = !isAwaited;
         retryNs = nowNs;
         keepUntilNs = isAwaited ? nowNs : keepUntilNs;
@@ -75,23 +93,23 @@ public final class QueueLease
     /** Whether the member is giving the queue up. */
     public boolean isEnding()
     {
-        return isEnding;
+        return State.ENDING == state;
     }
 
     public void end()
     {
-        isEnding = true;
+        transition(State.ENDING);
     }
 
     public boolean isAnsweredBy(final long sequence)
     {
-        return 0 != requestSequence && requestSequence == sequence;
+        return isAwaitingReply() && requestSequence == sequence;
     }
 
     /** Whether to ask for the queue: it is assigned to this member, or was its own before the session. */
     public boolean isWanted()
     {
-        return 0 == generation && 0 == requestSequence && (isAssigned || 0 != lastGeneration);
+        return State.FREE == state && (isAssigned || 0 != lastGeneration);
     }
 
     public boolean isRequestDue(final long nowNs)
@@ -107,22 +125,22 @@ public final class QueueLease
 
     public void onRequested(final long sequence)
     {
+        transition(State.HELD == state ? State.OFFERED : State.REQUESTED);
         requestSequence = sequence;
     }
 
     public void onGranted(final long newGeneration)
     {
+        transition(State.HELD);
         generation = newGeneration;
         lastGeneration = 0;
-        requestSequence = 0;
         isRefused = false;
-        isEnding = false;
     }
 
     public void onRefused(final long newRetryNs)
     {
+        transition(State.FREE);
         lastGeneration = 0;
-        requestSequence = 0;
         isRefused = true;
         retryNs = newRetryNs;
     }
@@ -135,16 +153,19 @@ public final class QueueLease
 
     public void onReleased()
     {
+        transition(State.FREE);
         generation = 0;
-        isEnding = false;
     }
 
     public void onSessionEnded()
     {
         lastGeneration = 0 == generation ? lastGeneration : generation;
-        generation = 0;
-        requestSequence = 0;
+        onReleased();
         isRefused = false;
-        isEnding = false;
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 }

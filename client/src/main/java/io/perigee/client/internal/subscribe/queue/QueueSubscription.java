@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.Subscriber;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.Transitions;
 
 import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
 
@@ -26,6 +27,11 @@ public final class QueueSubscription
         /** The broker sends messages. */
         PULLING
     }
+
+    /** A new session may put a queue into any state, except that it is located before it is pulled. */
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.PULL_DUE, State.PULLING)
+        .fromAny(State.NOT_OWNED, State.GROUP_OFFSET_DUE, State.START_OFFSET_DUE, State.PULL_DUE);
 
     private final TopicSubscription topic;
     private final int queueId;
@@ -326,7 +332,7 @@ public final class QueueSubscription
 
     private void transition(final State next, final String why)
     {
-        state = next;
+        state = TRANSITIONS.check(state, next);
         reason = why;
         wasPulled = State.PULLING == next || State.PULL_DUE == next && wasPulled;
     }
