@@ -7,7 +7,6 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
@@ -19,10 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Consumes from one broker: owns the subscriber, follows which queues it reads, and commits their offsets from time to
- * time. It never waits, so it closes in steps. Belongs to the I/O thread.
+ * Consumes from one broker: polls the subscriber, serves the queues of its {@link QueueOwnership}, and commits their
+ * offsets from time to time. It never waits, so it closes in steps. Belongs to the I/O thread.
  */
-public final class BrokerConsumer implements SubscriptionListener
+public final class BrokerConsumer
 {
     private static final MessageHandler DISCARD = (message) -> {};
     private static final int DISCARD_LIMIT = 1024;
@@ -51,8 +50,8 @@ public final class BrokerConsumer implements SubscriptionListener
     private final ConsumerLog log;
     private final int pollLimit;
     private final long commitIntervalNs;
-    private final long handOverTimeoutNs;
-    private final Map<String, SubscriptionExpression> subscription;
+    private final Set<String> topics;
+    private final QueueOwnership ownership;
     private final BrokerQueues queues;
     private final Consumer<QueueIntake> commitBatch;
     private final FailedMessages failedMessages;
@@ -62,7 +61,6 @@ public final class BrokerConsumer implements SubscriptionListener
     private long stateSinceNs;
     private long nextCommitNs;
     private boolean isSuspended;
-    private boolean isResumed;
 
     public BrokerConsumer(
         final ConsumerOptions settings,
@@ -74,20 +72,19 @@ public final class BrokerConsumer implements SubscriptionListener
         final NanoClock clock)
     {
         final int commitBatchSize = settings.commitBatchSize();
-        this.subscription = new HashMap<>(subscription);
+        this.topics = new HashMap<>(subscription).keySet();
         this.dispatcher = dispatcher;
         this.clock = clock;
-        this.log = new ConsumerLog(settings.getConsumerGroup());
         this.pollLimit = Math.max(BrokerQueues.RUN_LIMIT, settings.getPullBatchSize());
         this.commitBatch = (intake) -> commit(intake, commitBatchSize);
         this.commitIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.getPersistConsumerOffsetInterval());
-        this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
-        this.failedMessages = new FailedMessages(log, settings.maxReconsumeCount(), settings.isBroadcasting());
         this.localOffsets = localOffsets;
-        this.isResumed = null == localOffsets;
         this.nextCommitNs = clock.nanoTime();
-        this.subscriber = subscribers.apply(this);
-        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
+        this.ownership = new QueueOwnership(settings, topics, subscribers, dispatcher, limits, localOffsets, clock);
+        this.subscriber = ownership.subscriber;
+        this.queues = ownership.queues;
+        this.log = ownership.log;
+        this.failedMessages = ownership.failedMessages;
     }
 
     public int doWork()
@@ -98,7 +95,7 @@ public final class BrokerConsumer implements SubscriptionListener
             return subscriber.poll(DISCARD, DISCARD_LIMIT);
         }
         final long nowNs = clock.nanoTime();
-        final boolean isReady = isResumed && !isSuspended && State.CONSUMING == state;
+        final boolean isReady = ownership.isResumed() && !isSuspended && State.CONSUMING == state;
         int workCount = 0;
         try
         {
@@ -160,17 +157,9 @@ public final class BrokerConsumer implements SubscriptionListener
         boolean isDrained = true;
         for (final QueueIntake intake : queues.all())
         {
-            isDrained &= tryDrain(intake.window());
+            isDrained &= ownership.tryDrain(intake.window());
         }
         return isDrained;
-    }
-
-    /** Running calls of the listener are awaited, but not for ever: what they do not finish in time comes again. */
-    private boolean tryDrain(final QueueWindow window)
-    {
-        final long nowNs = clock.nanoTime();
-        window.drop(nowNs);
-        return !window.isConsuming() || nowNs - window.droppedNs() >= handOverTimeoutNs;
     }
 
     /**
@@ -187,10 +176,10 @@ public final class BrokerConsumer implements SubscriptionListener
             failedMessages.send(subscriber);
         }
         if (State.SENDING_BACK == state &&
-            (!failedMessages.hasUnanswered() || clock.nanoTime() - stateSinceNs >= handOverTimeoutNs))
+            (!failedMessages.hasUnanswered() || clock.nanoTime() - stateSinceNs >= ownership.handOverTimeoutNs))
         {
             flush();
-            queues.close();
+            ownership.close();
             transition(State.STORING);
         }
         if (State.STORING == state && (subscriber.areCommitsStored() || clock.nanoTime() - stateSinceNs >= timeoutNs))
@@ -207,7 +196,7 @@ public final class BrokerConsumer implements SubscriptionListener
         {
             log.onCommitsLost(subscriber.broker());
         }
-        queues.close();
+        ownership.close();
         transition(State.CLOSED);
         subscriber.closeNow();
     }
@@ -226,7 +215,7 @@ public final class BrokerConsumer implements SubscriptionListener
         commit();
         dispatcher.onSeek(queue);
         subscriber.seek(subscriber.topicId(queue.getTopic()), queue.getQueueId(), queueOffset);
-        restart(queue);
+        ownership.restart(queue);
         return true;
     }
 
@@ -277,142 +266,7 @@ public final class BrokerConsumer implements SubscriptionListener
     /** The topics that it consumes. */
     Set<String> topics()
     {
-        return subscription.keySet();
-    }
-
-    @Override
-    public void onOffsetMoved(
-        final String topic, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
-    {
-        final MessageQueue queue = queue(topic, queueId);
-        log.onOffsetMoved(queue, fromOffset, toOffset, code);
-        if (ErrorCode.OFFSET_TOO_SMALL != code)
-        {
-            dispatcher.onMoved(queue);
-            restart(queue);
-        }
-    }
-
-    @Override
-    public void onQueueAcquired(final String topic, final int queueId)
-    {
-        open(topic, queueId);
-    }
-
-    @Override
-    public void onGroupStarted(
-        final String topic, final int queueId, final long queueOffset, final long olderCount)
-    {
-        log.onGroupStarted(queue(topic, queueId), olderCount);
-    }
-
-    @Override
-    public boolean onQueueWanted(final String topic, final int queueId)
-    {
-        final QueueIntake intake = queues.find(topic, queueId);
-        if (null != intake)
-        {
-            if (!tryDrain(intake.window()))
-            {
-                return false;
-            }
-            subscriber.commit(subscriber.topicId(topic), queueId, commitOffset(intake));
-            queues.drop((other) -> other == intake.window());
-        }
-        return true;
-    }
-
-    @Override
-    public void onQueueLost(final String topic, final int queueId)
-    {
-        final MessageQueue queue = queue(topic, queueId);
-        log.onQueueLost(queue);
-        queues.drop((window) -> queue.equals(window.queue()));
-    }
-
-    @Override
-    public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
-    {
-        log.onQueueRefused(queue(topic, queueId), code, explanation);
-    }
-
-    /** The queue continues at another offset. */
-    private void restart(final MessageQueue queue)
-    {
-        queues.drop((window) -> queue.equals(window.queue()));
-        open(queue.getTopic(), queue.getQueueId());
-    }
-
-    /** After the last commits messages are discarded, so that no queue may get a position to commit. */
-    private void open(final String topic, final int queueId)
-    {
-        if (!isOver())
-        {
-            queues.open(topic, subscriber.topicId(topic), queueId);
-        }
-    }
-
-    /** In another log of the broker, topics may have other ids and fewer queues. */
-    private boolean isCurrent(final QueueWindow window)
-    {
-        return window.topicId() == subscriber.topicId(window.queue().getTopic());
-    }
-
-    @Override
-    public void onMessageDamaged(
-        final String topic, final int queueId, final long queueOffset, final long position, final String file)
-    {
-        log.onMessageDamaged(queue(topic, queueId), queueOffset, position, file);
-    }
-
-    @Override
-    public void onSentBack(final long position, final ErrorCode code)
-    {
-        onSentBack(position, code, "");
-    }
-
-    @Override
-    public void onSentBack(final long position, final ErrorCode code, final String explanation)
-    {
-        failedMessages.onAnswer(position, code, explanation);
-    }
-
-    @Override
-    public void onConnected()
-    {
-        log.onConnected();
-        queues.drop((window) ->
-            !isCurrent(window) || window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
-        if (null != localOffsets && !isOver())
-        {
-            subscription.keySet().forEach(this::resume);
-            isResumed = true;
-        }
-    }
-
-    /** Continue in all queues of a topic that are not consumed yet. */
-    private void resume(final String topic)
-    {
-        for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
-        {
-            if (null == queues.find(topic, queueId))
-            {
-                localOffsets.resume(subscriber, queue(topic, queueId));
-                open(topic, queueId);
-            }
-        }
-    }
-
-    @Override
-    public void onDisconnected(final ErrorCode code, final String explanation)
-    {
-        log.onDisconnected(code, explanation);
-    }
-
-    @Override
-    public void onSessionEndExplained(final ErrorCode code)
-    {
-        log.onSessionEndExplained(code);
+        return topics;
     }
 
     boolean isConnected()
@@ -450,9 +304,9 @@ public final class BrokerConsumer implements SubscriptionListener
     private void commit(final QueueIntake intake, final int minDistance)
     {
         final QueueWindow window = intake.window();
-        final long offset = commitOffset(intake);
-        if (offset >= 0 && Math.abs(offset - window.committedOffset()) >= minDistance && isCurrent(window) &&
-            tryCommit(window, offset))
+        final long offset = queues.commitOffset(intake);
+        if (offset >= 0 && Math.abs(offset - window.committedOffset()) >= minDistance &&
+            queues.isCurrent(window) && tryCommit(window, offset))
         {
             window.committedOffset(offset);
         }
@@ -462,16 +316,6 @@ public final class BrokerConsumer implements SubscriptionListener
     {
         return null == localOffsets ? subscriber.commit(window.topicId(), window.queue().getQueueId(), offset) :
             localOffsets.put(subscriber, window, offset);
-    }
-
-    private long commitOffset(final QueueIntake intake)
-    {
-        return dispatcher.commitOffset(intake.window().queue(), queues.position(intake));
-    }
-
-    private MessageQueue queue(final String topic, final int queueId)
-    {
-        return new MessageQueue(topic, subscriber.broker().name(), queueId);
     }
 
     private boolean isOver()

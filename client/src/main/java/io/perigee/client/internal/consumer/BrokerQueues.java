@@ -202,6 +202,17 @@ final class BrokerQueues implements MessageHandler
         return intake.position(subscriber.nextOffset(window.topicId(), window.queue().getQueueId()));
     }
 
+    /** In another log of the broker, topics may have other ids and fewer queues. */
+    boolean isCurrent(final QueueWindow window)
+    {
+        return window.topicId() == subscriber.topicId(window.queue().getTopic());
+    }
+
+    long commitOffset(final QueueIntake intake)
+    {
+        return dispatcher.commitOffset(intake.window().queue(), position(intake));
+    }
+
     private int handOver(final QueueIntake intake)
     {
         try

@@ -10,55 +10,33 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.ErrorReplyDecoder;
-import io.perigee.protocol.MessageHeaderDecoder;
-import io.perigee.protocol.ProducerSequence;
-import io.perigee.protocol.SendAckDecoder;
-import io.perigee.protocol.TopicReplyDecoder;
-import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;
 
-import static io.perigee.client.ClientContext.MAX_IN_FLIGHT;
-import static io.perigee.client.ClientContext.MAX_MESSAGE_LENGTH;
-import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
-
 /**
- * Publishes to one broker, within the window that it grants. An idempotent publisher sends what a lost session has left
- * unanswered again, before anything else, as long as the broker has the same log.
+ * The application's side of a publisher at one broker: checks each offer against the limits and the window, and writes
+ * it. Its {@link PublisherSessions} do the rest when it is polled.
  */
-public final class BrokerPublisher implements Publisher, ConnectionHandler, MessageClaim.Owner
+public final class BrokerPublisher implements Publisher, MessageClaim.Owner
 {
-    private static final int FRAME_LIMIT = 32;
     private static final long SENDABLE = 0;
 
     private final ClientContext context;
+    private final PublisherSessions sessions;
     private final Connection connection;
     private final BrokerSession session;
     private final TopicLookups topics;
     private final SendProxy sends;
     private final InFlightSends inFlight;
     private final SendCopies copies;
-    private final int maxWindow;
-    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
-    private final SendAckDecoder sendAckDecoder = new SendAckDecoder();
-    private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
-    private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private final TopicLookup topic;
     private final int queueId;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
-    private int window;
-    private int maxMessageLengthBytes;
-    private long logId;
-    private AckLevel ackLevel;
-    private int claimedLength;
-    private boolean isClaimed;
     private boolean isPolling;
     private boolean isClosed;
 
@@ -76,15 +54,13 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         final boolean isIdempotent)
     {
         this.context = context;
-        this.connection = new Connection(context, topicName, brokerName, Connection.MASTER, this);
-        this.session = connection.session();
-        this.topics = new TopicLookups(connection, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
         this.copies = isIdempotent ? new SendCopies() : null;
-        this.maxWindow = isIdempotent ?
-            Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_UNANSWERED) : context.get(MAX_IN_FLIGHT);
-        this.sends = new SendProxy(context, session, copies);
-        this.inFlight = new InFlightSends(maxWindow, copies);
-        this.maxMessageLengthBytes = context.get(MAX_MESSAGE_LENGTH);
+        this.sessions = new PublisherSessions(context, topicName, brokerName, copies);
+        this.connection = sessions.connection;
+        this.session = connection.session();
+        this.topics = sessions.topics;
+        this.sends = sessions.sends;
+        this.inFlight = sessions.inFlight;
         this.topic = topicName.isEmpty() ? null : topics.add(topicName);
         this.queueId = queueId;
     }
@@ -164,8 +140,6 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         final long sequence = sends.claim(target.topicId(), bodyOnly.queueId(toQueueId), length);
         if (sequence > 0)
         {
-            isClaimed = true;
-            claimedLength = length;
             final int offset = session.offset();
             claim.wrap(this, session.buffer(), offset, offset + SendProxy.SEND_OVERHEAD, length, sequence);
             return inFlight.publicSequence(sequence);
@@ -177,24 +151,19 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     @Override
     public long commitClaim(final long sequence)
     {
-        if (!isClaimed)
+        if (!sends.isClaimed())
         {
             return CLOSED;
         }
 
-        isClaimed = false;
-        sends.commit(claimedLength);
+        sends.commitClaim();
         return onSent(sequence);
     }
 
     @Override
     public void abortClaim()
     {
-        if (isClaimed)
-        {
-            isClaimed = false;
-            session.abort();
-        }
+        sends.abortClaim();
     }
 
     @Override
@@ -216,7 +185,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         {
             throw new IllegalStateException("an ack handler must not poll its publisher");
         }
-        if (isClosed || isClaimed)
+        if (isClosed || sends.isClaimed())
         {
             return 0;
         }
@@ -224,14 +193,14 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         isPolling = true;
         try
         {
-            return poll(context.nanoClock().nanoTime());
+            return sessions.poll(context.nanoClock().nanoTime());
         }
         finally
         {
             isPolling = false;
             if (isClosed)
             {
-                end();
+                sessions.close();
             }
         }
     }
@@ -269,7 +238,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     @Override
     public AckLevel ackLevel()
     {
-        return ackLevel;
+        return sessions.ackLevel();
     }
 
     @Override
@@ -281,13 +250,13 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
     @Override
     public int maxInFlight()
     {
-        return window;
+        return inFlight.window();
     }
 
     @Override
     public int maxMessageLengthBytes()
     {
-        return maxMessageLengthBytes;
+        return sends.maxMessageLength();
     }
 
     @Override
@@ -342,99 +311,12 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         if (!isClosed)
         {
             isClosed = true;
+            sessions.stopRepeating();
             if (!isPolling)
             {
-                end();
+                sessions.close();
             }
         }
-    }
-
-    @Override
-    public void onSessionOpen()
-    {
-        window = Math.min(maxWindow, session.handshake().maxInFlight());
-        maxMessageLengthBytes = Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes());
-        if (null != copies)
-        {
-            maxMessageLengthBytes = Math.min(maxMessageLengthBytes, SendCopies.MAX_PAYLOAD_LENGTH);
-        }
-        if (logId != session.handshake().logId())
-        {
-            logId = session.handshake().logId();
-            // Another log says nothing about the last one.
-            inFlight.abandon();
-        }
-        connection.explainSessionEnd(session);
-        connection.clearFailures();
-    }
-
-    @Override
-    public void onSessionEnded(final ErrorCode code, final String explanation)
-    {
-        sends.dropParts();
-        isClaimed = false;
-        window = 0;
-        topics.onSessionEnded();
-        inFlight.onSessionEnded();
-        if (isClosed)
-        {
-            inFlight.abandon();
-        }
-    }
-
-    @Override
-    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
-    {
-        switch (templateId)
-        {
-            case SendAckDecoder.TEMPLATE_ID ->
-            {
-                ackLevel = AckLevel.of(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
-                if (!inFlight.onAcks(sendAckDecoder.results()))
-                {
-                    session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
-                }
-                if (inFlight.takeTopicRefusal())
-                {
-                    topics.refresh();
-                }
-            }
-            case TopicReplyDecoder.TEMPLATE_ID ->
-                topics.onReply(topicReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            case ErrorReplyDecoder.TEMPLATE_ID ->
-                onError(errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
-            default -> session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
-        }
-
-        return FrameAction.CONTINUE;
-    }
-
-    private int poll(final long nowNs)
-    {
-        int workCount = connection.poll(nowNs, FRAME_LIMIT);
-        sends.onPoll();
-        if (session.isOpen())
-        {
-            if (sends.hasParts())
-            {
-                workCount += sends.sendParts();
-            }
-            else
-            {
-                workCount += inFlight.repeat(sends, window) + topics.poll(nowNs);
-            }
-        }
-        inFlight.rethrowFailure();
-
-        return workCount;
-    }
-
-    private void end()
-    {
-        // An open claim would hold up everything that was sent before it.
-        abortClaim();
-        connection.close();
-        onSessionEnded(ErrorCode.OK, "");
     }
 
     private TopicLookup own(final PublishedTopic target)
@@ -457,7 +339,7 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
         {
             return CLOSED;
         }
-        if (length > maxMessageLengthBytes || length < 0)
+        if (length > sends.maxMessageLength() || length < 0)
         {
             return MESSAGE_TOO_LARGE;
         }
@@ -479,17 +361,8 @@ public final class BrokerPublisher implements Publisher, ConnectionHandler, Mess
 
     private boolean hasRoom(final int payloadLength)
     {
-        return inFlight.size() < window && !isClaimed && !sends.hasParts() && !inFlight.hasUnsent() &&
+        return inFlight.hasRoom() && !sends.isClaimed() && !sends.hasParts() &&
             (null == copies || copies.hasRoom(SendProxy.SEND_OVERHEAD + payloadLength));
-    }
-
-    private void onError(final ErrorReplyDecoder reply)
-    {
-        final ErrorCode code = ErrorCode.of(reply.status());
-        if (!inFlight.onError(reply.correlationId(), code))
-        {
-            topics.onError(reply.correlationId(), code);
-        }
     }
 
     private long onSent(final long sequence)

@@ -36,6 +36,9 @@ final class InFlightSends
     private final long[] publicSequences;
     private final long[] copyPositions;
     private final int mask;
+    private final int capacity;
+    /** Sends that may be unanswered in this session; 0 without one. */
+    private int window;
     private long head;
     private long tail;
     /** The first send that is still to be written again; the tail if there is none. */
@@ -52,6 +55,7 @@ final class InFlightSends
     InFlightSends(final int capacity, final SendCopies copies)
     {
         this.copies = copies;
+        this.capacity = capacity;
         sequences = new long[BitUtil.findNextPositivePowerOfTwo(capacity)];
         publicSequences = new long[sequences.length];
         copyPositions = new long[sequences.length];
@@ -62,6 +66,22 @@ final class InFlightSends
     int size()
     {
         return (int)(tail - head);
+    }
+
+    int window()
+    {
+        return window;
+    }
+
+    /** Whether a new send may be written. */
+    boolean hasRoom()
+    {
+        return size() < window && !hasUnsent();
+    }
+
+    void onSessionOpen(final int grantedWindow)
+    {
+        window = Math.min(capacity, grantedWindow);
     }
 
     void ackHandler(final AckHandler handler)
@@ -89,13 +109,13 @@ final class InFlightSends
     }
 
     /** Whether sends of an earlier session are still to be written again, before any other. */
-    boolean hasUnsent()
+    private boolean hasUnsent()
     {
         return unsent < tail;
     }
 
     /** Write sends of an earlier session again, as far as there is room. Returns their number. */
-    int repeat(final SendProxy sends, final int window)
+    int repeat(final SendProxy sends)
     {
         int count = 0;
         while (hasUnsent() && count < REPEATS_PER_CALL && unsent - head < window && !sends.hasParts())
@@ -170,6 +190,7 @@ final class InFlightSends
     /** The outcome of unanswered sends is unknown, except for those that can be written again. */
     void onSessionEnded()
     {
+        window = 0;
         end(true);
         sequenceBase += lastSequence;
         lastSequence = 0;

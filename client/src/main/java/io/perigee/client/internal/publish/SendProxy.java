@@ -53,6 +53,9 @@ final class SendProxy
     private UnsafeBuffer payload = new UnsafeBuffer(new byte[0]);
     private int payloadLength;
     private int sentLength;
+    private int maxMessageLength;
+    private int claimedLength;
+    private boolean isClaimed;
     private long bornTimestampMs;
     private int sendsLeftWithTimestamp;
 
@@ -65,7 +68,20 @@ final class SendProxy
         this.session = session;
         this.clock = context.epochClock();
         this.copies = copies;
+        this.maxMessageLength = context.get(MAX_MESSAGE_LENGTH);
         this.producerId = null == copies ? 0 : newProducerId(context.random());
+    }
+
+    void onSessionOpen()
+    {
+        maxMessageLength = Math.min(
+            Math.min(context.get(MAX_MESSAGE_LENGTH), session.handshake().maxMessageLengthBytes()),
+            null == copies ? Integer.MAX_VALUE : SendCopies.MAX_PAYLOAD_LENGTH);
+    }
+
+    int maxMessageLength()
+    {
+        return maxMessageLength;
     }
 
     /** Position of the copy of the last send. */
@@ -127,13 +143,35 @@ final class SendProxy
         if (sequence > 0)
         {
             putHeader(sequence, topicId, header, length, length);
+            isClaimed = true;
+            claimedLength = length;
         }
 
         return sequence;
     }
 
+    boolean isClaimed()
+    {
+        return isClaimed;
+    }
+
+    void commitClaim()
+    {
+        isClaimed = false;
+        commit(claimedLength);
+    }
+
+    void abortClaim()
+    {
+        if (isClaimed)
+        {
+            isClaimed = false;
+            session.abort();
+        }
+    }
+
     /** Send a message that lies in one frame, with the open claim. */
-    void commit(final int length)
+    private void commit(final int length)
     {
         if (null == copies)
         {
@@ -256,8 +294,9 @@ final class SendProxy
     }
 
     /** The session is lost, and with it the message that was not written completely. */
-    void dropParts()
+    void onSessionEnded()
     {
+        isClaimed = false;
         payloadLength = 0;
         sentLength = 0;
     }

@@ -2,26 +2,17 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
-import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.RouteScope;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
-import io.perigee.transport.session.NameServerQuery;
-import io.perigee.transport.session.SessionHandshake;
-
-import java.util.Comparator;
-import java.util.List;
 
 import static io.perigee.client.ClientContext.RECONNECT_MAX;
 import static io.perigee.client.ClientContext.RECONNECT_MIN;
 
 /**
- * Keeps a session on the request lane: queries NameServers for the route, connects, and reconnects after every failure,
- * with growing pauses. Without an answer of a NameServer it uses the last known route. It stays with the first broker
- * of its topic that it was connected to, because positions in a queue mean nothing at another one. Stepped by its
- * owner.
+ * Keeps a session on the request lane: connects to the broker of its {@link BrokerChoice}, and reconnects after every
+ * failure, with growing pauses. Stepped by its owner.
  * <p>
  * A reader may fall back to a slave. It then keeps trying the master and the slaves with lower ids, so that all members
  * of a group end up at the same replica. In a Raft group it follows the leader by its {@link Standbys}.
@@ -33,7 +24,6 @@ public final class Connection
     /** Connect to a master, or to a slave while that does not answer. */
     public static final int ANY_REPLICA = -1;
 
-    private static final int WRITABLE = 2;
     private static final int MAX_DOUBLINGS = 20;
     private static final int LAST_FRAMES = 256;
 
@@ -44,17 +34,14 @@ public final class Connection
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.PAUSING, State.QUERYING, State.CONNECTED)
-        .from(State.QUERYING, State.QUERYING, State.CONNECTED, State.PAUSING)
+        .from(State.QUERYING, State.CONNECTED, State.PAUSING)
         .from(State.CONNECTED, State.PAUSING)
         .fromAny(State.CLOSED);
 
     private final ClientContext context;
-    private final String topic;
     private final ConnectionHandler handler;
-    private final NameServerQuery<BrokerInfo> query;
+    private final BrokerChoice choice;
     private final BrokerSession session;
-    private final int minBrokerId;
-    private final int maxBrokerId;
     /** Tries better replicas while the session is with a slave; otherwise null. */
     private Connection probe;
     /** Null unless the broker is a Raft group whose leader is wanted. */
@@ -63,16 +50,10 @@ public final class Connection
     private long leaderTerm;
     private State state = State.PAUSING;
     private BrokerInfo broker;
-    /** Those with its name, as of the last route. */
-    private List<BrokerInfo> replicas = List.of();
-    /** Name of the only broker to connect to; empty for any. */
-    private String brokerName;
     private boolean hasStarted;
     private long pauseEndNs;
     private long pollTimeNs;
     private int failures;
-    private int failedConnects;
-    private boolean isQueryForAll;
     private ErrorCode lastSessionEnd = ErrorCode.OK;
     private ErrorCode fault = ErrorCode.OK;
     private String explanation = "";
@@ -89,34 +70,27 @@ public final class Connection
         final int brokerId,
         final ConnectionHandler handler)
     {
-        this(context, topic, brokerName, brokerId, ANY_REPLICA == brokerId ? Integer.MAX_VALUE : brokerId, handler,
-            Sessions.newSession(context, Lane.REQUEST, handler));
-        session.bulk(handler instanceof Publisher);
+        this(context, new BrokerChoice(
+            context, topic, brokerName, brokerId, ANY_REPLICA == brokerId ? Integer.MAX_VALUE : brokerId),
+            handler, Sessions.newSession(context, Lane.REQUEST, handler));
     }
 
     /** Open a session of the caller, on any lane, with one replica. */
     public Connection(
         final ClientContext context, final String brokerName, final int brokerId, final BrokerSession session)
     {
-        this(context, "", brokerName, brokerId, brokerId, ConnectionHandler.NONE, session);
+        this(context, new BrokerChoice(context, "", brokerName, brokerId, brokerId), ConnectionHandler.NONE, session);
     }
 
     private Connection(
         final ClientContext context,
-        final String topic,
-        final String brokerName,
-        final int minBrokerId,
-        final int maxBrokerId,
+        final BrokerChoice choice,
         final ConnectionHandler handler,
         final BrokerSession session)
     {
         this.context = context;
-        this.topic = topic;
-        this.brokerName = brokerName;
-        this.minBrokerId = minBrokerId;
-        this.maxBrokerId = maxBrokerId;
+        this.choice = choice;
         this.handler = handler;
-        this.query = Sessions.newQuery(context, MASTER == maxBrokerId ? RouteScope.MASTERS : RouteScope.REPLICAS);
         this.session = session;
     }
 
@@ -214,7 +188,7 @@ public final class Connection
         transition(State.CLOSED);
         closeStandbys();
         closeProbe();
-        query.close();
+        choice.cancel();
         session.close();
     }
 
@@ -226,16 +200,22 @@ public final class Connection
         }
 
         hasStarted = true;
-        query(topic, nowNs);
+        transition(State.QUERYING);
+        choice.begin(nowNs);
         return pollQuery(nowNs);
     }
 
     private int pollQuery(final long nowNs)
     {
-        final int workCount = query.poll(nowNs);
-        if (!query.isPending())
+        final int workCount = choice.poll(nowNs);
+        if (null != choice.chosen())
         {
-            onRoute(nowNs);
+            broker = choice.chosen();
+            connect(nowNs);
+        }
+        else if (!choice.isPending())
+        {
+            fail(choice.fault(), choice.explanation(), nowNs);
         }
 
         return workCount;
@@ -247,7 +227,7 @@ public final class Connection
         final int workCount = session.poll(nowNs, frameLimit);
         if (!wasOpen && session.isOpen())
         {
-            checkBroker(session.handshake());
+            broker = choice.verify(broker, session);
         }
         if (null != probe)
         {
@@ -269,55 +249,19 @@ public final class Connection
         return workCount;
     }
 
-    /** The route may name a broker that has died, and whose address another one has got; or a former role. */
-    private void checkBroker(final SessionHandshake handshake)
-    {
-        if (!broker.name().equals(handshake.brokerName()))
-        {
-            session.leave(ErrorCode.BROKER_UNREACHABLE,
-                handshake.brokerName() + " answers at the address of " + broker.name());
-        }
-        else if (0 != broker.memberId())
-        {
-            broker = broker.as(handshake.brokerId(), handshake.term());
-            if (!isWanted(broker))
-            {
-                session.leave(ErrorCode.NOT_LEADER, broker.name() + " has " + (0 == handshake.leaderId() ?
-                    "no leader" : "the leader " + handshake.leaderId()) + " in term " + handshake.term());
-            }
-        }
-        else if (broker.brokerId() != handshake.brokerId())
-        {
-            session.leave(ErrorCode.BROKER_UNREACHABLE, broker.name() + " has changed its role");
-        }
-    }
-
-    /** Of a Raft group, only subscribers fall back to a follower: an admin must not get stale answers. */
-    private boolean isWanted(final BrokerInfo candidate)
-    {
-        final int id = minBrokerId <= MASTER ? candidate.brokerId() : candidate.replicaId();
-        final boolean needsLeader = 0 != candidate.memberId() && minBrokerId <= MASTER && topic.isEmpty();
-
-        return id >= minBrokerId && id <= (needsLeader ? MASTER : maxBrokerId);
-    }
-
     private void onOpen()
     {
-        failedConnects = 0;
-        if (!isQueryForAll)
-        {
-            brokerName = broker.name();
-        }
+        choice.onConnected(broker);
         if (null != standbys)
         {
             leaderTerm = broker.isMaster() ? broker.term() : leaderTerm;
             standbys.onSessionOpen(session.handshake().memberCount());
         }
-        else if (!broker.isMaster() && Integer.MAX_VALUE == maxBrokerId)
+        else
         {
-            probe = new Connection(context, "", broker.name(), MASTER, broker.brokerId() - 1, ConnectionHandler.NONE,
+            final BrokerChoice better = choice.betterThan(broker);
+            probe = null == better ? null : new Connection(context, better, ConnectionHandler.NONE,
                 Sessions.newSession(context, Lane.REQUEST, ConnectionHandler.NONE));
-            probe.replicas = replicas.subList(0, replicas.indexOf(broker));
         }
         handler.onSessionOpen();
     }
@@ -348,7 +292,7 @@ public final class Connection
         }
         if (State.CLOSED != state)
         {
-            query.close();
+            choice.cancel();
             session.adopt(leader.session);
             broker = leader.member.as(MASTER, session.handshake().term());
             transition(State.CONNECTED);
@@ -387,105 +331,14 @@ public final class Connection
         }
     }
 
-    private void query(final String name, final long nowNs)
-    {
-        transition(State.QUERYING);
-        isQueryForAll = name.isEmpty();
-        query.begin(name, nowNs);
-    }
-
-    private void onRoute(final long nowNs)
-    {
-        final ErrorCode result = query.result();
-        if (ErrorCode.OK == result)
-        {
-            final List<BrokerInfo> candidates = candidates();
-            if (maxBrokerId > MASTER && candidates.stream().noneMatch(BrokerInfo::isMaster))
-            {
-                // A NameServer that was just started may have the slaves only.
-                query.skipServer();
-            }
-            if (candidates.isEmpty())
-            {
-                onNoCandidate(nowNs);
-                return;
-            }
-            // After failed connects one of the others.
-            broker = candidates.get(failedConnects % candidates.size());
-            replicas = candidates.stream().filter((candidate) -> broker.name().equals(candidate.name())).toList();
-            connect(nowNs);
-        }
-        else if (!isQueryForAll && (ErrorCode.TOPIC_NOT_FOUND == result || ErrorCode.NO_BROKER == result ||
-            ErrorCode.ROUTE_INCOMPLETE == result))
-        {
-            // The NameServer may have no route to a new topic yet, but any broker describes it.
-            query("", nowNs);
-        }
-        else
-        {
-            onNoRoute(result, nowNs);
-        }
-    }
-
-    private void onNoCandidate(final long nowNs)
-    {
-        if (!isQueryForAll)
-        {
-            // The topic may be deleted at this broker only, which still has others.
-            query("", nowNs);
-        }
-        else if (query.brokers().stream().anyMatch((other) -> 0 != other.memberId() && brokerName.equals(other.name())))
-        {
-            fail(ErrorCode.NO_BROKER, brokerName + " has no leader", nowNs);
-        }
-        else if (query.isPartial())
-        {
-            onNoRoute(ErrorCode.ROUTE_INCOMPLETE, nowNs);
-        }
-        else
-        {
-            fail(ErrorCode.NO_BROKER,
-                brokerName.isEmpty() ? "none is a master or a leader" : "none with the name " + brokerName, nowNs);
-        }
-    }
-
-    private void onNoRoute(final ErrorCode result, final long nowNs)
-    {
-        if ((ErrorCode.NAMESERVER_UNREACHABLE == result || ErrorCode.ROUTE_INCOMPLETE == result) && !replicas.isEmpty())
-        {
-            broker = replicas.get(failedConnects % replicas.size());
-            connect(nowNs);
-        }
-        else
-        {
-            fail(result, result == ErrorCode.NAMESERVER_UNREACHABLE ? "asked " + query.servers() : "", nowNs);
-        }
-    }
-
-    /** The brokers to connect to, the best first, otherwise in the order of the NameServer. */
-    private List<BrokerInfo> candidates()
-    {
-        return query.brokers().stream()
-            .filter((candidate) -> brokerName.isEmpty() || brokerName.equals(candidate.name()))
-            .filter(this::isWanted)
-            .sorted(Comparator.comparingInt(Connection::rank).reversed())
-            .toList();
-    }
-
-    private static int rank(final BrokerInfo broker)
-    {
-        return !broker.isMaster() ? -broker.brokerId() : 0 != (broker.permission() & WRITABLE) ? 1 : 0;
-    }
-
     private void connect(final long nowNs)
     {
         transition(State.CONNECTED);
-        failedConnects++;
         if (null != standbys && (0 == broker.memberId() || !standbys.name().equals(broker.name())))
         {
             closeStandbys();
         }
-        if (null == standbys && 0 != broker.memberId() && minBrokerId <= MASTER)
+        if (null == standbys && 0 != broker.memberId() && choice.prefersLeader())
         {
             standbys = new Standbys(context, broker.name(), session.isBulk(), nowNs);
         }

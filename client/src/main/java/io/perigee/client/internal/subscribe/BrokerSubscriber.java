@@ -3,62 +3,41 @@ package io.perigee.client.internal.subscribe;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.DirectReadState;
-import io.perigee.client.GroupAssignment;
 import io.perigee.client.MessageHandler;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.internal.session.Connection;
-import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.OffsetCommits;
 import io.perigee.client.internal.subscribe.queue.QueuePosition;
-import io.perigee.client.internal.subscribe.queue.QueueRefusals;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
-import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
 import io.perigee.client.internal.subscribe.queue.TopicSubscription;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.FrameAction;
-import io.perigee.transport.session.BrokerSession;
-import org.agrona.DirectBuffer;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 import static io.perigee.client.ClientContext.CLOSE_TIMEOUT;
-import static io.perigee.client.ClientContext.COMMIT_INTERVAL;
-import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
-import static io.perigee.client.internal.session.Connection.ANY_REPLICA;
 
 /**
- * Subscribes at one broker, in two sessions that start and end together: one for requests and commits, one for
- * messages. After a failure the next ones go on after the last message that was handed out.
+ * The application's side of a subscriber at one broker: checks its calls, finds the queues that they name, and waits
+ * where they block. Its {@link SubscriberSessions} do the rest when it is polled.
  */
-public final class BrokerSubscriber implements Subscriber, ConnectionHandler
+public final class BrokerSubscriber implements Subscriber
 {
     private static final MessageHandler NO_HANDLER = (message) -> {};
-    private static final int FRAME_LIMIT = 64;
-    /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
-    private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final ClientContext context;
     private final Subscription subscription;
+    private final SubscriberSessions sessions;
     private final SubscriberTopics topics;
     private final GroupMembership membership;
     private final Connection connection;
-    private final BrokerSession session;
-    private final SubscriptionSetup setup;
     private final OffsetCommits commits;
     private final DeliverySession delivery;
-    private final QueueLeases leases;
-    private final SentBackMessages sentBack;
-    private final SubscriberStarts starts;
-    private final QueueRefusals refusals;
-    private final ReplyAdapter replies;
-    private long nextRequestPollNs;
-    private boolean isConnected;
+
     private boolean isPolling;
     private boolean isClosed;
 
@@ -66,26 +45,12 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     {
         this.context = context;
         this.subscription = subscription;
-        this.topics = new SubscriberTopics(subscription.topics());
-        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
-        this.session = connection.session();
-        this.nextRequestPollNs = context.nanoClock().nanoTime();
-        final SubscriberProxy requests = new SubscriberProxy(session);
-        this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
-            new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
-        this.commits =
-            new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
-        this.refusals = new QueueRefusals(topics, subscription.listener());
-        this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
-        this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
-        final QueueLocator locator = new QueueLocator(
-            session, requests, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
-        this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, starts, locator,
-            context.get(ROUTE_INTERVAL));
-        this.sentBack = new SentBackMessages(requests, membership, subscription.listener());
-        this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
-            delivery.pulls());
-        this.replies = new ReplyAdapter(session, setup, leases, commits, sentBack);
+        this.sessions = new SubscriberSessions(context, subscription);
+        this.topics = sessions.topics;
+        this.membership = sessions.membership;
+        this.connection = sessions.connection;
+        this.commits = sessions.commits;
+        this.delivery = sessions.delivery;
     }
 
     @Override
@@ -99,7 +64,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         isPolling = true;
         try
         {
-            return isClosed ? 0 : poll(context.nanoClock().nanoTime(), handler, limit);
+            return isClosed ? 0 : sessions.poll(context.nanoClock().nanoTime(), handler, limit);
         }
         finally
         {
@@ -110,7 +75,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public boolean isConnected()
     {
-        return isConnected;
+        return sessions.isConnected();
     }
 
     @Override
@@ -128,13 +93,13 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
     @Override
     public ErrorCode fault()
     {
-        return isConnected && ErrorCode.OK == connection.fault() ? refusals.fault() : connection.fault();
+        return hasSessionFault() ? connection.fault() : sessions.refusals.fault();
     }
 
     @Override
     public String faultDetail()
     {
-        return isConnected && ErrorCode.OK == connection.fault() ? refusals.faultDetail() : connection.explanation();
+        return hasSessionFault() ? connection.explanation() : sessions.refusals.faultDetail();
     }
 
     @Override
@@ -232,7 +197,7 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         final int topicId, final int queueId, final long position, final int delayLevel, final int maxReconsumeCount)
     {
         final QueueSubscription queue = queue(topicId, queueId);
-        return null != queue && sentBack.send(queue, position, delayLevel, maxReconsumeCount);
+        return null != queue && sessions.sentBack.send(queue, position, delayLevel, maxReconsumeCount);
     }
 
     @Override
@@ -289,10 +254,10 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         }
         final Deadline deadline = new Deadline(context, timeout);
         connection.clearFault();
-        while (!isConnected)
+        while (!isConnected())
         {
             poll(NO_HANDLER, 0);
-            if (!isConnected)
+            if (!isConnected())
             {
                 deadline.check(connection.fault(), connection.explanation());
                 deadline.idle(0);
@@ -337,124 +302,13 @@ public final class BrokerSubscriber implements Subscriber, ConnectionHandler
         if (!isClosed)
         {
             isClosed = true;
-            connection.close();
-            endDelivery();
+            sessions.close();
         }
     }
 
-    @Override
-    public void onSessionOpen()
+    private boolean hasSessionFault()
     {
-        explainSessionEnd(session);
-        setup.onSessionOpen(context.nanoClock().nanoTime());
-        commits.onSessionOpen(connection.broker().isMaster());
-    }
-
-    @Override
-    public void onSessionEnded(final ErrorCode code, final String explanation)
-    {
-        endDelivery();
-        subscription.listener().onDisconnected(code, explanation);
-    }
-
-    @Override
-    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
-    {
-        replies.onFrame(templateId, buffer, offset);
-        return FrameAction.CONTINUE;
-    }
-
-    private int poll(final long nowNs, final MessageHandler handler, final int limit)
-    {
-        if (!isConnected || commits.isFlushing() || nowNs - nextRequestPollNs >= 0)
-        {
-            nextRequestPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
-            pollRequests(nowNs);
-        }
-        if (delivery.session().isIdle())
-        {
-            return 0;
-        }
-
-        final int delivered = delivery.poll(nowNs, handler, membership.isLeaseValid(nowNs) ? limit : 0);
-        if (isConnected != (setup.isDone() && delivery.isPulling() && leases.isSettled()))
-        {
-            onPullingChanged();
-        }
-        if (delivery.session().isIdle())
-        {
-            session.end(delivery.session().endCode(), delivery.session().endExplanation());
-        }
-        delivery.invoker().rethrowFailure();
-        if (limit > 0)
-        {
-            refusals.throwBlockage();
-        }
-
-        return delivered;
-    }
-
-    private void pollRequests(final long nowNs)
-    {
-        starts.pollApplication();
-        if (refusals.poll(nowNs))
-        {
-            // The topic of a refused queue may have changed.
-            setup.checkSoon();
-            setup.locator().resume();
-            delivery.pulls().resume();
-        }
-        connection.poll(nowNs, FRAME_LIMIT);
-        commits.throwRefusal();
-        if (session.isOpen())
-        {
-            final boolean wasDone = setup.isDone();
-            setup.poll(nowNs, delivery.session().isOpen());
-            if (delivery.session().isIdle() && (setup.isJoining() || setup.isDone()))
-            {
-                delivery.connect(connection.broker(), nowNs);
-            }
-            if (!wasDone && setup.isDone())
-            {
-                delivery.pulls().start(topics.queues());
-                leases.onJoined(nowNs);
-            }
-            if (setup.isDone())
-            {
-                leases.poll(nowNs);
-            }
-            commits.poll(nowNs);
-        }
-    }
-
-    private void onPullingChanged()
-    {
-        isConnected = !isConnected;
-        if (isConnected)
-        {
-            leases.acquireAll();
-            explainSessionEnd(delivery.session());
-            connection.clearFailures();
-            subscription.listener().onConnected();
-        }
-    }
-
-    private void explainSessionEnd(final BrokerSession opened)
-    {
-        if (connection.explainSessionEnd(opened))
-        {
-            subscription.listener().onSessionEndExplained(connection.lastSessionEnd());
-        }
-    }
-
-    private void endDelivery()
-    {
-        delivery.close();
-        membership.onSessionEnded();
-        leases.onSessionEnded();
-        sentBack.onSessionEnded();
-        refusals.onSessionEnded();
-        isConnected = false;
+        return !isConnected() || ErrorCode.OK != connection.fault();
     }
 
     private void checkNotPolling()

@@ -1,0 +1,213 @@
+package io.perigee.client.internal.consumer;
+
+import io.perigee.client.Subscriber;
+import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
+import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Follows which queues a subscriber reads, and where: opens, restarts and drops their caches, hands a queue over when
+ * its listener calls have ended, and logs what else the subscriber reports. Belongs to the I/O thread.
+ */
+final class QueueOwnership implements SubscriptionListener
+{
+    final Subscriber subscriber;
+    final BrokerQueues queues;
+    final ConsumerLog log;
+    final FailedMessages failedMessages;
+    final long handOverTimeoutNs;
+
+    private final Set<String> topics;
+    private final MessageDispatcher dispatcher;
+    private final LocalOffsets localOffsets;
+    private final NanoClock clock;
+    private boolean isResumed;
+    private boolean isClosed;
+
+    /**
+     * @param localOffsets of a broadcasting consumer, else null.
+     */
+    QueueOwnership(
+        final ConsumerOptions settings,
+        final Set<String> topics,
+        final Function<SubscriptionListener, Subscriber> subscribers,
+        final MessageDispatcher dispatcher,
+        final CacheLimits limits,
+        final LocalOffsets localOffsets,
+        final NanoClock clock)
+    {
+        this.topics = topics;
+        this.dispatcher = dispatcher;
+        this.localOffsets = localOffsets;
+        this.clock = clock;
+        this.log = new ConsumerLog(settings.getConsumerGroup());
+        this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
+        this.failedMessages = new FailedMessages(log, settings.maxReconsumeCount(), settings.isBroadcasting());
+        this.isResumed = null == localOffsets;
+        this.subscriber = subscribers.apply(this);
+        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
+    }
+
+    /** False until a broadcasting consumer has moved the queues to its stored offsets. */
+    boolean isResumed()
+    {
+        return isResumed;
+    }
+
+    /** Running calls of the listener are awaited, but not for ever: what they do not finish in time comes again. */
+    boolean tryDrain(final QueueWindow window)
+    {
+        final long nowNs = clock.nanoTime();
+        window.drop(nowNs);
+        return !window.isConsuming() || nowNs - window.droppedNs() >= handOverTimeoutNs;
+    }
+
+    /** The queue continues at another offset. */
+    void restart(final MessageQueue queue)
+    {
+        queues.drop((window) -> queue.equals(window.queue()));
+        open(queue.getTopic(), queue.getQueueId());
+    }
+
+    /** Drop all queues, and open no more. */
+    void close()
+    {
+        isClosed = true;
+        queues.close();
+    }
+
+    @Override
+    public void onOffsetMoved(
+        final String topic, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
+    {
+        final MessageQueue queue = queue(topic, queueId);
+        log.onOffsetMoved(queue, fromOffset, toOffset, code);
+        if (ErrorCode.OFFSET_TOO_SMALL != code)
+        {
+            dispatcher.onMoved(queue);
+            restart(queue);
+        }
+    }
+
+    @Override
+    public void onQueueAcquired(final String topic, final int queueId)
+    {
+        open(topic, queueId);
+    }
+
+    @Override
+    public void onGroupStarted(
+        final String topic, final int queueId, final long queueOffset, final long olderCount)
+    {
+        log.onGroupStarted(queue(topic, queueId), olderCount);
+    }
+
+    @Override
+    public boolean onQueueWanted(final String topic, final int queueId)
+    {
+        final QueueIntake intake = queues.find(topic, queueId);
+        if (null != intake)
+        {
+            if (!tryDrain(intake.window()))
+            {
+                return false;
+            }
+            subscriber.commit(subscriber.topicId(topic), queueId, queues.commitOffset(intake));
+            queues.drop((other) -> other == intake.window());
+        }
+        return true;
+    }
+
+    @Override
+    public void onQueueLost(final String topic, final int queueId)
+    {
+        final MessageQueue queue = queue(topic, queueId);
+        log.onQueueLost(queue);
+        queues.drop((window) -> queue.equals(window.queue()));
+    }
+
+    @Override
+    public void onQueueRefused(final String topic, final int queueId, final ErrorCode code, final String explanation)
+    {
+        log.onQueueRefused(queue(topic, queueId), code, explanation);
+    }
+
+    @Override
+    public void onMessageDamaged(
+        final String topic, final int queueId, final long queueOffset, final long position, final String file)
+    {
+        log.onMessageDamaged(queue(topic, queueId), queueOffset, position, file);
+    }
+
+    @Override
+    public void onSentBack(final long position, final ErrorCode code)
+    {
+        onSentBack(position, code, "");
+    }
+
+    @Override
+    public void onSentBack(final long position, final ErrorCode code, final String explanation)
+    {
+        failedMessages.onAnswer(position, code, explanation);
+    }
+
+    @Override
+    public void onConnected()
+    {
+        log.onConnected();
+        queues.drop((window) ->
+            !queues.isCurrent(window) ||
+            window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
+        if (null != localOffsets && !isClosed)
+        {
+            topics.forEach(this::resume);
+            isResumed = true;
+        }
+    }
+
+    @Override
+    public void onDisconnected(final ErrorCode code, final String explanation)
+    {
+        log.onDisconnected(code, explanation);
+    }
+
+    @Override
+    public void onSessionEndExplained(final ErrorCode code)
+    {
+        log.onSessionEndExplained(code);
+    }
+
+    /** Continue in all queues of a topic that are not consumed yet. */
+    private void resume(final String topic)
+    {
+        for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
+        {
+            if (null == queues.find(topic, queueId))
+            {
+                localOffsets.resume(subscriber, queue(topic, queueId));
+                open(topic, queueId);
+            }
+        }
+    }
+
+    /** After the last commits messages are discarded, so that no queue may get a position to commit. */
+    private void open(final String topic, final int queueId)
+    {
+        if (!isClosed)
+        {
+            queues.open(topic, subscriber.topicId(topic), queueId);
+        }
+    }
+
+    private MessageQueue queue(final String topic, final int queueId)
+    {
+        return new MessageQueue(topic, subscriber.broker().name(), queueId);
+    }
+}

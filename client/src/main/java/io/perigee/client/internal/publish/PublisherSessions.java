@@ -1,0 +1,160 @@
+package io.perigee.client.internal.publish;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.SendAckDecoder;
+import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
+import org.agrona.DirectBuffer;
+
+import static io.perigee.client.ClientContext.MAX_IN_FLIGHT;
+import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
+
+/**
+ * The sessions of a publisher, one after the other: takes their limits, reads the answers, and sends what is left to
+ * send. An idempotent publisher sends what a lost session has left unanswered again, before anything else, as long as
+ * the broker has the same log.
+ */
+final class PublisherSessions implements ConnectionHandler
+{
+    private static final int FRAME_LIMIT = 32;
+
+    final Connection connection;
+    final TopicLookups topics;
+    final SendProxy sends;
+    final InFlightSends inFlight;
+
+    private final BrokerSession session;
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final SendAckDecoder sendAckDecoder = new SendAckDecoder();
+    private final TopicReplyDecoder topicReplyDecoder = new TopicReplyDecoder();
+    private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
+    private long logId;
+    private AckLevel ackLevel;
+    private boolean isLast;
+
+    /**
+     * @param copies of an idempotent publisher, else null.
+     */
+    PublisherSessions(final ClientContext context, final String topic, final String brokerName, final SendCopies copies)
+    {
+        connection = new Connection(context, topic, brokerName, Connection.MASTER, this);
+        session = connection.session();
+        session.bulk(true);
+        topics = new TopicLookups(connection, context.get(ROUTE_INTERVAL), context.nanoClock().nanoTime());
+        sends = new SendProxy(context, session, copies);
+        inFlight = new InFlightSends(null == copies ?
+            context.get(MAX_IN_FLIGHT) : Math.min(context.get(MAX_IN_FLIGHT), ProducerSequence.MAX_UNANSWERED), copies);
+    }
+
+    int poll(final long nowNs)
+    {
+        int workCount = connection.poll(nowNs, FRAME_LIMIT);
+        sends.onPoll();
+        if (session.isOpen())
+        {
+            if (sends.hasParts())
+            {
+                workCount += sends.sendParts();
+            }
+            else
+            {
+                workCount += inFlight.repeat(sends) + topics.poll(nowNs);
+            }
+        }
+        inFlight.rethrowFailure();
+
+        return workCount;
+    }
+
+    /** Of the last answer; null before the first. */
+    AckLevel ackLevel()
+    {
+        return ackLevel;
+    }
+
+    /** No session follows this one, so its end gives up all unanswered sends. */
+    void stopRepeating()
+    {
+        isLast = true;
+    }
+
+    /** Not from within a poll. */
+    void close()
+    {
+        // An open claim would hold up everything that was sent before it.
+        sends.abortClaim();
+        connection.close();
+        onSessionEnded(ErrorCode.OK, "");
+    }
+
+    @Override
+    public void onSessionOpen()
+    {
+        inFlight.onSessionOpen(session.handshake().maxInFlight());
+        sends.onSessionOpen();
+        if (logId != session.handshake().logId())
+        {
+            logId = session.handshake().logId();
+            // Another log says nothing about the last one.
+            inFlight.abandon();
+        }
+        connection.explainSessionEnd(session);
+        connection.clearFailures();
+    }
+
+    @Override
+    public void onSessionEnded(final ErrorCode code, final String explanation)
+    {
+        sends.onSessionEnded();
+        topics.onSessionEnded();
+        inFlight.onSessionEnded();
+        if (isLast)
+        {
+            inFlight.abandon();
+        }
+    }
+
+    @Override
+    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        switch (templateId)
+        {
+            case SendAckDecoder.TEMPLATE_ID ->
+            {
+                ackLevel = AckLevel.of(sendAckDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder).level());
+                if (!inFlight.onAcks(sendAckDecoder.results()))
+                {
+                    session.end(ErrorCode.FRAME_INVALID, "the broker answered a send that was not sent");
+                }
+                if (inFlight.takeTopicRefusal())
+                {
+                    topics.refresh();
+                }
+            }
+            case TopicReplyDecoder.TEMPLATE_ID ->
+                topics.onReply(topicReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            case ErrorReplyDecoder.TEMPLATE_ID ->
+                onError(errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            default -> session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
+        }
+
+        return FrameAction.CONTINUE;
+    }
+
+    private void onError(final ErrorReplyDecoder reply)
+    {
+        final ErrorCode code = ErrorCode.of(reply.status());
+        if (!inFlight.onError(reply.correlationId(), code))
+        {
+            topics.onError(reply.correlationId(), code);
+        }
+    }
+}

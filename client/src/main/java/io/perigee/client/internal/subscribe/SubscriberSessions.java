@@ -1,0 +1,207 @@
+package io.perigee.client.internal.subscribe;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.GroupAssignment;
+import io.perigee.client.MessageHandler;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.client.internal.subscribe.delivery.DeliverySession;
+import io.perigee.client.internal.subscribe.queue.GroupMembership;
+import io.perigee.client.internal.subscribe.queue.OffsetCommits;
+import io.perigee.client.internal.subscribe.queue.QueueRefusals;
+import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
+import io.perigee.client.internal.subscribe.queue.SubscriberTopics;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
+import org.agrona.DirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.client.ClientContext.COMMIT_INTERVAL;
+import static io.perigee.client.ClientContext.ROUTE_INTERVAL;
+import static io.perigee.client.internal.session.Connection.ANY_REPLICA;
+
+/**
+ * The two sessions of a subscriber, which start and end together: one for requests and commits, one for messages. After
+ * a failure the next ones go on after the last message that was handed out.
+ */
+final class SubscriberSessions implements ConnectionHandler
+{
+    private static final int FRAME_LIMIT = 64;
+    /** While messages flow, the request lane has nothing urgent, and is kept off the hot path. */
+    private static final long REQUEST_POLL_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    final SubscriberTopics topics;
+    final GroupMembership membership;
+    final Connection connection;
+    final OffsetCommits commits;
+    final DeliverySession delivery;
+    final SentBackMessages sentBack;
+    final QueueRefusals refusals;
+
+    private final ClientContext context;
+    private final Subscription subscription;
+    private final BrokerSession session;
+    private final SubscriptionSetup setup;
+    private final QueueLeases leases;
+    private final SubscriberStarts starts;
+    private final ReplyAdapter replies;
+    private long nextRequestPollNs;
+    private boolean isConnected;
+
+    SubscriberSessions(final ClientContext context, final Subscription subscription)
+    {
+        this.context = context;
+        this.subscription = subscription;
+        this.topics = new SubscriberTopics(subscription.topics());
+        this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
+        this.session = connection.session();
+        this.nextRequestPollNs = context.nanoClock().nanoTime();
+        final SubscriberProxy requests = new SubscriberProxy(session);
+        this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
+            new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
+        this.commits =
+            new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
+        this.refusals = new QueueRefusals(topics, subscription.listener());
+        this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
+        this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
+        final QueueLocator locator = new QueueLocator(
+            session, requests, subscription.listener(), topics, membership, commits, refusals, delivery.pulls());
+        this.setup = new SubscriptionSetup(connection, requests, subscription, topics, membership, starts, locator,
+            context.get(ROUTE_INTERVAL));
+        this.sentBack = new SentBackMessages(requests, membership, subscription.listener());
+        this.leases = new QueueLeases(connection, requests, membership, topics, subscription.listener(), setup, commits,
+            delivery.pulls());
+        this.replies = new ReplyAdapter(session, setup, leases, commits, sentBack);
+    }
+
+    /** Returns the number of messages that were handed out. */
+    int poll(final long nowNs, final MessageHandler handler, final int limit)
+    {
+        if (!isConnected || commits.isFlushing() || nowNs - nextRequestPollNs >= 0)
+        {
+            nextRequestPollNs = nowNs + REQUEST_POLL_INTERVAL_NS;
+            pollRequests(nowNs);
+        }
+        if (delivery.session().isIdle())
+        {
+            return 0;
+        }
+
+        final int delivered = delivery.poll(nowNs, handler, membership.isLeaseValid(nowNs) ? limit : 0);
+        if (isConnected != (setup.isDone() && delivery.isPulling() && leases.isSettled()))
+        {
+            onPullingChanged();
+        }
+        if (delivery.session().isIdle())
+        {
+            session.end(delivery.session().endCode(), delivery.session().endExplanation());
+        }
+        delivery.invoker().rethrowFailure();
+        if (limit > 0)
+        {
+            refusals.throwBlockage();
+        }
+
+        return delivered;
+    }
+
+    /** Whether both sessions are open, and each queue is read or refused. */
+    boolean isConnected()
+    {
+        return isConnected;
+    }
+
+    void close()
+    {
+        connection.close();
+        endDelivery();
+    }
+
+    @Override
+    public void onSessionOpen()
+    {
+        explainSessionEnd(session);
+        setup.onSessionOpen(context.nanoClock().nanoTime());
+        commits.onSessionOpen(connection.broker().isMaster());
+    }
+
+    @Override
+    public void onSessionEnded(final ErrorCode code, final String explanation)
+    {
+        endDelivery();
+        subscription.listener().onDisconnected(code, explanation);
+    }
+
+    @Override
+    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        replies.onFrame(templateId, buffer, offset);
+        return FrameAction.CONTINUE;
+    }
+
+    private void pollRequests(final long nowNs)
+    {
+        starts.pollApplication();
+        if (refusals.poll(nowNs))
+        {
+            // The topic of a refused queue may have changed.
+            setup.checkSoon();
+            setup.locator().resume();
+            delivery.pulls().resume();
+        }
+        connection.poll(nowNs, FRAME_LIMIT);
+        commits.throwRefusal();
+        if (session.isOpen())
+        {
+            final boolean wasDone = setup.isDone();
+            setup.poll(nowNs, delivery.session().isOpen());
+            if (delivery.session().isIdle() && (setup.isJoining() || setup.isDone()))
+            {
+                delivery.connect(connection.broker(), nowNs);
+            }
+            if (!wasDone && setup.isDone())
+            {
+                delivery.pulls().start(topics.queues());
+                leases.onJoined(nowNs);
+            }
+            if (setup.isDone())
+            {
+                leases.poll(nowNs);
+            }
+            commits.poll(nowNs);
+        }
+    }
+
+    private void onPullingChanged()
+    {
+        isConnected = !isConnected;
+        if (isConnected)
+        {
+            leases.acquireAll();
+            explainSessionEnd(delivery.session());
+            connection.clearFailures();
+            subscription.listener().onConnected();
+        }
+    }
+
+    private void explainSessionEnd(final BrokerSession opened)
+    {
+        if (connection.explainSessionEnd(opened))
+        {
+            subscription.listener().onSessionEndExplained(connection.lastSessionEnd());
+        }
+    }
+
+    private void endDelivery()
+    {
+        delivery.close();
+        membership.onSessionEnded();
+        leases.onSessionEnded();
+        sentBack.onSessionEnded();
+        refusals.onSessionEnded();
+        isConnected = false;
+    }
+}
