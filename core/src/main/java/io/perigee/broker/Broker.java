@@ -16,7 +16,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.DeferredReporter;
 import io.perigee.broker.config.FailureCode;
-import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.config.Term;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delivery.DamagedRecordReporter;
@@ -24,7 +23,7 @@ import io.perigee.broker.delivery.Delivery;
 import io.perigee.broker.delivery.Dispatcher;
 import io.perigee.broker.delivery.WakeQueue;
 import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.replication.RaftReplica;
 import io.perigee.broker.request.AckStage;
@@ -39,6 +38,7 @@ import io.perigee.broker.request.SendAdapter;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.search.Searcher;
 import io.perigee.broker.session.SessionPublisher;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.checkpoint.SnapshotStore;
@@ -87,7 +87,7 @@ public final class Broker implements AutoCloseable
     private final BrokerContext ctx;
     private final CommitLog commitLog;
     private final ConsumeQueueStore consumeQueues;
-    private final Metadata metadata;
+    private final Tables tables;
     private final AgentScheduler scheduler;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
@@ -109,13 +109,13 @@ public final class Broker implements AutoCloseable
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
-        metadata = new Metadata(consumeQueues, ctx.versions());
-        final Metadata checkpointed = new Metadata(consumeQueues, new RecordVersions(ctx.versions().format()));
+        tables = new Tables(consumeQueues, ctx.versions(), true);
+        final Metadata checkpointed = new Tables(consumeQueues, new RecordVersions(ctx.versions().format()), false).all;
         snapshots = new SnapshotStore(journal.storageIo(), journal.get(JournalContext.DIRECTORY));
         final BrokerRecovery recovery = new BrokerRecovery(snapshots, checkpointed, ctx.errorHandler());
         commitLog = CommitLog.open(journal, recovery);
         ctx.counters().snapshotPosition().setRelease(recovery.startPosition());
-        recovery.restore(metadata, consumeQueues);
+        recovery.restore(tables.all);
         consumeQueues.log(commitLog);
         role = new BrokerRole(ctx, commitLog);
         startPosition = commitLog.recoveredPosition();
@@ -232,7 +232,7 @@ public final class Broker implements AutoCloseable
      */
     public BrokerTopics topics()
     {
-        return new BrokerTopics(metadata.topics());
+        return new BrokerTopics(tables.topics);
     }
 
     public BrokerMonitor monitor()
@@ -412,7 +412,7 @@ public final class Broker implements AutoCloseable
 
     private void start(final BrokerRecovery recovery, final Metadata checkpointed)
     {
-        final TopicTable topics = metadata.topics();
+        final TopicTable topics = tables.topics;
         final EventRing<BrokerEvent> ring = new EventRing<>(BrokerEvent::new, ctx.get(BrokerContext.RING_CAPACITY));
         final RingStage[] stages = ring.chain(2);
         final PayloadSlab slab = new PayloadSlab(ctx.get(BrokerContext.SLAB_LENGTH), ctx.counters().slabReleased());
@@ -420,7 +420,7 @@ public final class Broker implements AutoCloseable
             new LargePayloadPool(ctx.get(BrokerContext.LARGE_MESSAGES), ctx.maxPayloadLength());
         final WakeQueue wakeQueue = new WakeQueue(ctx.get(BrokerContext.MAX_QUEUES), topics);
         final AppendBudget space = new AppendBudget();
-        monitor = new BrokerMonitor(ctx, metadata, commitLog, space);
+        monitor = new BrokerMonitor(ctx, tables, commitLog, space);
         final SearchRequestPool searchRequests = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         final FlushGate flushGate = threads.flushGate();
@@ -430,12 +430,13 @@ public final class Broker implements AutoCloseable
             new RequestAdapter(searchRequests, ctx.get(BrokerContext.ADMIN_TOKEN)));
         final LogReader replay = commitLog.newReader();
         replay.seek(recovery.startPosition());
-        final UncommittedMetadata uncommitted = new UncommittedMetadata(metadata, replay);
+        final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
         writer = new RecordWriter(ctx, commitLog, space, uncommitted);
         final DelayedMessageLoader delayed = new DelayedMessageLoader(commitLog.newReader(), ctx.errorHandler());
         final Duty logWriter = role.newSequencer(stages[0], ring, writer,
-            new MessageAppender(writer, metadata, slab, largePayloads),
-            new MetadataCoordinator(ctx, writer, metadata, uncommitted, commitLog, delayed), uncommitted, flushGate);
+            new MessageAppender(writer, topics, tables.producers, slab, largePayloads),
+            new MetadataCoordinator(ctx, writer, tables.groups, tables.delayed, uncommitted, commitLog, delayed),
+            uncommitted, flushGate, tables.members);
         dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(
             ctx.counters().corruptRecords(), null == role.repairs() ? (position) -> {} : role.repairs());
@@ -468,7 +469,7 @@ public final class Broker implements AutoCloseable
     private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)
     {
         final LogFollower follower =
-            new LogFollower(commitLog.newReader(), ctx.positions(), checkpointed, consumeQueues, keyIndex);
+            new LogFollower(commitLog.newReader(), ctx.positions(), checkpointed, keyIndex);
         recovery.begin(follower);
         final CheckpointWriter checkpoints = commitLog.checkpoints();
         final CheckpointTask task = new CheckpointTask(checkpointed, follower,

@@ -2,14 +2,13 @@ package io.perigee.broker;
 
 import io.perigee.broker.append.AppendBudget;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.FailedMessages;
+import io.perigee.broker.group.Group;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.FailedMessages;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueue;
@@ -37,7 +36,7 @@ public final class BrokerMonitor
     private static final long READ_TIME_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final BrokerContext ctx;
-    private final Metadata metadata;
+    private final Tables tables;
     private final CommitLog log;
     private final AppendBudget space;
     private final LogReader reader;
@@ -63,10 +62,10 @@ public final class BrokerMonitor
         long of(CommittedOffset offset, ConsumeQueue queue);
     }
 
-    BrokerMonitor(final BrokerContext ctx, final Metadata metadata, final CommitLog log, final AppendBudget space)
+    BrokerMonitor(final BrokerContext ctx, final Tables tables, final CommitLog log, final AppendBudget space)
     {
         this.ctx = ctx;
-        this.metadata = metadata;
+        this.tables = tables;
         this.log = log;
         this.space = space;
         this.reader = log.newReader();
@@ -151,7 +150,7 @@ public final class BrokerMonitor
     public void waitingRetries(final ObjLongConsumer<String> rows)
     {
         addGroups(rows, FailedMessages.RETRY_TOPIC_PREFIX,
-            (group, topic) -> FailedMessages.waitingRetries(metadata, group, topic));
+            (group, topic) -> FailedMessages.waitingRetries(tables.delayed, group, topic));
     }
 
     /**
@@ -174,14 +173,14 @@ public final class BrokerMonitor
         final ObjLongConsumer<String> rows, final String prefix, final ToLongBiFunction<Group, Topic> value)
     {
         final Map<String, Topic> byGroup = new HashMap<>();
-        for (final Topic topic : metadata.topics().all())
+        for (final Topic topic : tables.topics.all())
         {
             if (!topic.isDeleted() && topic.name().startsWith(prefix))
             {
                 byGroup.put(topic.name().substring(prefix.length()), topic);
             }
         }
-        for (final Group group : metadata.groups().shared())
+        for (final Group group : tables.groups.shared())
         {
             rows.accept(group.name(), value.applyAsLong(group, byGroup.get(group.name())));
         }
@@ -189,7 +188,7 @@ public final class BrokerMonitor
 
     private void addTopics(final Rows rows, final ToLongFunction<TopicQueue> value)
     {
-        for (final Topic topic : metadata.topics().all())
+        for (final Topic topic : tables.topics.all())
         {
             long sum = 0;
             for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
@@ -205,11 +204,11 @@ public final class BrokerMonitor
 
     private void addOffsets(final Rows rows, final OffsetValue function)
     {
-        for (final Group group : metadata.groups().shared())
+        for (final Group group : tables.groups.shared())
         {
             for (final CommittedOffset offset : group.sharedOffsets())
             {
-                final Topic topic = metadata.topics().byId(offset.topicId());
+                final Topic topic = tables.topics.byId(offset.topicId());
                 final TopicQueue queue = null == topic ? null : topic.queue(offset.queueId());
                 final long value = null == queue || Group.NO_OFFSET == offset.currentOffset() ||
                     FailedMessages.isResendMark(group, topic, offset) ?

@@ -6,6 +6,7 @@ import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.replication.DamageRepairs;
 import io.perigee.broker.replication.LogFetcher;
+import io.perigee.broker.replication.MembersTable;
 import io.perigee.broker.replication.RaftReplica;
 import io.perigee.broker.replication.SlaveConductor;
 import io.perigee.broker.request.BrokerEvent;
@@ -49,7 +50,8 @@ final class BrokerRole implements AutoCloseable
         final MessageAppender messages,
         final MetadataCoordinator coordinator,
         final UncommittedMetadata uncommitted,
-        final FlushGate flushGate)
+        final FlushGate flushGate,
+        final MembersTable members)
     {
         if (ctx.replica().isSlave())
         {
@@ -63,7 +65,7 @@ final class BrokerRole implements AutoCloseable
         {
             return sequencer;
         }
-        raft = new RaftReplica(ctx, log, writer, flushGate, repairs, uncommitted.committed().members());
+        raft = new RaftReplica(ctx, log, writer, flushGate, repairs, members.body());
         member = new RaftSequencer(ctx, raft, sequencer, writer, uncommitted);
 
         return member;

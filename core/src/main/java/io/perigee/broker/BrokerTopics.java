@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.nameserver.RegisteredTopic;
 import io.perigee.nameserver.RegisteredTopics;
 

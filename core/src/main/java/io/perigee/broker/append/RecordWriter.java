@@ -1,7 +1,7 @@
 package io.perigee.broker.append;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.RecordVersions;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
@@ -240,7 +240,7 @@ public final class RecordWriter
         {
             return record;
         }
-        versions.onAppend(version, appender.position());
+        versions.onAppend(version);
 
         return publishMetadata();
     }

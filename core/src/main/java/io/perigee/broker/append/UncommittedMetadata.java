@@ -4,24 +4,15 @@ import io.perigee.broker.metadata.Metadata;
 import io.perigee.journal.log.LogReader;
 import org.agrona.collections.LongArrayQueue;
 
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
-
 /**
- * Records of topics, groups and offsets that the sequencer has appended and that are not committed yet. Each is applied
- * to the metadata when the commit position is about to pass it; until then only the sequencer knows the names and ids
- * that it gives away. Owned by the sequencer.
+ * Records of tables that the sequencer has appended and that are not committed yet. Each is applied to the metadata
+ * when the commit position is about to pass it. Owned by the sequencer.
  */
 public final class UncommittedMetadata
 {
     private final Metadata metadata;
     private final LogReader reader;
     private final LongArrayQueue positions = new LongArrayQueue(Long.MAX_VALUE);
-    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
-    private final Map<String, Entry> topics = new HashMap<>();
-    private final Map<String, Entry> groups = new HashMap<>();
-    private int queueCount;
     /** End of the last record of {@link #onChange(long)}; 0 once it is committed. */
     private long changeEndPosition;
 
@@ -60,11 +51,6 @@ public final class UncommittedMetadata
         return count;
     }
 
-    public Metadata committed()
-    {
-        return metadata;
-    }
-
     /** How far records were replayed. */
     public long replayPosition()
     {
@@ -82,41 +68,6 @@ public final class UncommittedMetadata
     }
 
     /**
-     * A record creates a topic.
-     *
-     * @param name        of the topic.
-     * @param queues      of the topic.
-     * @param endPosition of the record.
-     */
-    public void addTopic(final String name, final int queues, final long endPosition)
-    {
-        add(topics, new Entry(name, lastTopicId() + 1, queues, endPosition));
-    }
-
-    /**
-     * A record creates a group.
-     *
-     * @param name        of the group.
-     * @param endPosition of the record.
-     */
-    public void addGroup(final String name, final long endPosition)
-    {
-        add(groups, new Entry(name, lastGroupId() + 1, 0, endPosition));
-    }
-
-    /** A topic by its name; null if no record here creates it. */
-    public Entry topic(final String name)
-    {
-        return topics.get(name);
-    }
-
-    /** A group by its name; null if no record here creates it. */
-    public Entry group(final String name)
-    {
-        return groups.get(name);
-    }
-
-    /**
      * A record changes or deletes a topic, deletes a group, or changes the broker.
      *
      * @param endPosition of the record.
@@ -130,36 +81,6 @@ public final class UncommittedMetadata
     public boolean isChanging()
     {
         return changeEndPosition > 0;
-    }
-
-    /** The highest id of a topic. */
-    public int lastTopicId()
-    {
-        return metadata.topics().lastId() + topics.size();
-    }
-
-    /** How many topics there will be. */
-    public int topicCount()
-    {
-        return metadata.topics().count() + topics.size();
-    }
-
-    /** The highest id of a group. */
-    public int lastGroupId()
-    {
-        return metadata.groups().lastId() + groups.size();
-    }
-
-    /** How many groups there will be. */
-    public int groupCount()
-    {
-        return metadata.groups().count() + groups.size();
-    }
-
-    /** How many queues all topics will have together. */
-    public int queueCount()
-    {
-        return metadata.topics().queueCount() + queueCount;
     }
 
     /**
@@ -180,10 +101,6 @@ public final class UncommittedMetadata
         }
         reader.release();
         changeEndPosition = changeEndPosition > commitPosition ? changeEndPosition : 0;
-        while (!entries.isEmpty() && entries.peekFirst().endPosition <= commitPosition)
-        {
-            remove(entries.pollFirst());
-        }
     }
 
     /**
@@ -197,11 +114,9 @@ public final class UncommittedMetadata
         reader.seek(endPosition);
         while (reader.next(appendPosition) > 0)
         {
-            metadata.revertMessages(reader.buffer(), reader.offset());
+            metadata.revert(reader.buffer(), reader.offset(), reader.position());
         }
         reader.release();
-        metadata.producers().cut(endPosition);
-        metadata.versions().onCut(endPosition);
         for (int i = positions.size(); i > 0; i--)
         {
             final long position = positions.pollLong();
@@ -211,10 +126,6 @@ public final class UncommittedMetadata
             }
         }
         changeEndPosition = changeEndPosition > endPosition ? 0 : changeEndPosition;
-        while (!entries.isEmpty() && entries.peekLast().endPosition > endPosition)
-        {
-            remove(entries.pollLast());
-        }
     }
 
     /** Take back all records after the commit position, and continue with {@link #replay} from there. */
@@ -222,30 +133,5 @@ public final class UncommittedMetadata
     {
         cut(commitPosition, appendPosition);
         reader.seek(commitPosition);
-    }
-
-    private void add(final Map<String, Entry> table, final Entry entry)
-    {
-        table.put(entry.name, entry);
-        entries.addLast(entry);
-        queueCount += entry.queueCount;
-    }
-
-    private void remove(final Entry entry)
-    {
-        (entry.queueCount > 0 ? topics : groups).remove(entry.name);
-        queueCount -= entry.queueCount;
-    }
-
-    /**
-     * A topic or group that is created.
-     *
-     * @param name        of it.
-     * @param id          that it gets.
-     * @param queueCount  of a topic, 0 for a group.
-     * @param endPosition of the record.
-     */
-    public record Entry(String name, int id, int queueCount, long endPosition)
-    {
     }
 }

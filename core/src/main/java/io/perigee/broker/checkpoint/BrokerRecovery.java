@@ -1,10 +1,10 @@
 package io.perigee.broker.checkpoint;
 
 import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.RowReader;
 import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.log.ReplayStart;
-import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.JournalException;
 import org.agrona.ErrorHandler;
@@ -57,10 +57,7 @@ public final class BrokerRecovery implements ReplayStart
                 "data directory from a backup");
         }
 
-        if (null != snapshot)
-        {
-            fill(metadata, null);
-        }
+        restore(metadata);
 
         return startPosition();
     }
@@ -81,17 +78,22 @@ public final class BrokerRecovery implements ReplayStart
         return null == snapshot ? 0 : snapshot.position();
     }
 
-    /**
-     * Fill other metadata in the same way, and restore the consume queues.
-     *
-     * @param other         still empty.
-     * @param consumeQueues still empty.
-     */
-    public void restore(final Metadata other, final ConsumeQueueStore consumeQueues)
+    /** Fill empty tables from the snapshot, if there is one. */
+    public void restore(final Metadata target)
     {
-        if (null != snapshot)
+        if (null == snapshot)
         {
-            fill(other, consumeQueues);
+            return;
+        }
+
+        try
+        {
+            new RowReader(snapshot.buffer(), Snapshot.HEADER_LENGTH, (int)snapshot.contentLength()).readInto(target);
+        }
+        catch (final JournalException ex)
+        {
+            throw new JournalException(
+                ex.kind(), snapshots.file(snapshot.position()) + " cannot be used: " + ex.getMessage(), ex);
         }
     }
 
@@ -101,20 +103,6 @@ public final class BrokerRecovery implements ReplayStart
         if (null != snapshot)
         {
             follower.begin(snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
-        }
-    }
-
-    private void fill(final Metadata target, final ConsumeQueueStore consumeQueues)
-    {
-        try
-        {
-            SnapshotDecoder.decode(
-                snapshot.buffer(), Snapshot.HEADER_LENGTH, (int)snapshot.contentLength(), target, consumeQueues);
-        }
-        catch (final JournalException ex)
-        {
-            throw new JournalException(
-                ex.kind(), snapshots.file(snapshot.position()) + " cannot be used: " + ex.getMessage(), ex);
         }
     }
 

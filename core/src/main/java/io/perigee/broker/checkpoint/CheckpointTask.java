@@ -1,10 +1,10 @@
 package io.perigee.broker.checkpoint;
 
 import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.RowWriter;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.checkpoint.SnapshotWriter;
-import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 
@@ -23,10 +23,9 @@ public final class CheckpointTask
     private final ConsumeQueueCheckpoint consumeQueues;
     private final SnapshotStore snapshots;
     private final CheckpointWriter checkpoints;
-    private final ByteBuffer slice = ByteBuffer.allocateDirect(SLICE_LENGTH);
-    private final SnapshotEncoder encoder = new SnapshotEncoder(new UnsafeBuffer(slice), SLICE_LENGTH);
+    private final RowWriter rows = new RowWriter(SLICE_LENGTH);
     private SnapshotWriter writer;
-    private boolean hasOffsets;
+    private boolean isPrepared;
     private boolean isContentWritten;
     /** Of the follower when the checkpoint began. */
     private long position;
@@ -86,14 +85,14 @@ public final class CheckpointTask
     }
 
     /**
-     * Position of the older snapshot, or of the first delayed message: the log before it is not needed, even if the
-     * newest snapshot is damaged.
+     * Position of the older snapshot, or of the first record that a table needs: the log before it is not needed, even
+     * if the newest snapshot is damaged.
      *
      * @return log position in bytes.
      */
     public long removablePosition()
     {
-        return Math.min(removablePosition, metadata.delayedMessages().firstPosition());
+        return Math.min(removablePosition, metadata.oldestPosition());
     }
 
     /** Begin a checkpoint. */
@@ -104,9 +103,9 @@ public final class CheckpointTask
         term = follower.term();
         storeTimestampMs = follower.storeTimestampMs();
         writer = snapshots.begin(position, crc, term, storeTimestampMs);
-        hasOffsets = false;
+        isPrepared = false;
         isContentWritten = false;
-        encoder.begin(metadata);
+        rows.begin(metadata);
     }
 
     /**
@@ -116,18 +115,16 @@ public final class CheckpointTask
      */
     boolean step()
     {
-        if (!hasOffsets)
+        if (!isPrepared)
         {
-            hasOffsets = consumeQueues.findOffsets(metadata.topics(), position);
+            isPrepared = metadata.prepareRows(position);
             return false;
         }
         if (!isContentWritten)
         {
-            final int length = encoder.encode();
-            slice.limit(length).position(0);
+            final ByteBuffer slice = rows.nextSlice();
+            isContentWritten = !slice.hasRemaining();
             writer.write(slice);
-            slice.clear();
-            isContentWritten = 0 == length;
             return false;
         }
         if (!consumeQueues.force(position))

@@ -1,14 +1,10 @@
 package io.perigee.broker.checkpoint;
 
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
 import io.perigee.journal.queue.ConsumeQueueStore;
 
 /**
- * What a checkpoint needs of the consume queues: the offset that each has at its position, and that they are durable,
- * so all pages are written, also those that are not full, and the files are forced. The dispatcher has entered all
- * messages before the checkpoint. Part of housekeeping.
+ * Makes the consume queues durable for a checkpoint: all pages are written, also those that are not full, and the files
+ * are forced. The dispatcher has entered all messages before the checkpoint. Part of housekeeping.
  */
 public final class ConsumeQueueCheckpoint
 {
@@ -19,51 +15,10 @@ public final class ConsumeQueueCheckpoint
     /** Position of the checkpoint that the current round belongs to. */
     private long roundPosition = NONE;
     private boolean isWritten;
-    /** Position of the checkpoint that offsets were found for last. */
-    private long offsetsPosition = NONE;
-    private int topicId;
-    private int queueId;
 
     public ConsumeQueueCheckpoint(final ConsumeQueueStore consumeQueues)
     {
         this.consumeQueues = consumeQueues;
-    }
-
-    /**
-     * Find the offset of the next message of each queue. Called again in each duty cycle until all are found.
-     *
-     * @param topics   whose offsets are set; they are as of an earlier position, or right already.
-     * @param position of the checkpoint.
-     * @return true once there is nothing left to do.
-     */
-    boolean findOffsets(final TopicTable topics, final long position)
-    {
-        if (position != offsetsPosition)
-        {
-            offsetsPosition = position;
-            topicId = 1;
-            queueId = 0;
-        }
-        for (int i = 0; i < QUEUES_PER_CYCLE && topicId <= topics.lastId(); i++)
-        {
-            final Topic topic = topics.byId(topicId);
-            final TopicQueue queue = null == topic ? null : topic.queue(queueId);
-            if (null == queue)
-            {
-                queueId = 0;
-                topicId++;
-                continue;
-            }
-            final long offset = consumeQueues.offsetAt(queue.consumeQueue(), queue.nextAppendOffset, position);
-            if (ConsumeQueueStore.NOT_READY == offset)
-            {
-                consumeQueues.doWork();
-                return false;
-            }
-            queue.nextAppendOffset = offset;
-            queueId++;
-        }
-        return topicId > topics.lastId();
     }
 
     /**

@@ -3,12 +3,9 @@ package io.perigee.broker.checkpoint;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.PlainMessages;
 import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.Topic;
 import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.log.LogReader;
-import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.Position;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -16,9 +13,8 @@ import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 
 /**
  * Follows the log up to what is committed, dispatched and durable, and applies each record to the metadata of the next
- * snapshot, which is exact at its position and cannot be taken back by a crash. So this is also the place where the
- * files of a deleted topic can be deleted. Plain messages are passed over: the offsets of their queues are found when
- * the snapshot is made. Part of housekeeping.
+ * snapshot, which is exact at its position and cannot be taken back by a crash. Plain messages are passed over: the
+ * offsets of their queues are found when the snapshot is made. Part of housekeeping.
  */
 public final class LogFollower
 {
@@ -27,7 +23,6 @@ public final class LogFollower
     private final Position durable;
     private final PlainMessages plainMessages;
     private final Metadata metadata;
-    private final ConsumeQueueStore consumeQueues;
     private final KeyIndex keyIndex;
     private long position;
     private long term;
@@ -43,14 +38,12 @@ public final class LogFollower
      * @param reader        of its own.
      * @param positions     of the broker.
      * @param metadata      of the next snapshot.
-     * @param consumeQueues of all topics.
      * @param keyIndex      that gets each record too, so that the log is read once.
      */
     public LogFollower(
         final LogReader reader,
         final BrokerPositions positions,
         final Metadata metadata,
-        final ConsumeQueueStore consumeQueues,
         final KeyIndex keyIndex)
     {
         this.reader = reader;
@@ -58,7 +51,6 @@ public final class LogFollower
         this.durable = positions.durable();
         this.plainMessages = positions.plainMessages();
         this.metadata = metadata;
-        this.consumeQueues = consumeQueues;
         this.keyIndex = keyIndex;
     }
 
@@ -145,13 +137,7 @@ public final class LogFollower
     {
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
-        final Topic deleted = RecordType.TOPIC_DELETE == RecordLayout.type(buffer, offset) ?
-            metadata.topics().byId(RecordLayout.topicId(buffer, offset)) : null;
         metadata.apply(buffer, offset, reader.position());
-        if (null != deleted)
-        {
-            consumeQueues.delete(deleted.consumeQueues());
-        }
         keyIndex.offer(reader);
         isInBatch = RecordLayout.isBatchContinued(buffer, offset);
         position = reader.endPosition();

@@ -2,6 +2,7 @@ package io.perigee.broker.config;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;

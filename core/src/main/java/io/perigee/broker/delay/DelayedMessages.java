@@ -1,5 +1,13 @@
 package io.perigee.broker.delay;
 
+import io.perigee.broker.metadata.ReplicatedTable;
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowType;
+import io.perigee.broker.metadata.RowWriter;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
+
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,8 +23,11 @@ import java.util.TreeSet;
  * <p>
  * The time of a record is by a wall clock that may have been wrong. So the leader takes each message once to read its
  * delay, and then {@linkplain #schedule schedules} it by its own {@link SteadyClock}.
+ * <pre>
+ *   row DELAYED   id: topicId; position i64, time i64, length of the record i32, position of its source i64
+ * </pre>
  */
-public final class DelayedMessages
+public final class DelayedMessages implements ReplicatedTable
 {
     /**
      * Producer id of a record that takes the place of a delayed message. Its producer sequence is the position of that
@@ -34,8 +45,14 @@ public final class DelayedMessages
     /** Messages that are neither scheduled nor taken. */
     private final TreeSet<DelayedMessage> unscheduled = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
+    private final TopicTable topics;
     private volatile int[] countByTopic = {};
     private long lengthBytes;
+
+    public DelayedMessages(final TopicTable topics)
+    {
+        this.topics = topics;
+    }
 
     public int count()
     {
@@ -62,10 +79,72 @@ public final class DelayedMessages
         return byPosition.values();
     }
 
-    /** Position of the first message, which the log must keep; the largest number without one. */
-    public long firstPosition()
+    @Override
+    public long oldestPosition()
     {
         return byPosition.isEmpty() ? Long.MAX_VALUE : byPosition.firstKey();
+    }
+
+    @Override
+    public boolean appliesMessages()
+    {
+        return true;
+    }
+
+    @Override
+    public void apply(final RecordView record, final long position)
+    {
+        final int type = record.type();
+        if (RecordType.TOPIC_DELETE == type)
+        {
+            removeTopic(record.topicId());
+        }
+        else if (RecordType.MESSAGE == type && PRODUCER_ID == record.producerId())
+        {
+            remove(record.producerSequence());
+        }
+        else if (RecordType.DELAYED == type)
+        {
+            final long source =
+                PRODUCER_ID == record.producerId() ? remove(record.producerSequence()) : record.producerSequence();
+            if (null != topics.byId(record.topicId()))
+            {
+                add(new DelayedMessage(position, record.length(), record.queueOffset(), record.topicId(), source));
+            }
+        }
+    }
+
+    @Override
+    public void revert(final RecordView record, final long position)
+    {
+        if (PRODUCER_ID == record.producerId())
+        {
+            putBack(record.producerSequence());
+        }
+    }
+
+    @Override
+    public void writeRows(final RowWriter rows)
+    {
+        rows.add(all(), (message) -> rows.row(RowType.DELAYED, message.topicId()).putLong(message.position())
+            .putLong(message.timeMs()).putInt(message.lengthBytes()).putLong(message.sourcePosition()));
+    }
+
+    @Override
+    public boolean readRow(final RowReader row)
+    {
+        if (RowType.DELAYED != row.type())
+        {
+            return false;
+        }
+
+        final long position = row.getLong();
+        final long timeMs = row.getLong();
+        final int length = row.getInt();
+        row.check(null != topics.byId(row.id()) && position >= 0 && timeMs >= 0 && length > 0);
+        add(new DelayedMessage(position, length, timeMs, row.id(), row.getLong()));
+
+        return true;
     }
 
     public boolean contains(final DelayedMessage message)
@@ -100,7 +179,7 @@ public final class DelayedMessages
      *
      * @return position of the message that it was a copy of.
      */
-    public long remove(final long position)
+    private long remove(final long position)
     {
         final DelayedMessage removed = byPosition.remove(position);
         if (null == removed)
@@ -117,7 +196,7 @@ public final class DelayedMessages
     }
 
     /** Forget the messages of a topic, which is deleted. */
-    public void removeTopic(final int topicId)
+    private void removeTopic(final int topicId)
     {
         final List<DelayedMessage> ofTopic =
             byPosition.values().stream().filter((message) -> topicId == message.topicId()).toList();
@@ -168,7 +247,7 @@ public final class DelayedMessages
     }
 
     /** The record that has taken the place of a message is cut off the log: the message waits again. */
-    public void putBack(final long position)
+    private void putBack(final long position)
     {
         if (scheduled.containsKey(position))
         {

@@ -1,6 +1,6 @@
 package io.perigee.broker.delivery;
 
-import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.topic.TopicQueue;
 import org.agrona.collections.ArrayListUtil;
 
 import java.util.ArrayList;

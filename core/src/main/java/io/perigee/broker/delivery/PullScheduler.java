@@ -1,7 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;

@@ -1,7 +1,7 @@
 package io.perigee.broker.delivery;
 
-import io.perigee.broker.metadata.Lease;
-import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.protocol.ErrorCode;
 
 /**

@@ -1,6 +1,6 @@
 package io.perigee.broker.delivery;
 
-import io.perigee.broker.metadata.TopicQueue;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.queue.ConsumeQueue;

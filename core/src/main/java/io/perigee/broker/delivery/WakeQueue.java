@@ -1,7 +1,7 @@
 package io.perigee.broker.delivery;
 
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 import java.lang.invoke.VarHandle;

@@ -1,5 +1,4 @@
 /**
- * Topics, consumer groups and their offsets, as the committed records of the log make them.
+ * Replicated tables in general: their interface, and the rows of a snapshot. Each table is in its feature's package.
  */
 package io.perigee.broker.metadata;
-

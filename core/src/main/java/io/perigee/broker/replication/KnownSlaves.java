@@ -1,7 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.RecordVersions;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.storage.DirectoryLayout;

@@ -2,7 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.RecordVersions;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;

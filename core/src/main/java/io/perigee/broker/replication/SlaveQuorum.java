@@ -3,8 +3,8 @@ package io.perigee.broker.replication;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.RecordVersions;
 import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 

@@ -3,16 +3,16 @@ package io.perigee.broker.request;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.FailedMessages;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Lease;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.MetadataRecords;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.FailedMessages;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupRecords;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
@@ -49,15 +49,15 @@ final class GroupCoordinator
     GroupCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable groups,
         final UncommittedMetadata uncommitted,
         final GroupMembers members,
         final OffsetCoordinator offsets)
     {
         this.ctx = ctx;
         this.writer = writer;
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
+        this.topics = groups.topics();
+        this.groups = groups;
         this.uncommitted = uncommitted;
         this.members = members;
         this.offsets = offsets;
@@ -95,19 +95,20 @@ final class GroupCoordinator
                 event.status = ErrorCode.NOT_MASTER.status();
                 return true;
             }
-            if (uncommitted.groupCount() >= ctx.get(MAX_GROUPS))
+            if (groups.count() + groups.created().count() >= ctx.get(MAX_GROUPS))
             {
                 event.refuse(Limit.GROUPS, ctx.get(MAX_GROUPS));
                 return true;
             }
             final byte[] name = event.name.getBytes(StandardCharsets.UTF_8);
-            final int length = MetadataRecords.putGroup(scratch, 0, uncommitted.lastGroupId() + 1, name);
+            final int groupId = groups.lastId() + groups.created().count() + 1;
+            final int length = GroupRecords.putGroup(scratch, 0, groupId, name);
             final long end = writer.appendMetadata(RecordType.GROUP, 0, scratch, length);
             if (end < 0)
             {
                 return MetadataCoordinator.refuse(event, end);
             }
-            uncommitted.addGroup(event.name, end);
+            groups.created().add(event.name, new CreatedNames.Entry(groupId, 0, end));
             find(event);
         }
 
@@ -183,7 +184,7 @@ final class GroupCoordinator
     boolean delete(final BrokerEvent event)
     {
         final String retryTopic = FailedMessages.RETRY_TOPIC_PREFIX + event.name;
-        if (uncommitted.isChanging() || null != uncommitted.group(event.name) || null != uncommitted.topic(retryTopic))
+        if (uncommitted.isChanging() || null != groups.created().get(event.name) || null != topics.created().get(retryTopic))
         {
             return false;
         }
@@ -197,7 +198,7 @@ final class GroupCoordinator
         final Topic retries = topics.byName(retryTopic);
         final long end = null != retries ? writer.appendMetadata(RecordType.TOPIC_DELETE, retries.id(), scratch, 0) :
             writer.appendMetadata(
-                RecordType.GROUP_DELETE, 0, scratch, MetadataRecords.putGroupDelete(scratch, 0, group.id()));
+                RecordType.GROUP_DELETE, 0, scratch, GroupRecords.putGroupDelete(scratch, 0, group.id()));
         if (end < 0)
         {
             return MetadataCoordinator.refuse(event, end);
@@ -228,7 +229,7 @@ final class GroupCoordinator
     private boolean find(final BrokerEvent event)
     {
         final Group group = groups.byName(event.name);
-        final UncommittedMetadata.Entry created = uncommitted.group(event.name);
+        final CreatedNames.Entry created = groups.created().get(event.name);
         if (null != group)
         {
             event.groupId = group.id();
@@ -362,8 +363,8 @@ final class GroupCoordinator
 
     private long append(final CommittedOffset offset, final Lease lease)
     {
-        MetadataRecords.putLeasesRow(scratch, 0, offset.topicId(), offset.queueId(), lease);
-        return writer.appendMetadata(RecordType.LEASES, 0, scratch, MetadataRecords.LEASES_ROW_LENGTH);
+        GroupRecords.putLeasesRow(scratch, 0, offset.topicId(), offset.queueId(), lease);
+        return writer.appendMetadata(RecordType.LEASES, 0, scratch, GroupRecords.LEASES_ROW_LENGTH);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.perigee.broker.request;
 
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.Group;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.Group;
 import io.perigee.journal.queue.ConsumeQueue;
 
 import java.util.List;

@@ -1,20 +1,20 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.FailedMessages;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.FailedMessages;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.List;
 
-import static io.perigee.broker.metadata.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
-import static io.perigee.broker.metadata.FailedMessages.RETRY_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessages.RETRY_TOPIC_PREFIX;
 
 /**
  * Reports members, queues and rebalances of groups to administrators. Part of the sequencer.
@@ -24,17 +24,18 @@ final class GroupReporter
     /** More never fit a frame. */
     private static final int MAX_ROWS = 64;
 
-    private final Metadata metadata;
+    private final DelayedMessages delayed;
     private final TopicTable topics;
     private final GroupTable groups;
     private final GroupMembers members;
     private final RecordWriter writer;
 
-    GroupReporter(final Metadata metadata, final GroupMembers members, final RecordWriter writer)
+    GroupReporter(
+        final GroupTable groups, final DelayedMessages delayed, final GroupMembers members, final RecordWriter writer)
     {
-        this.metadata = metadata;
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
+        this.delayed = delayed;
+        this.topics = groups.topics();
+        this.groups = groups;
         this.members = members;
         this.writer = writer;
     }
@@ -59,7 +60,7 @@ final class GroupReporter
             rows.add(row(group, i));
         }
         event.description = new GroupDescription(group.name(), groups.lastId(), rowCount, rows,
-            FailedMessages.waitingRetries(metadata, group, topics.byName(RETRY_TOPIC_PREFIX + group.name())),
+            FailedMessages.waitingRetries(delayed, group, topics.byName(RETRY_TOPIC_PREFIX + group.name())),
             FailedMessages.deadLetters(group, topics.byName(DEAD_LETTER_TOPIC_PREFIX + group.name())));
 
         return true;

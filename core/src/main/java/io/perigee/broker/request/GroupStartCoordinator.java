@@ -2,13 +2,12 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.GroupStart;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.MetadataRecords;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupRecords;
+import io.perigee.broker.group.GroupStart;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupStartAction;
@@ -29,19 +28,19 @@ final class GroupStartCoordinator
     private final GroupTable groups;
     private final GroupMembers members;
     private final OffsetCoordinator offsets;
-    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[MetadataRecords.OFFSETS_ROW_LENGTH]);
+    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[GroupRecords.OFFSETS_ROW_LENGTH]);
 
     GroupStartCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable groups,
         final GroupMembers members,
         final OffsetCoordinator offsets)
     {
         this.ctx = ctx;
         this.writer = writer;
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
+        this.topics = groups.topics();
+        this.groups = groups;
         this.members = members;
         this.offsets = offsets;
     }
@@ -100,10 +99,10 @@ final class GroupStartCoordinator
     private boolean store(final BrokerEvent event)
     {
         final GroupStartRequest request = event.groupStart;
-        MetadataRecords.putStartRow(
+        GroupRecords.putStartRow(
             scratch, 0, event.groupId, request.replacedId,
             new GroupStart(event.topicId, request.startId, event.argument));
-        final long end = writer.appendMetadata(RecordType.OFFSETS, 0, scratch, MetadataRecords.OFFSETS_ROW_LENGTH);
+        final long end = writer.appendMetadata(RecordType.OFFSETS, 0, scratch, GroupRecords.OFFSETS_ROW_LENGTH);
         if (end < 0)
         {
             return MetadataCoordinator.refuse(event, end);

@@ -1,6 +1,6 @@
 package io.perigee.broker.request;
 
-import io.perigee.broker.metadata.GroupStart;
+import io.perigee.broker.group.GroupStart;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartReplyEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;

@@ -71,14 +71,14 @@ public final class LogSequencer implements Duty
         this.ring = ring;
         this.writer = writer;
         this.messages = messages;
-        this.runs = new RunAppender(writer, uncommitted.committed(), messages);
+        this.runs = new RunAppender(writer, messages);
         this.coordinator = coordinator;
         this.offsets = coordinator.offsets();
         this.retries = coordinator.retries();
         this.uncommitted = uncommitted;
         this.flushGate = flushGate;
         this.groupCommit = new GroupCommit(flushGate);
-        this.obstacles = new ObstacleMonitor(ctx, stage, writer, uncommitted.committed().topics());
+        this.obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
         this.positions = ctx.positions();
         this.replica = ctx.replica();
         this.tracer = ctx.tracer();

@@ -1,12 +1,11 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.Producer;
-import io.perigee.broker.metadata.ProducerTable;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.producer.Producer;
+import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
@@ -71,14 +70,15 @@ public final class MessageAppender
 
     public MessageAppender(
         final RecordWriter writer,
-        final Metadata metadata,
+        final TopicTable topics,
+        final ProducerTable producers,
         final PayloadSlab slab,
         final LargePayloadPool largePayloads)
     {
         this.writer = writer;
         this.log = writer.appender();
-        this.topics = metadata.topics();
-        this.producers = metadata.producers();
+        this.topics = topics;
+        this.producers = producers;
         this.slab = slab;
         this.largePayloads = largePayloads;
     }
@@ -118,6 +118,16 @@ public final class MessageAppender
     TopicQueue targetIfNew(final BrokerEvent run)
     {
         return 0 != run.producerId && isDecided(run) || !findTarget(run) ? null : target;
+    }
+
+    TopicTable topics()
+    {
+        return topics;
+    }
+
+    ProducerTable producers()
+    {
+        return producers;
     }
 
     PayloadSlab slab()

@@ -5,8 +5,8 @@ import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.delay.DelayedMessageLoader;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.MetadataRecords;
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.group.GroupTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 
 import static io.perigee.broker.config.BrokerContext.INCARNATION;
 import static io.perigee.broker.config.BrokerContext.NAME;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Answers requests about topics and groups, and appends a record for every change, which takes effect when it is
@@ -43,7 +44,8 @@ public final class MetadataCoordinator
     public MetadataCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable table,
+        final DelayedMessages delayed,
         final UncommittedMetadata uncommitted,
         final CommitLog commitLog,
         final DelayedMessageLoader loader)
@@ -51,13 +53,13 @@ public final class MetadataCoordinator
         this.ctx = ctx;
         this.writer = writer;
         final GroupMembers members = new GroupMembers();
-        this.offsets = new OffsetCoordinator(ctx, writer, metadata, members, commitLog.logId());
-        this.groups = new GroupCoordinator(ctx, writer, metadata, uncommitted, members, offsets);
-        this.starts = new GroupStartCoordinator(ctx, writer, metadata, members, offsets);
-        this.reporter = new GroupReporter(metadata, members, writer);
-        this.topics = new TopicCoordinator(ctx, writer, metadata, uncommitted);
+        this.offsets = new OffsetCoordinator(ctx, writer, table, members, commitLog.logId());
+        this.groups = new GroupCoordinator(ctx, writer, table, uncommitted, members, offsets);
+        this.starts = new GroupStartCoordinator(ctx, writer, table, members, offsets);
+        this.reporter = new GroupReporter(table, delayed, members, writer);
+        this.topics = new TopicCoordinator(ctx, writer, table, uncommitted);
         this.retries =
-            new RetryCoordinator(ctx, writer, metadata, members, topics, loader, commitLog.newReader());
+            new RetryCoordinator(ctx, writer, table, delayed, members, topics, loader, commitLog.newReader());
     }
 
     /** The part that answers requests about offsets. */
@@ -157,7 +159,9 @@ public final class MetadataCoordinator
         {
             groups.beginTerm(nowNs);
             final byte[] name = ctx.get(NAME).getBytes(StandardCharsets.UTF_8);
-            final int length = MetadataRecords.putTerm(scratch, 0, ctx.get(INCARNATION), name);
+            scratch.putLong(0, ctx.get(INCARNATION), LITTLE_ENDIAN);
+            scratch.putBytes(Long.BYTES, name);
+            final int length = Long.BYTES + name.length;
             if (writer.appendMetadata(RecordType.TERM, 0, scratch, length) < 0)
             {
                 return false;

@@ -4,7 +4,7 @@ import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.ReplicaState;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.pipeline.RingStage;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.Permission;

@@ -2,15 +2,14 @@ package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.ChangedOffsets;
-import io.perigee.broker.metadata.CommittedOffset;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.MetadataRecords;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.group.ChangedOffsets;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupRecords;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
@@ -37,7 +36,7 @@ final class OffsetCoordinator
     private final TopicTable topics;
     private final GroupTable groups;
     private final GroupMembers members;
-    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[ROW_LIMIT * MetadataRecords.OFFSETS_ROW_LENGTH]);
+    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[ROW_LIMIT * GroupRecords.OFFSETS_ROW_LENGTH]);
     private final ChangedOffsets changedOffsets = new ChangedOffsets();
     private final long logId;
     private final long intervalNs;
@@ -46,14 +45,14 @@ final class OffsetCoordinator
     OffsetCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable groups,
         final GroupMembers members,
         final long logId)
     {
         this.ctx = ctx;
         this.writer = writer;
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
+        this.topics = groups.topics();
+        this.groups = groups;
         this.members = members;
         this.logId = logId;
         this.intervalNs = ctx.get(OFFSETS_INTERVAL);
@@ -98,7 +97,7 @@ final class OffsetCoordinator
         while (end >= 0 && !changedOffsets.isEmpty())
         {
             final int rows = changedOffsets.put(scratch, ROW_LIMIT);
-            final int length = rows * MetadataRecords.OFFSETS_ROW_LENGTH;
+            final int length = rows * GroupRecords.OFFSETS_ROW_LENGTH;
             end = writer.appendMetadata(RecordType.OFFSETS, 0, scratch, length);
             changedOffsets.removeFirst(end < 0 ? 0 : rows);
         }
@@ -202,10 +201,10 @@ final class OffsetCoordinator
             event.resetEpoch = Math.max(offset.resetEpoch() + 1, (int)writer.term());
             event.queueOffset = LATEST == event.argument ? queue.nextAppendOffset :
                 Math.max(queue.consumeQueue().minOffset(), Math.min(event.argument, queue.nextAppendOffset));
-            MetadataRecords.putOffsetsRow(
+            GroupRecords.putOffsetsRow(
                 scratch, 0, group.id(), event.topicId, event.queueId, event.resetEpoch, event.queueOffset);
             final long end =
-                writer.appendMetadata(RecordType.OFFSETS, 0, scratch, MetadataRecords.OFFSETS_ROW_LENGTH);
+                writer.appendMetadata(RecordType.OFFSETS, 0, scratch, GroupRecords.OFFSETS_ROW_LENGTH);
             if (end < 0)
             {
                 return MetadataCoordinator.refuse(event, end);

@@ -1,6 +1,6 @@
 package io.perigee.broker.request;
 
-import io.perigee.broker.metadata.Lease;
+import io.perigee.broker.topic.Lease;
 
 /**
  * The member of a group that was given a queue last. A lost owner keeps the queue until its lease has certainly ended

@@ -6,12 +6,11 @@ import io.perigee.broker.delay.DelayedMessage;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.delay.SteadyClock;
-import io.perigee.broker.metadata.Group;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.MessageReader;
@@ -30,8 +29,8 @@ import java.util.function.LongSupplier;
 
 import static io.perigee.broker.config.BrokerContext.DELAY_LEVELS;
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
-import static io.perigee.broker.metadata.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
-import static io.perigee.broker.metadata.FailedMessages.RETRY_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
+import static io.perigee.broker.group.FailedMessages.RETRY_TOPIC_PREFIX;
 import static io.perigee.journal.JournalContext.MAX_PAYLOAD_LENGTH;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 
@@ -86,7 +85,8 @@ final class RetryCoordinator
     RetryCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable groups,
+        final DelayedMessages delayed,
         final GroupMembers members,
         final TopicCoordinator topicCoordinator,
         final DelayedMessageLoader loader,
@@ -94,9 +94,9 @@ final class RetryCoordinator
     {
         this.writer = writer;
         this.log = writer.appender();
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
-        this.delayed = metadata.delayedMessages();
+        this.topics = groups.topics();
+        this.groups = groups;
+        this.delayed = delayed;
         this.members = members;
         this.topicCoordinator = topicCoordinator;
         this.loader = loader;

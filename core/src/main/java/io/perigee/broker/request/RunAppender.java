@@ -1,11 +1,10 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.ProducerTable;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
@@ -37,13 +36,13 @@ final class RunAppender
     /** The queue of each message of the run at hand, unless the run has a stride. */
     private final TopicQueue[] queues = new TopicQueue[BatchLayout.MAX_LENGTH / BatchLayout.SHORT_HEADER_LENGTH];
 
-    RunAppender(final RecordWriter writer, final Metadata metadata, final MessageAppender messages)
+    RunAppender(final RecordWriter writer, final MessageAppender messages)
     {
         this.writer = writer;
         this.messages = messages;
         log = writer.appender();
-        topics = metadata.topics();
-        producers = metadata.producers();
+        topics = messages.topics();
+        producers = messages.producers();
         slab = messages.slab();
         entries = slab.buffer();
     }

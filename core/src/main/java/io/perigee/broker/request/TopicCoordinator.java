@@ -3,11 +3,11 @@ package io.perigee.broker.request;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.metadata.GroupTable;
-import io.perigee.broker.metadata.Metadata;
-import io.perigee.broker.metadata.MetadataRecords;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicRecords;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
@@ -47,13 +47,13 @@ final class TopicCoordinator
     TopicCoordinator(
         final BrokerContext ctx,
         final RecordWriter writer,
-        final Metadata metadata,
+        final GroupTable groups,
         final UncommittedMetadata uncommitted)
     {
         this.ctx = ctx;
         this.writer = writer;
-        this.topics = metadata.topics();
-        this.groups = metadata.groups();
+        this.topics = groups.topics();
+        this.groups = groups;
         this.uncommitted = uncommitted;
     }
 
@@ -89,7 +89,7 @@ final class TopicCoordinator
     {
         for (final Map.Entry<String, Integer> topic : ctx.initialTopics().entrySet())
         {
-            if (null == topics.byName(topic.getKey()) && null == uncommitted.topic(topic.getKey()) &&
+            if (null == topics.byName(topic.getKey()) && null == topics.created().get(topic.getKey()) &&
                 RecordWriter.NOT_READY == append(topic.getKey(), topic.getValue()))
             {
                 return false;
@@ -116,7 +116,7 @@ final class TopicCoordinator
         {
             return topic.id();
         }
-        if (null == uncommitted.topic(name))
+        if (null == topics.created().get(name))
         {
             if (!hasRoomForTopic(event, 1))
             {
@@ -129,7 +129,7 @@ final class TopicCoordinator
             }
         }
 
-        return uncommitted.topic(name).id();
+        return topics.created().get(name).id();
     }
 
     private boolean create(final BrokerEvent event)
@@ -171,11 +171,12 @@ final class TopicCoordinator
 
     private long append(final String name, final int queueCount)
     {
-        final int length = MetadataRecords.putTopic(scratch, 0, queueCount, name.getBytes(StandardCharsets.UTF_8));
-        final long end = writer.appendMetadata(RecordType.TOPIC, uncommitted.lastTopicId() + 1, scratch, length);
+        final int length = TopicRecords.putTopic(scratch, 0, queueCount, name.getBytes(StandardCharsets.UTF_8));
+        final int topicId = topics.lastId() + topics.created().count() + 1;
+        final long end = writer.appendMetadata(RecordType.TOPIC, topicId, scratch, length);
         if (end > 0)
         {
-            uncommitted.addTopic(name, queueCount, end);
+            topics.created().add(name, new CreatedNames.Entry(topicId, queueCount, end));
         }
 
         return end;
@@ -215,7 +216,7 @@ final class TopicCoordinator
             permission != topic.permission())
         {
             return append(event, RecordType.TOPIC_ALTER,
-                MetadataRecords.putTopicAlter(scratch, 0, readQueueCount, writeQueueCount, permission));
+                TopicRecords.putTopicAlter(scratch, 0, readQueueCount, writeQueueCount, permission));
         }
 
         return true;
@@ -246,7 +247,7 @@ final class TopicCoordinator
         }
 
         return append(
-            event, RecordType.BROKER_ALTER, MetadataRecords.putBrokerAlter(scratch, 0, event.permission));
+            event, RecordType.BROKER_ALTER, TopicRecords.putBrokerAlter(scratch, 0, event.permission));
     }
 
     private boolean append(final BrokerEvent event, final int type, final int length)
@@ -265,7 +266,7 @@ final class TopicCoordinator
     /** Refuse a request for a topic that does not exist. Returns false, to try again, if it is about to be created. */
     private boolean refuseMissing(final BrokerEvent event)
     {
-        if (null != uncommitted.topic(event.name))
+        if (null != topics.created().get(event.name))
         {
             return false;
         }
@@ -299,7 +300,7 @@ final class TopicCoordinator
             event.topicId = topic.id();
             return topic.queueCount();
         }
-        final UncommittedMetadata.Entry created = uncommitted.topic(event.name);
+        final CreatedNames.Entry created = topics.created().get(event.name);
         if (null != created)
         {
             event.topicId = created.id();
@@ -318,7 +319,7 @@ final class TopicCoordinator
     /** Enters the limit in the event if there is no room. */
     private boolean hasRoomForTopic(final BrokerEvent event, final int queueCount)
     {
-        if (uncommitted.topicCount() >= ctx.get(MAX_TOPICS))
+        if (topics.count() + topics.created().count() >= ctx.get(MAX_TOPICS))
         {
             event.refuse(Limit.TOPICS, ctx.get(MAX_TOPICS));
         }
@@ -332,7 +333,7 @@ final class TopicCoordinator
 
     private boolean hasRoomFor(final int queueCount)
     {
-        return queueCount <= 0 || uncommitted.queueCount() + queueCount <= ctx.get(MAX_QUEUES);
+        return queueCount <= 0 || topics.queueCount() + topics.created().queueCount() + queueCount <= ctx.get(MAX_QUEUES);
     }
 
     /** Each group of the topic gets an offset in each new queue. */

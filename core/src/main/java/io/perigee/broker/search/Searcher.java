@@ -2,9 +2,9 @@ package io.perigee.broker.search;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.PlainMessages;
-import io.perigee.broker.metadata.Topic;
-import io.perigee.broker.metadata.TopicQueue;
-import io.perigee.broker.metadata.TopicTable;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.log.LogReader;

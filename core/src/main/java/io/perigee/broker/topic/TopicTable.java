@@ -1,8 +1,17 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.topic;
 
+import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.metadata.ReplicatedTable;
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowWriter;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueStore;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.MessageCursor;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.Permission;
+import org.agrona.DirectBuffer;
 
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,9 +23,13 @@ import java.util.Set;
  * Topics by id and name. One agent changes them; any agent may look them up by id, because the published array is never
  * changed, only replaced by a copy. A deleted topic keeps its id, and one that is created again gets a new one.
  */
-public final class TopicTable
+public final class TopicTable implements ReplicatedTable
 {
     private final ConsumeQueueStore consumeQueues;
+    private final boolean isServed;
+    private final TopicRows rows;
+    private final CreatedNames created = new CreatedNames();
+    private final MessageCursor cursor = new MessageCursor();
     private final Map<String, Topic> byName = new HashMap<>();
     private final Set<String> deletedNames = new HashSet<>();
     private volatile Topic[] byId = new Topic[0];
@@ -25,9 +38,28 @@ public final class TopicTable
     private volatile long version;
     private int queueCount;
 
-    TopicTable(final ConsumeQueueStore consumeQueues)
+    /**
+     * @param isServed true for the sequencer's table, which restores the consume queues from a snapshot. The other one
+     *                 deletes the files of a deleted topic, because no crash can take its records back.
+     */
+    public TopicTable(final ConsumeQueueStore consumeQueues, final boolean isServed)
     {
         this.consumeQueues = consumeQueues;
+        this.isServed = isServed;
+        rows = new TopicRows(this, consumeQueues, isServed);
+    }
+
+    /** The topics that are about to be added. The owner only. */
+    public CreatedNames created()
+    {
+        return created;
+    }
+
+    /** A queue of a topic; null if there is none. Any agent. */
+    public TopicQueue queue(final int topicId, final int queueId)
+    {
+        final Topic topic = byId(topicId);
+        return null == topic ? null : topic.queue(queueId);
     }
 
     /**
@@ -161,6 +193,10 @@ public final class TopicTable
     {
         final Topic topic = byId(topicId);
         topic.close();
+        if (!isServed)
+        {
+            consumeQueues.delete(topic.consumeQueues());
+        }
         put(newTopic(topicId, topic.name(), 0, 0, Permission.NONE, Topic.NO_QUEUES));
     }
 
@@ -177,7 +213,7 @@ public final class TopicTable
     }
 
     /** Forget the leases of a group, which is deleted. The owner only. */
-    void removeLeases(final int groupId)
+    public void removeLeases(final int groupId)
     {
         for (final Topic topic : byId)
         {
@@ -185,6 +221,95 @@ public final class TopicTable
             {
                 topic.queue(queueId).removeLease(groupId);
             }
+        }
+    }
+
+    @Override
+    public boolean appliesMessages()
+    {
+        return true;
+    }
+
+    @Override
+    public void apply(final RecordView record, final long position)
+    {
+        switch (record.type())
+        {
+            case RecordType.MESSAGE -> advance(byId(record.topicId()), record.queueId(), record.queueOffset());
+            case RecordType.BATCH -> applyBatchRecord(record);
+            case RecordType.TOPIC -> created.remove(
+                add(record.topicId(), TopicRecords.name(record), TopicRecords.queueCount(record)).name());
+            case RecordType.TOPIC_ALTER -> change(record.topicId(),
+                TopicRecords.field(record, 0), TopicRecords.field(record, 1), TopicRecords.field(record, 2));
+            case RecordType.TOPIC_DELETE -> delete(record.topicId());
+            case RecordType.BROKER_ALTER -> permission(TopicRecords.field(record, 0));
+            default ->
+            {
+            }
+        }
+    }
+
+    @Override
+    public void revert(final RecordView record, final long position)
+    {
+        if (RecordType.TOPIC == record.type())
+        {
+            created.remove(TopicRecords.name(record));
+        }
+        cursor.wrap(record.buffer(), record.offset(), position);
+        while (cursor.next())
+        {
+            final TopicQueue queue = queue(cursor.topicId(), cursor.queueId());
+            if (null != queue)
+            {
+                queue.nextAppendOffset = Math.min(queue.nextAppendOffset, cursor.queueOffset());
+            }
+        }
+    }
+
+    @Override
+    public boolean prepareRows(final long position)
+    {
+        return rows.findOffsets(position);
+    }
+
+    @Override
+    public void writeRows(final RowWriter writer)
+    {
+        rows.write(writer);
+    }
+
+    @Override
+    public boolean readRow(final RowReader row)
+    {
+        return rows.read(row);
+    }
+
+    private void applyBatchRecord(final RecordView record)
+    {
+        final DirectBuffer buffer = record.buffer();
+        final int start = record.offset();
+        final int end = start + record.length();
+        final int firstTopicId = record.topicId();
+        final Topic firstTopic = byId(firstTopicId);
+        int entry = start + BatchLayout.FIRST_ENTRY_OFFSET;
+        while (entry < end)
+        {
+            final int topicId = BatchLayout.topicId(buffer, start, entry);
+            advance(firstTopicId == topicId ? firstTopic : byId(topicId),
+                BatchLayout.queueId(buffer, start, entry), BatchLayout.queueOffset(buffer, start, entry));
+            entry += BatchLayout.entryLength(buffer, entry);
+        }
+    }
+
+    /** The topic is null if it was deleted: messages that were on their way may follow the deletion in the log. */
+    private static void advance(final Topic topic, final int queueId, final long queueOffset)
+    {
+        final TopicQueue queue = null == topic ? null : topic.queue(queueId);
+        if (null != queue)
+        {
+            // The sequencer has appended more since it has delivered a delayed message.
+            queue.nextAppendOffset = Math.max(queue.nextAppendOffset, queueOffset + 1);
         }
     }
 

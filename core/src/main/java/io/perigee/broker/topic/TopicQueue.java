@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.topic;
 
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.protocol.ErrorCode;

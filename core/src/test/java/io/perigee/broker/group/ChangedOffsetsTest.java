@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ChangedOffsetsTest
 {
     private final ChangedOffsets changed = new ChangedOffsets();
-    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[10 * MetadataRecords.OFFSETS_ROW_LENGTH]);
-    private final GroupTable groups = new GroupTable();
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[10 * GroupRecords.OFFSETS_ROW_LENGTH]);
+    private final GroupTable groups = new GroupTable(null);
     private final Group first = groups.add(1, "first");
     private final Group second = groups.add(2, "second");
 
@@ -85,9 +85,9 @@ class ChangedOffsetsTest
         final List<String> rows = new ArrayList<>();
         for (int i = 0; i < count; i++)
         {
-            final int row = i * MetadataRecords.OFFSETS_ROW_LENGTH;
-            rows.add(MetadataRecords.offsetsGroupId(buffer, row) + "/" +
-                MetadataRecords.offsetsQueueId(buffer, row) + "=" + MetadataRecords.offsetsQueueOffset(buffer, row));
+            final int row = i * GroupRecords.OFFSETS_ROW_LENGTH;
+            rows.add(GroupRecords.offsetsGroupId(buffer, row) + "/" +
+                GroupRecords.offsetsQueueId(buffer, row) + "=" + GroupRecords.offsetsQueueOffset(buffer, row));
         }
 
         return rows;

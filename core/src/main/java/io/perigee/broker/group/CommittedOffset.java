@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
 /**
  * Offset that a group has committed in one queue. A commit of the member moves the current offset at once; it is final

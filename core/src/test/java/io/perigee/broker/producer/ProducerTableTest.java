@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.producer;
 
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class ProducerTableTest
     void shouldExtendSendByRecordsOfItsBatch()
     {
         add(table, 1, 0);
-        table.extendLast(5 * RECORD_LENGTH);
+        table.get(1).extend(5 * RECORD_LENGTH);
         assertEquals(5 * RECORD_LENGTH, table.get(1).endPosition(0));
         assertEquals(RECORD_LENGTH, table.get(1).recordLength(0));
     }
@@ -72,7 +72,8 @@ class ProducerTableTest
         add(table, 2, 0);
         add(table, 1, 1);
         add(table, 2, 1);
-        table.cut(2 * RECORD_LENGTH);
+        table.get(1).cut(2 * RECORD_LENGTH);
+        table.get(2).cut(2 * RECORD_LENGTH);
         assertEquals(0, table.get(1).find(0));
         assertEquals(0, table.get(2).find(0));
         assertEquals(Producer.NOT_STORED, table.get(1).find(1));

@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
 import org.agrona.MutableDirectBuffer;
 
@@ -51,7 +51,7 @@ public final class ChangedOffsets
         int rows = 0;
         for (CommittedOffset offset = first; null != offset && rows < rowLimit; offset = offset.nextChanged)
         {
-            MetadataRecords.putOffsetsRow(buffer, rows * MetadataRecords.OFFSETS_ROW_LENGTH,
+            GroupRecords.putOffsetsRow(buffer, rows * GroupRecords.OFFSETS_ROW_LENGTH,
                 offset.groupId(), offset.topicId(), offset.queueId(), offset.resetEpoch(), offset.currentOffset());
             rows++;
         }

@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.producer;
 
 import io.perigee.protocol.ProducerSequence;
 

@@ -1,5 +1,7 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.topic.Topic;
 import io.perigee.journal.queue.ConsumeQueue;
 
 /**
@@ -20,14 +22,14 @@ public final class FailedMessages
      *
      * @param topic of the group's retries; null if there is none.
      */
-    public static long waitingRetries(final Metadata metadata, final Group group, final Topic topic)
+    public static long waitingRetries(final DelayedMessages delayed, final Group group, final Topic topic)
     {
         if (null == topic)
         {
             return 0;
         }
 
-        return metadata.delayedMessages().count(topic.id()) +
+        return delayed.count(topic.id()) +
             (Group.NO_OFFSET == offset(group, topic) ? countFrom(topic, 0) : 0);
     }
 

@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
 /**
  * The time from which a consumer group gets the messages of a topic. Members carry it from broker to broker.

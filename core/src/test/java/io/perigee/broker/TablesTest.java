@@ -1,6 +1,12 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker;
 
-import io.perigee.broker.config.RecordVersions;
+import io.perigee.broker.group.CommittedOffset;
+import io.perigee.broker.group.Group;
+import io.perigee.broker.group.GroupRecords;
+import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicRecords;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.record.RecordFormat;
@@ -24,9 +30,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-public class MetadataTest
+class TablesTest
 {
-    private final Metadata metadata = newMetadata();
+    private final Tables tables = newTables();
     private final UnsafeBuffer record = new UnsafeBuffer(new byte[1024]);
     private final RecordHeaderEncoder header = new RecordHeaderEncoder();
 
@@ -41,13 +47,13 @@ public class MetadataTest
         message(2, 0, 0);
         offsets(1, 1, 2, 8);
 
-        assertEquals(2, metadata.topics().count());
-        assertEquals("orders", metadata.topics().byId(1).name());
-        assertEquals(3, metadata.topics().byId(1).queueCount());
-        assertEquals(0, metadata.topics().byId(1).queue(0).nextAppendOffset);
-        assertEquals(9, metadata.topics().byId(1).queue(2).nextAppendOffset);
-        assertEquals(1, metadata.topics().byName("fills").queue(0).nextAppendOffset);
-        assertEquals("risk", metadata.groups().byId(1).name());
+        assertEquals(2, tables.topics.count());
+        assertEquals("orders", tables.topics.byId(1).name());
+        assertEquals(3, tables.topics.byId(1).queueCount());
+        assertEquals(0, tables.topics.byId(1).queue(0).nextAppendOffset);
+        assertEquals(9, tables.topics.byId(1).queue(2).nextAppendOffset);
+        assertEquals(1, tables.topics.byName("fills").queue(0).nextAppendOffset);
+        assertEquals("risk", tables.groups.byId(1).name());
         assertEquals(1, offsets().size());
         assertEquals(8, offsets().get(0).currentOffset());
     }
@@ -96,7 +102,7 @@ public class MetadataTest
         assertEquals(8, queue(3).nextAppendOffset);
         alter(1, 6, 6, Permission.WRITE);
         assertQueue(0, ErrorCode.TOPIC_NOT_READABLE, ErrorCode.OK);
-        assertEquals(6, metadata.topics().queueCount());
+        assertEquals(6, tables.topics.queueCount());
     }
 
     @Test
@@ -108,28 +114,28 @@ public class MetadataTest
         group(2, "audit");
         offsets(1, 1, 0, 8);
         offsets(2, 2, 0, 3);
-        metadata.groups().byId(2).committed(1, 0).moveTo(0, 5);
+        tables.groups.byId(2).committed(1, 0).moveTo(0, 5);
         alter(1, 1, 3, Permission.READ_WRITE);
-        assertEquals(0, metadata.groups().byId(1).offset(1, 1).currentOffset());
+        assertEquals(0, tables.groups.byId(1).offset(1, 1).currentOffset());
         offsets(1, 1, 2, 6);
         alter(1, 1, 1, Permission.READ_WRITE);
         alter(1, 3, 3, Permission.READ_WRITE);
 
         assertEquals(List.of(8L, 0L, 6L), offsets().stream().map(CommittedOffset::currentOffset).toList());
-        assertNull(metadata.groups().byId(2).offset(1, 1));
-        assertEquals(5, metadata.groups().offsetCount());
+        assertNull(tables.groups.byId(2).offset(1, 1));
+        assertEquals(5, tables.groups.offsetCount());
     }
 
     @Test
     void shouldApplyThePermissionOfTheBrokerToAllTopics()
     {
         topic(1, "orders", 1);
-        MetadataRecords.putBrokerAlter(record, RecordLayout.HEADER_LENGTH, Permission.READ);
+        TopicRecords.putBrokerAlter(record, RecordLayout.HEADER_LENGTH, Permission.READ);
         record(RecordType.BROKER_ALTER, 0, Integer.BYTES);
         topic(2, "fills", 1);
 
         assertQueue(0, ErrorCode.OK, ErrorCode.BROKER_DRAINED);
-        assertEquals(ErrorCode.BROKER_DRAINED, metadata.topics().byId(2).queue(0).writeStatus());
+        assertEquals(ErrorCode.BROKER_DRAINED, tables.topics.byId(2).queue(0).writeStatus());
     }
 
     @Test
@@ -146,18 +152,18 @@ public class MetadataTest
         message(1, 1, 8);
         offsets(1, 1, 1, 9);
 
-        assertNull(metadata.topics().byId(1));
-        assertNull(metadata.topics().byName("orders"));
+        assertNull(tables.topics.byId(1));
+        assertNull(tables.topics.byName("orders"));
         assertEquals(ErrorCode.TOPIC_NOT_FOUND, former.readStatus());
-        assertEquals(1, metadata.topics().count());
-        assertEquals(2, metadata.topics().queueCount());
+        assertEquals(1, tables.topics.count());
+        assertEquals(2, tables.topics.queueCount());
         assertEquals(List.of(2), offsets().stream().map(CommittedOffset::topicId).toList());
-        assertEquals(1, metadata.groups().offsetCount());
+        assertEquals(1, tables.groups.offsetCount());
 
         topic(3, "orders", 1);
-        assertEquals(3, metadata.topics().byName("orders").id());
-        assertEquals(0, metadata.topics().byId(3).queue(0).nextAppendOffset);
-        assertNotSame(former.consumeQueue(), metadata.topics().byId(3).queue(0).consumeQueue());
+        assertEquals(3, tables.topics.byName("orders").id());
+        assertEquals(0, tables.topics.byId(3).queue(0).nextAppendOffset);
+        assertNotSame(former.consumeQueue(), tables.topics.byId(3).queue(0).consumeQueue());
     }
 
     @Test
@@ -170,18 +176,18 @@ public class MetadataTest
         offsets(2, 1, 1, 3);
         lease(1, 7);
         lease(2, 8);
-        record(RecordType.GROUP_DELETE, 0, MetadataRecords.putGroupDelete(record, RecordLayout.HEADER_LENGTH, 1));
+        record(RecordType.GROUP_DELETE, 0, GroupRecords.putGroupDelete(record, RecordLayout.HEADER_LENGTH, 1));
         offsets(1, 1, 1, 9);
         lease(1, 9);
 
-        assertNull(metadata.groups().byId(1));
-        assertNull(metadata.groups().byName("risk"));
-        assertEquals(1, metadata.groups().count());
-        assertEquals(1, metadata.groups().offsetCount());
+        assertNull(tables.groups.byId(1));
+        assertNull(tables.groups.byName("risk"));
+        assertEquals(1, tables.groups.count());
+        assertEquals(1, tables.groups.offsetCount());
         assertEquals(List.of(2), Stream.of(queue(1).leases()).map(Lease::groupId).toList());
         group(3, "risk");
-        assertEquals(3, metadata.groups().byName("risk").id());
-        assertEquals(List.of(), metadata.groups().byId(3).offsets());
+        assertEquals(3, tables.groups.byName("risk").id());
+        assertEquals(List.of(), tables.groups.byId(3).offsets());
     }
 
     @Test
@@ -189,8 +195,8 @@ public class MetadataTest
     {
         record(RecordType.TERM, 0, 16);
 
-        assertEquals(0, metadata.topics().count());
-        assertEquals(0, metadata.groups().count());
+        assertEquals(0, tables.topics.count());
+        assertEquals(0, tables.groups.count());
     }
 
     @Test
@@ -213,10 +219,10 @@ public class MetadataTest
         message(1, 0, 0);
         message(1, 0, 1);
         message(1, 0, 2);
-        metadata.revertMessages(messageAt(1, 0, 1), 0);
-        metadata.revertMessages(messageAt(1, 0, 2), 0);
+        tables.all.revert(messageAt(1, 0, 1), 0, 0);
+        tables.all.revert(messageAt(1, 0, 2), 0, 0);
 
-        assertEquals(1, metadata.topics().byId(1).queue(0).nextAppendOffset);
+        assertEquals(1, tables.topics.byId(1).queue(0).nextAppendOffset);
     }
 
     @Test
@@ -225,32 +231,32 @@ public class MetadataTest
         topic(1, "orders", 2);
         group(1, "risk");
         offsets(1, 1, 0, 5);
-        final Group group = metadata.groups().byId(1);
+        final Group group = tables.groups.byId(1);
         assertTrue(group.committed(1, 0).moveTo(0, 9));
         assertTrue(group.committed(1, 1).moveTo(0, 4));
-        metadata.groups().revertOffsets();
+        tables.groups.revertOffsets();
 
         assertEquals(5, group.offset(1, 0).currentOffset());
         assertEquals(Group.NO_OFFSET, group.offset(1, 1).currentOffset());
     }
 
-    /** Metadata whose consume queues touch no file. */
-    public static Metadata newMetadata()
+    /** Tables whose consume queues touch no file. */
+    static Tables newTables()
     {
-        return new Metadata(ConsumeQueueStore.open(new JournalContext()
+        return new Tables(ConsumeQueueStore.open(new JournalContext()
             .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
             .set(JournalContext.DIRECTORY, Path.of("/data"))
-            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT));
+            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT), false);
     }
 
     private List<CommittedOffset> offsets()
     {
-        return metadata.groups().byId(1).offsets();
+        return tables.groups.byId(1).offsets();
     }
 
     private void topic(final int topicId, final String name, final int queueCount)
     {
-        final int length = MetadataRecords.putTopic(
+        final int length = TopicRecords.putTopic(
             record, RecordLayout.HEADER_LENGTH, queueCount, name.getBytes(StandardCharsets.UTF_8));
         record(RecordType.TOPIC, topicId, length);
     }
@@ -258,13 +264,13 @@ public class MetadataTest
     private void alter(
         final int topicId, final int readQueueCount, final int writeQueueCount, final int permission)
     {
-        record(RecordType.TOPIC_ALTER, topicId, MetadataRecords.putTopicAlter(
+        record(RecordType.TOPIC_ALTER, topicId, TopicRecords.putTopicAlter(
             record, RecordLayout.HEADER_LENGTH, readQueueCount, writeQueueCount, permission));
     }
 
     private TopicQueue queue(final int queueId)
     {
-        return metadata.topics().byId(1).queue(queueId);
+        return tables.topics.byId(1).queue(queueId);
     }
 
     private void assertQueue(final int queueId, final ErrorCode readStatus, final ErrorCode writeStatus)
@@ -275,7 +281,7 @@ public class MetadataTest
 
     private void group(final int groupId, final String name)
     {
-        final int length = MetadataRecords.putGroup(
+        final int length = GroupRecords.putGroup(
             record, RecordLayout.HEADER_LENGTH, groupId, name.getBytes(StandardCharsets.UTF_8));
         record(RecordType.GROUP, 0, length);
     }
@@ -288,21 +294,21 @@ public class MetadataTest
     private void offsets(
         final int groupId, final int topicId, final int queueId, final int resetEpoch, final long queueOffset)
     {
-        MetadataRecords.putOffsetsRow(
+        GroupRecords.putOffsetsRow(
             record, RecordLayout.HEADER_LENGTH, groupId, topicId, queueId, resetEpoch, queueOffset);
-        record(RecordType.OFFSETS, 0, MetadataRecords.OFFSETS_ROW_LENGTH);
+        record(RecordType.OFFSETS, 0, GroupRecords.OFFSETS_ROW_LENGTH);
     }
 
     private void lease(final int groupId, final long generation)
     {
-        MetadataRecords.putLeasesRow(
+        GroupRecords.putLeasesRow(
             record, RecordLayout.HEADER_LENGTH, 1, 1, new Lease(groupId, generation, 5, 1_000));
-        record(RecordType.LEASES, 0, MetadataRecords.LEASES_ROW_LENGTH);
+        record(RecordType.LEASES, 0, GroupRecords.LEASES_ROW_LENGTH);
     }
 
     private void message(final int topicId, final int queueId, final long queueOffset)
     {
-        metadata.apply(messageAt(topicId, queueId, queueOffset), 0, 0);
+        tables.all.apply(messageAt(topicId, queueId, queueOffset), 0, 0);
     }
 
     private UnsafeBuffer messageAt(final int topicId, final int queueId, final long queueOffset)
@@ -316,7 +322,7 @@ public class MetadataTest
     private void record(final int type, final int topicId, final int bodyLength)
     {
         write(type, topicId, bodyLength);
-        metadata.apply(record, 0, 0);
+        tables.all.apply(record, 0, 0);
     }
 
     private void write(final int type, final int topicId, final int bodyLength)

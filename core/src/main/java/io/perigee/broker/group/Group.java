@@ -1,4 +1,4 @@
-package io.perigee.broker.metadata;
+package io.perigee.broker.group;
 
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;

@@ -1,19 +1,25 @@
-package io.perigee.broker.config;
+package io.perigee.broker.metadata;
 
 import io.perigee.journal.record.RecordFormat;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.JournalException;
+
+import java.util.List;
 
 /**
  * The version of the records in a log, and the version that its slaves support. Any thread reads; the owner of the
  * metadata writes, unless a method says otherwise.
+ * <pre>
+ *   row VERSION   id: the version; the first row, and left out for version 1
+ * </pre>
  */
-public final class RecordVersions
+public final class RecordVersions implements ReplicatedTable
 {
     private final RecordFormat format;
     private volatile int committed = RecordFormat.FIRST_VERSION;
     private volatile int appended = RecordFormat.FIRST_VERSION;
     private volatile int ofSlaves;
-    private long appendedPosition;
 
     public RecordVersions(final RecordFormat format)
     {
@@ -51,20 +57,10 @@ public final class RecordVersions
         ofSlaves = version;
     }
 
-    /** A record that raises the version is about to be published at a position. */
-    public void onAppend(final int version, final long position)
+    /** A record that raises the version is about to be published. */
+    public void onAppend(final int version)
     {
         appended = version;
-        appendedPosition = position;
-    }
-
-    /** The records from a position on are taken back. */
-    public void onCut(final long position)
-    {
-        if (appendedPosition >= position)
-        {
-            appended = committed;
-        }
     }
 
     /**
@@ -79,5 +75,43 @@ public final class RecordVersions
             throw new JournalException(JournalException.Kind.INVALID, format.refusal(version));
         }
         committed = Math.max(committed, version);
+    }
+
+    @Override
+    public void apply(final RecordView record, final long position)
+    {
+        if (RecordType.VERSION == record.type())
+        {
+            onCommit(RecordFormat.raisedVersion(record.buffer(), record.offset()));
+        }
+    }
+
+    @Override
+    public void revert(final RecordView record, final long position)
+    {
+        if (RecordType.VERSION == record.type())
+        {
+            appended = committed;
+        }
+    }
+
+    @Override
+    public void writeRows(final RowWriter rows)
+    {
+        if (committed > RecordFormat.FIRST_VERSION)
+        {
+            rows.add(List.of(committed), (version) -> rows.row(RowType.VERSION, version));
+        }
+    }
+
+    @Override
+    public boolean readRow(final RowReader row)
+    {
+        if (RowType.VERSION == row.type())
+        {
+            row.check(row.id() > RecordFormat.FIRST_VERSION);
+            onCommit(row.id());
+        }
+        return RowType.VERSION == row.type();
     }
 }

@@ -1,0 +1,32 @@
+package io.perigee.broker;
+
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.replication.MembersTable;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.queue.ConsumeQueueStore;
+
+/** One instance of each replicated table. */
+final class Tables
+{
+    final MembersTable members = new MembersTable();
+    final ProducerTable producers = new ProducerTable();
+    final TopicTable topics;
+    final GroupTable groups;
+    final DelayedMessages delayed;
+    final Metadata all;
+
+    /**
+     * @param isServed true for the sequencer's tables, false for those of the next snapshot.
+     */
+    Tables(final ConsumeQueueStore consumeQueues, final RecordVersions versions, final boolean isServed)
+    {
+        topics = new TopicTable(consumeQueues, isServed);
+        groups = new GroupTable(topics);
+        delayed = new DelayedMessages(topics);
+        all = new Metadata(versions, members, topics, groups, producers, delayed);
+    }
+}

@@ -1,0 +1,144 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowType;
+import io.perigee.broker.metadata.RowWriter;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.Names;
+
+import java.util.Arrays;
+import java.util.stream.IntStream;
+
+/**
+ * The rows of groups in a snapshot: the groups in the order of their ids from 1 on, deleted ones too, then their
+ * starts, then their leases.
+ * <pre>
+ *   GROUP           id: groupId; name UTF-8
+ *   DELETED_GROUP   id: groupId
+ *   OFFSETS         id: groupId; for each queue: topicId i32, queueId i32, resetEpoch i32, queueOffset i64
+ *   LEASE           id: topicId; queueId i32, groupId i32, timeoutMs i32, generation i64, memberId i64
+ *                   or, for the start of a group: 0 i32, groupId i32, id i32, -1 - time i64, 0 i64
+ * </pre>
+ * A version that has no starts takes one for a released lease of queue 0, which the leases after it replace.
+ */
+final class GroupRows
+{
+    private static final int OFFSETS_PER_ROW = 256;
+
+    private final GroupTable groups;
+    private final TopicTable topics;
+
+    GroupRows(final GroupTable groups, final TopicTable topics)
+    {
+        this.groups = groups;
+        this.topics = topics;
+    }
+
+    void write(final RowWriter rows)
+    {
+        rows.add(IntStream.rangeClosed(1, groups.lastId())::iterator, (final Integer id) -> writeGroup(id, rows));
+        rows.add(groups.shared(), (group) -> group.starts().forEach((start) ->
+            writeLease(start.topicId(), 0, new Lease(group.id(), -1 - start.timeMs(), 0, start.id()), rows)));
+        rows.add(Arrays.asList(topics.all()), (topic) -> writeLeases(topic, rows));
+    }
+
+    boolean read(final RowReader row)
+    {
+        switch (row.type())
+        {
+            case RowType.GROUP ->
+            {
+                final String name = row.getName();
+                row.check(row.id() == groups.lastId() + 1 && Names.isGroup(name) && null == groups.byName(name));
+                groups.add(row.id(), name);
+            }
+            case RowType.DELETED_GROUP ->
+            {
+                row.check(row.id() == groups.lastId() + 1);
+                groups.addDeleted(row.id());
+            }
+            case RowType.OFFSETS -> readOffsets(row, groups.byId(row.id()));
+            case RowType.LEASE -> readLease(row);
+            default ->
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private void writeGroup(final int groupId, final RowWriter rows)
+    {
+        final Group group = groups.byId(groupId);
+        if (null == group)
+        {
+            rows.row(RowType.DELETED_GROUP, groupId);
+            return;
+        }
+
+        rows.row(RowType.GROUP, groupId).putName(group.name());
+        for (int i = 0; i < group.offsets().size(); i++)
+        {
+            if (0 == i % OFFSETS_PER_ROW)
+            {
+                rows.row(RowType.OFFSETS, groupId);
+            }
+            final CommittedOffset offset = group.offsets().get(i);
+            rows.putInt(offset.topicId()).putInt(offset.queueId())
+                .putInt(offset.resetEpoch()).putLong(offset.currentOffset());
+        }
+    }
+
+    private static void writeLeases(final Topic topic, final RowWriter rows)
+    {
+        for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
+        {
+            for (final Lease lease : topic.queue(queueId).leases())
+            {
+                writeLease(topic.id(), queueId, lease, rows);
+            }
+        }
+    }
+
+    private static void writeLease(final int topicId, final int queueId, final Lease lease, final RowWriter rows)
+    {
+        rows.row(RowType.LEASE, topicId).putInt(queueId)
+            .putInt(lease.groupId()).putInt(lease.timeoutMs()).putLong(lease.generation()).putLong(lease.memberId());
+    }
+
+    private void readOffsets(final RowReader row, final Group group)
+    {
+        row.check(null != group && row.hasMore());
+        while (row.hasMore())
+        {
+            final int topicId = row.getInt();
+            final int queueId = row.getInt();
+            final int resetEpoch = row.getInt();
+            final long queueOffset = row.getLong();
+            row.check(null != topics.queue(topicId, queueId) && resetEpoch >= 0 && queueOffset >= 0);
+            group.committed(topicId, queueId).apply(resetEpoch, queueOffset);
+        }
+    }
+
+    private void readLease(final RowReader row)
+    {
+        final TopicQueue queue = topics.queue(row.id(), row.getInt());
+        final Group group = groups.byId(row.getInt());
+        final int timeoutMs = row.getInt();
+        final long generation = row.getLong();
+        final long memberId = row.getLong();
+        row.check(null != queue && null != group && (generation >= 0 ? timeoutMs >= 0 : timeoutMs > 0));
+        if (generation >= 0)
+        {
+            queue.lease(new Lease(group.id(), generation, memberId, timeoutMs));
+        }
+        else
+        {
+            group.replaceStart(GroupStart.NONE, new GroupStart(row.id(), timeoutMs, -1 - generation));
+        }
+    }
+}

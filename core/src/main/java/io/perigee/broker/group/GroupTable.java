@@ -1,0 +1,251 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.metadata.ReplicatedTable;
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowWriter;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicRecords;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The consumer groups of the broker. A deleted group keeps its id, and one that is created again gets a new one. One
+ * owner.
+ */
+public final class GroupTable implements ReplicatedTable
+{
+    private final Map<String, Group> byName = new HashMap<>();
+    private final List<Group> byId = new ArrayList<>();
+    private final Collection<Group> shared = new ConcurrentLinkedQueue<>();
+    private final MutableInteger offsetCount = new MutableInteger();
+    private final CreatedNames created = new CreatedNames();
+    private final TopicTable topics;
+    private final GroupRows rows;
+
+    public GroupTable(final TopicTable topics)
+    {
+        this.topics = topics;
+        rows = new GroupRows(this, topics);
+    }
+
+    /** The groups that are about to be added. */
+    public CreatedNames created()
+    {
+        return created;
+    }
+
+    /** The topics that the offsets are in. */
+    public TopicTable topics()
+    {
+        return topics;
+    }
+
+    public Group byName(final String name)
+    {
+        return byName.get(name);
+    }
+
+    /**
+     * Look a group up.
+     *
+     * @param groupId from a frame or a record.
+     * @return null if there is no such group.
+     */
+    public Group byId(final int groupId)
+    {
+        return groupId > 0 && groupId <= byId.size() ? byId.get(groupId - 1) : null;
+    }
+
+    /** The highest id of a group, also of a deleted one; 0 if there was never a group. */
+    public int lastId()
+    {
+        return byId.size();
+    }
+
+    /** All groups, for other threads, which may iterate while the groups change. */
+    public Iterable<Group> shared()
+    {
+        return shared;
+    }
+
+    public int count()
+    {
+        return byName.size();
+    }
+
+    /** How many offsets all groups have together. */
+    public int offsetCount()
+    {
+        return offsetCount.get();
+    }
+
+    /** How many starts all groups have together. */
+    public int startCount()
+    {
+        return byName.values().stream().mapToInt((group) -> group.starts().size()).sum();
+    }
+
+    /**
+     * Add the group that a record describes.
+     *
+     * @param groupId one more than there were groups.
+     * @param name    that no group has.
+     * @return the new group.
+     */
+    public Group add(final int groupId, final String name)
+    {
+        checkNext(groupId);
+        final Group group = new Group(groupId, name, offsetCount);
+        byId.add(group);
+        byName.put(name, group);
+        shared.add(group);
+
+        return group;
+    }
+
+    /** Add a group that was deleted. */
+    public void addDeleted(final int groupId)
+    {
+        checkNext(groupId);
+        byId.add(null);
+    }
+
+    private void checkNext(final int groupId)
+    {
+        if (groupId != byId.size() + 1)
+        {
+            throw new IllegalStateException("group id " + groupId + " does not follow " + byId.size());
+        }
+    }
+
+    /** Delete a group with its offsets and leases. */
+    private void delete(final int groupId)
+    {
+        final Group group = byId.set(groupId - 1, null);
+        byName.remove(group.name());
+        shared.remove(group);
+        offsetCount.set(offsetCount.get() - group.offsets().size());
+        topics.removeLeases(groupId);
+    }
+
+    /** How many groups have a committed offset in a topic. */
+    public long countIn(final int topicId)
+    {
+        return byName.values().stream().filter((group) -> group.hasCommittedIn(topicId)).count();
+    }
+
+    /**
+     * Let the groups that have offsets in a topic start at the first message of its new queues: the next member could
+     * start at the end, and miss what has arrived while the group had no members. Offsets that exist stay.
+     *
+     * @param topicId      of the topic.
+     * @param firstQueueId of the new queues.
+     * @param queueCount   of the topic.
+     */
+    private void addQueues(final int topicId, final int firstQueueId, final int queueCount)
+    {
+        for (final Group group : byName.values())
+        {
+            if (firstQueueId < queueCount && group.hasCommittedIn(topicId))
+            {
+                for (int queueId = firstQueueId; queueId < queueCount; queueId++)
+                {
+                    group.committed(topicId, queueId).apply(0, 0);
+                }
+            }
+        }
+    }
+
+    /** Forget the offsets that no committed record says. */
+    public void revertOffsets()
+    {
+        byName.values().forEach((group) -> group.offsets().forEach(CommittedOffset::revert));
+    }
+
+    @Override
+    public void apply(final RecordView record, final long position)
+    {
+        final DirectBuffer buffer = record.buffer();
+        final int body = record.bodyOffset();
+        final int topicId = record.topicId();
+        switch (record.type())
+        {
+            case RecordType.GROUP ->
+                created.remove(add(GroupRecords.groupId(buffer, body), TopicRecords.name(record)).name());
+            case RecordType.GROUP_DELETE -> delete(GroupRecords.groupId(buffer, body));
+            case RecordType.OFFSETS -> applyOffsets(buffer, body, body + record.bodyLength());
+            case RecordType.LEASES -> applyLeases(buffer, body, body + record.bodyLength());
+            case RecordType.TOPIC_ALTER ->
+                addQueues(topicId, topics.byId(topicId).queueCount(), TopicRecords.queueCount(record));
+            case RecordType.TOPIC_DELETE -> byName.values().forEach((group) -> group.removeOffsets(topicId));
+            default ->
+            {
+            }
+        }
+    }
+
+    @Override
+    public void revert(final RecordView record, final long position)
+    {
+        if (RecordType.GROUP == record.type())
+        {
+            created.remove(TopicRecords.name(record));
+        }
+    }
+
+    @Override
+    public void writeRows(final RowWriter writer)
+    {
+        rows.write(writer);
+    }
+
+    @Override
+    public boolean readRow(final RowReader row)
+    {
+        return rows.read(row);
+    }
+
+    private void applyLeases(final DirectBuffer buffer, final int begin, final int end)
+    {
+        for (int row = begin; row < end; row += GroupRecords.LEASES_ROW_LENGTH)
+        {
+            final Topic topic = topics.byId(GroupRecords.leasesTopicId(buffer, row));
+            final Lease lease = GroupRecords.lease(buffer, row);
+            if (null != topic && null != byId(lease.groupId()))
+            {
+                topic.queue(GroupRecords.leasesQueueId(buffer, row)).lease(lease);
+            }
+        }
+    }
+
+    private void applyOffsets(final DirectBuffer buffer, final int begin, final int end)
+    {
+        for (int row = begin; row < end; row += GroupRecords.OFFSETS_ROW_LENGTH)
+        {
+            // Offsets may follow the deletion of their topic or group in the log.
+            final int topicId = GroupRecords.offsetsTopicId(buffer, row);
+            final Group group = byId(GroupRecords.offsetsGroupId(buffer, row));
+            if (null != topics.byId(topicId) && null != group)
+            {
+                group.committed(topicId, GroupRecords.offsetsQueueId(buffer, row)).apply(
+                    GroupRecords.offsetsResetEpoch(buffer, row), GroupRecords.offsetsQueueOffset(buffer, row));
+            }
+            else if (null != topics.byId(-topicId) && null != group)
+            {
+                group.replaceStart(GroupRecords.replacedStartId(buffer, row), GroupRecords.start(buffer, row));
+            }
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.perigee.broker.metadata;
+
+/** The types of the rows of a snapshot. Each table describes the layout of its rows. */
+public final class RowType
+{
+    public static final int TOPIC = 1;
+    public static final int QUEUES = 2;
+    public static final int GROUP = 3;
+    public static final int OFFSETS = 5;
+    public static final int PRODUCER = 6;
+    public static final int SETTINGS = 8;
+    public static final int DELETED = 9;
+    public static final int BROKER = 10;
+    public static final int LEASE = 11;
+    public static final int DELAYED = 12;
+    public static final int DELETED_GROUP = 13;
+    public static final int MEMBERS = 14;
+    public static final int VERSION = 15;
+
+    private RowType()
+    {
+    }
+}

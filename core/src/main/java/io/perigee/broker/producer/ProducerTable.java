@@ -1,0 +1,286 @@
+package io.perigee.broker.producer;
+
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.metadata.ReplicatedTable;
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowType;
+import io.perigee.broker.metadata.RowWriter;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The idempotent producers that have sent last, as far as their sends fit a limit. One owner.
+ * <pre>
+ *   row PRODUCER   id: epoch; producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
+ *                  queueOffset i64, length of the first record i32, length of all its records i32
+ * </pre>
+ * Producers stand in the order of their last sends, each with one row or more.
+ */
+public final class ProducerTable implements ReplicatedTable
+{
+    /** Room for this many sends, of 32 bytes each, is shared by all producers. */
+    private static final int MAX_SENDS = 1024 * Producer.MAX_SENDS;
+    private static final int SENDS_PER_ROW = 128;
+    private static final long NONE_FORGOTTEN = -1;
+
+    private final Long2ObjectHashMap<Producer> producers = new Long2ObjectHashMap<>();
+    private final int maxSends;
+    private int capacity;
+    private Producer oldest;
+    private Producer newest;
+    /** Whether the next message continues the send of the one before. */
+    private boolean isInBatch;
+
+    public ProducerTable()
+    {
+        this(MAX_SENDS);
+    }
+
+    ProducerTable(final int maxSends)
+    {
+        this.maxSends = maxSends;
+    }
+
+    /**
+     * Find a producer.
+     *
+     * @param producerId from a frame.
+     * @return null if it has sent nothing, or nothing for so long that it is forgotten.
+     */
+    public Producer get(final long producerId)
+    {
+        return producers.get(producerId);
+    }
+
+    /** Whether producers may have been forgotten. */
+    public boolean isIncomplete()
+    {
+        // A producer that is forgotten takes much less than half of the table with it.
+        return capacity > maxSends / 2;
+    }
+
+    /** The producer whose last send is the oldest, null if there is none. */
+    public Producer oldest()
+    {
+        return oldest;
+    }
+
+    /**
+     * A send was stored.
+     *
+     * @param producerId   of its producer.
+     * @param epoch        not older than the one that is known.
+     * @param sequence     of its first message.
+     * @param position     of its first record.
+     * @param queueOffset  of its first message.
+     * @param recordLength of its first record.
+     * @param endPosition  of its last record.
+     */
+    public void add(
+        final long producerId,
+        final int epoch,
+        final long sequence,
+        final long position,
+        final long queueOffset,
+        final int recordLength,
+        final long endPosition)
+    {
+        final Producer producer = begin(producerId, epoch, isIncomplete() ? sequence - 1 : NONE_FORGOTTEN);
+        final int capacityBefore = producer.capacity();
+        producer.add(sequence, position, queueOffset, recordLength, endPosition);
+        capacity += producer.capacity() - capacityBefore;
+        while (capacity > maxSends && oldest != newest)
+        {
+            remove(oldest);
+        }
+    }
+
+    @Override
+    public boolean appliesMessages()
+    {
+        return true;
+    }
+
+    @Override
+    public void apply(final RecordView record, final long position)
+    {
+        final int type = record.type();
+        if (!RecordType.isOfQueues(type))
+        {
+            return;
+        }
+
+        final long producerId = record.producerId();
+        if (0 != producerId && DelayedMessages.PRODUCER_ID != producerId)
+        {
+            final long endPosition = position + record.length();
+            if (RecordType.BATCH == type)
+            {
+                applyBatchRecord(record, position);
+            }
+            else if (isInBatch)
+            {
+                newest.extend(endPosition);
+            }
+            else
+            {
+                add(producerId, record.producerEpoch(), record.producerSequence(),
+                    position, record.queueOffset(), record.length(), endPosition);
+            }
+        }
+        isInBatch = RecordLayout.isBatchContinued(record.buffer(), record.offset());
+    }
+
+    @Override
+    public void revert(final RecordView record, final long position)
+    {
+        final Producer producer = RecordType.isOfQueues(record.type()) ? producers.get(record.producerId()) : null;
+        if (null != producer)
+        {
+            producer.cut(position);
+        }
+    }
+
+    @Override
+    public void writeRows(final RowWriter rows)
+    {
+        rows.add(Stream.iterate(oldest, Objects::nonNull, Producer::newer)::iterator,
+            (final Producer producer) -> write(producer, rows));
+    }
+
+    @Override
+    public boolean readRow(final RowReader row)
+    {
+        if (RowType.PRODUCER != row.type())
+        {
+            return false;
+        }
+
+        final long producerId = row.getLong();
+        row.check(0 != producerId);
+        begin(producerId, row.id(), row.getLong());
+        while (row.hasMore())
+        {
+            final long sequence = row.getLong();
+            final long position = row.getLong();
+            final long queueOffset = row.getLong();
+            final int recordLength = row.getInt();
+            final int length = row.getInt();
+            row.check(position >= 0 && queueOffset >= 0 && recordLength > 0 && recordLength <= length);
+            add(producerId, row.id(), sequence, position, queueOffset, recordLength, position + length);
+        }
+
+        return true;
+    }
+
+    private static void write(final Producer producer, final RowWriter rows)
+    {
+        int send = 0;
+        do
+        {
+            rows.row(RowType.PRODUCER, producer.epoch()).putLong(producer.id()).putLong(producer.forgottenSequence());
+            for (final int end = Math.min(producer.count(), send + SENDS_PER_ROW); send < end; send++)
+            {
+                final long position = producer.position(send);
+                rows.putLong(producer.sequence(send)).putLong(position).putLong(producer.queueOffset(send))
+                    .putInt(producer.recordLength(send)).putInt((int)(producer.endPosition(send) - position));
+            }
+        }
+        while (send < producer.count());
+    }
+
+    private void applyBatchRecord(final RecordView record, final long position)
+    {
+        final DirectBuffer buffer = record.buffer();
+        final long producerId = record.producerId();
+        final int epoch = record.producerEpoch();
+        final int length = record.length();
+        long sequence = record.producerSequence();
+        int distance = BatchLayout.FIRST_ENTRY_OFFSET;
+        while (distance < length)
+        {
+            final int entry = record.offset() + distance;
+            final int entryLength = BatchLayout.entryLength(buffer, entry);
+            final long queueOffset = BatchLayout.queueOffset(buffer, record.offset(), entry);
+            add(producerId, epoch, sequence, position + distance, queueOffset, entryLength, position + length);
+            sequence++;
+            distance += entryLength;
+        }
+    }
+
+    /**
+     * A producer of an epoch is about to send. It becomes the newest.
+     *
+     * @param forgottenSequence if it is new: sends up to this sequence may be stored all the same.
+     */
+    private Producer begin(final long producerId, final int epoch, final long forgottenSequence)
+    {
+        Producer producer = null != newest && producerId == newest.id() ? newest : producers.get(producerId);
+        if (null == producer)
+        {
+            producer = new Producer(producerId, epoch, forgottenSequence);
+            producers.put(producerId, producer);
+            capacity += producer.capacity();
+            append(producer);
+        }
+        else if (newest != producer)
+        {
+            unlink(producer);
+            append(producer);
+        }
+        if (producer.epoch() != epoch)
+        {
+            producer.begin(epoch, NONE_FORGOTTEN);
+        }
+        return producer;
+    }
+
+    private void remove(final Producer producer)
+    {
+        unlink(producer);
+        producers.remove(producer.id());
+        capacity -= producer.capacity();
+    }
+
+    private void append(final Producer producer)
+    {
+        producer.older = newest;
+        producer.newer = null;
+        if (null == newest)
+        {
+            oldest = producer;
+        }
+        else
+        {
+            newest.newer = producer;
+        }
+        newest = producer;
+    }
+
+    private void unlink(final Producer producer)
+    {
+        if (null == producer.older)
+        {
+            oldest = producer.newer;
+        }
+        else
+        {
+            producer.older.newer = producer.newer;
+        }
+        if (null == producer.newer)
+        {
+            newest = producer.older;
+        }
+        else
+        {
+            producer.newer.older = producer.older;
+        }
+    }
+}
