@@ -1,8 +1,10 @@
 package io.perigee.broker;
 
+import io.perigee.broker.ack.AckStage;
 import io.perigee.broker.append.AppendBudget;
 import io.perigee.broker.append.FlushGate;
 import io.perigee.broker.append.Flusher;
+import io.perigee.broker.append.GroupCommit;
 import io.perigee.broker.append.Preparer;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
@@ -13,31 +15,26 @@ import io.perigee.broker.checkpoint.ConsumeQueueCheckpoint;
 import io.perigee.broker.checkpoint.DurableMarks;
 import io.perigee.broker.checkpoint.LogFollower;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.DeferredReporter;
 import io.perigee.broker.config.FailureCode;
-import io.perigee.broker.config.Term;
-import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.delivery.DamagedRecordReporter;
 import io.perigee.broker.delivery.Delivery;
 import io.perigee.broker.delivery.Dispatcher;
 import io.perigee.broker.delivery.WakeQueue;
+import io.perigee.broker.ingress.Ingress;
+import io.perigee.broker.ingress.SendAdapter;
+import io.perigee.broker.member.RaftReplica;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.replication.LogShipper;
-import io.perigee.broker.replication.RaftReplica;
-import io.perigee.broker.request.AckStage;
 import io.perigee.broker.request.BrokerEvent;
-import io.perigee.broker.request.Ingress;
 import io.perigee.broker.request.LargePayloadPool;
-import io.perigee.broker.request.MessageAppender;
-import io.perigee.broker.request.MetadataCoordinator;
-import io.perigee.broker.request.RequestAdapter;
-import io.perigee.broker.request.ResponsePublisher;
-import io.perigee.broker.request.SendAdapter;
-import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.search.Searcher;
+import io.perigee.broker.sequencer.LogSequencer;
+import io.perigee.broker.sequencer.MessageAppender;
 import io.perigee.broker.session.SessionPublisher;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.DeferredReporter;
+import io.perigee.broker.state.Term;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.CheckpointWriter;
@@ -91,7 +88,7 @@ public final class Broker implements AutoCloseable
     private final AgentScheduler scheduler;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
-    private final BrokerRole role;
+    private BrokerRole role;
     private RecordWriter writer;
     private Dispatcher dispatcher;
     private Checkpointer checkpointer;
@@ -117,7 +114,6 @@ public final class Broker implements AutoCloseable
         ctx.counters().snapshotPosition().setRelease(recovery.startPosition());
         recovery.restore(tables.all);
         consumeQueues.log(commitLog);
-        role = new BrokerRole(ctx, commitLog);
         startPosition = commitLog.recoveredPosition();
         ctx.positions().term(new Term(Math.max(commitLog.lastTerm() + 1, secondsSince2026(ctx.epochClock()))));
         try
@@ -191,8 +187,7 @@ public final class Broker implements AutoCloseable
      */
     public boolean isReady()
     {
-        return ctx.positions().commit().get() >= ctx.positions().term().readyPosition() &&
-            (!ctx.replica().isMember() || ctx.positions().append().get() > 0);
+        return role.isReady();
     }
 
     /**
@@ -252,7 +247,7 @@ public final class Broker implements AutoCloseable
             .address(ctx.transport().address())
             .term(() -> isReady() ? term() : 0)
             .logId(this::logId)
-            .leaderTerm(() -> ctx.replica().isMember() ? ctx.replica().leaderTerm : -1)
+            .leaderTerm(role::leaderTerm)
             .lineage(new Lineage(lineage, commitLog.identity().epoch()))
             .replacedHandler(this::onReplaced)
             .brokerName(ctx.get(BrokerContext.NAME))
@@ -328,7 +323,7 @@ public final class Broker implements AutoCloseable
 
     private void onReplaced()
     {
-        if (!ctx.replica().isSlave() && StoredRole.State.REPLACED != ctx.storedRole())
+        if (role.canLead() && StoredRole.State.REPLACED != ctx.storedRole())
         {
             try
             {
@@ -366,10 +361,9 @@ public final class Broker implements AutoCloseable
         }
 
         final BrokerPositions positions = ctx.positions();
-        // The end of a member's log may still be cut.
-        final long end = (ctx.replica().isMember() ? positions.commit() : positions.append()).get();
-        if (null != checkpointer && isReady() && end <= positions.durable().get())
+        if (null != checkpointer && isReady() && role.finalPosition() <= positions.durable().get())
         {
+            final long end = role.finalPosition();
             positions.commit().set(end);
             while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition))
             {
@@ -420,34 +414,31 @@ public final class Broker implements AutoCloseable
             new LargePayloadPool(ctx.get(BrokerContext.LARGE_MESSAGES), ctx.maxPayloadLength());
         final WakeQueue wakeQueue = new WakeQueue(ctx.get(BrokerContext.MAX_QUEUES), topics);
         final AppendBudget space = new AppendBudget();
-        monitor = new BrokerMonitor(ctx, tables, commitLog, space);
-        final SearchRequestPool searchRequests = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         final BrokerThreads threads = new BrokerThreads(ctx, scheduler);
         final FlushGate flushGate = threads.flushGate();
         final Duty flusher = new Flusher(ctx, commitLog.flusher(), flushGate);
-        final Duty ingress = new Ingress(
-            ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
-            new RequestAdapter(searchRequests, ctx.get(BrokerContext.ADMIN_TOKEN)));
         final LogReader replay = commitLog.newReader();
         replay.seek(recovery.startPosition());
         final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
         writer = new RecordWriter(ctx, commitLog, space, uncommitted);
-        final DelayedMessageLoader delayed = new DelayedMessageLoader(commitLog.newReader(), ctx.errorHandler());
-        final Duty logWriter = role.newSequencer(stages[0], ring, writer,
-            new MessageAppender(writer, topics, tables.producers, slab, largePayloads),
-            new MetadataCoordinator(ctx, writer, tables.groups, tables.delayed, uncommitted, commitLog, delayed),
-            uncommitted, flushGate, tables.members);
+        final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
+        final LogSequencer sequencer = new LogSequencer(
+            ctx, stages[0], ring, writer, new MessageAppender(writer, topics, tables.producers, slab, largePayloads),
+            uncommitted, new GroupCommit(flushGate), features.all);
+        role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
+        monitor = new BrokerMonitor(ctx, role, tables, commitLog, space);
+        final Duty ingress = new Ingress(ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
+            features.newRequests(role, sequencer));
         dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(
             ctx.counters().corruptRecords(), null == role.repairs() ? (position) -> {} : role.repairs());
         consumeQueues.repairs(role.repairs());
-        final LogShipper shipper = new LogShipper(ctx, commitLog, role.raft());
+        final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(
-            ctx, stages[1], ring, new ResponsePublisher(ctx, topics, commitLog), new SessionPublisher(ctx, logId()),
-            slowClients);
+            ctx, stages[1], ring, role.ackPolicy(), new SessionPublisher(ctx, logId()), slowClients);
         final ThreadAllocations allocations = new ThreadAllocations(ctx.counters());
         final Housekeeping housekeeping = new Housekeeping(
             ctx, commitLog, consumeQueues, ring, allocations, slowClients, damaged);
@@ -457,10 +448,11 @@ public final class Broker implements AutoCloseable
         checkpointer = newCheckpointer(recovery, checkpointed);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(commitLog.appender()::touch, List.of(ingress, logWriter), List.of(dispatcher, delivery, ack));
-        final Duty searcher = new Searcher(ctx, searchRequests, keyIndex,
+        threads.startHot(
+            role, commitLog.appender()::touch, List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
+        final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
-        role.start(threads, flusher, housekeeping, checkpointer, searcher, delayed);
+        role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
         allocations.watch(threads.byName());

@@ -1,10 +1,10 @@
 package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.member.VoteFile;
 import io.perigee.broker.replication.LogRepair;
 import io.perigee.broker.replication.NameCheck;
 import io.perigee.broker.replication.SlaveSetup;
-import io.perigee.broker.replication.VoteFile;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.log.LogIdentity;

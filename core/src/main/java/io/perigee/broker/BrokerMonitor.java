@@ -36,6 +36,7 @@ public final class BrokerMonitor
     private static final long READ_TIME_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final BrokerContext ctx;
+    private final BrokerRole role;
     private final Tables tables;
     private final CommitLog log;
     private final AppendBudget space;
@@ -62,9 +63,15 @@ public final class BrokerMonitor
         long of(CommittedOffset offset, ConsumeQueue queue);
     }
 
-    BrokerMonitor(final BrokerContext ctx, final Tables tables, final CommitLog log, final AppendBudget space)
+    BrokerMonitor(
+        final BrokerContext ctx,
+        final BrokerRole role,
+        final Tables tables,
+        final CommitLog log,
+        final AppendBudget space)
     {
         this.ctx = ctx;
+        this.role = role;
         this.tables = tables;
         this.log = log;
         this.space = space;
@@ -79,7 +86,7 @@ public final class BrokerMonitor
     /** Whether the broker is a master, or the leader of its group. */
     public boolean isLeading()
     {
-        return !ctx.replica().isSlave() && !ctx.positions().term().isFollowing();
+        return role.canLead() && !ctx.positions().term().isFollowing();
     }
 
     /** Whether messages are refused for lack of space, or soon will be. */
@@ -159,7 +166,7 @@ public final class BrokerMonitor
      */
     public long nextRetryMs()
     {
-        return metadata.delayedMessages().nextDueMs();
+        return tables.delayed.nextDueMs();
     }
 
     /** For each group the dead letters that were not resent. */

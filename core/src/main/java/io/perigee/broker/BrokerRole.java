@@ -1,114 +1,295 @@
 package io.perigee.broker;
 
+import io.perigee.broker.ack.AckPolicy;
 import io.perigee.broker.append.FlushGate;
-import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.member.MembersTable;
+import io.perigee.broker.member.RaftReplica;
+import io.perigee.broker.member.RaftSequencer;
 import io.perigee.broker.replication.DamageRepairs;
-import io.perigee.broker.replication.LogFetcher;
-import io.perigee.broker.replication.MembersTable;
-import io.perigee.broker.replication.RaftReplica;
-import io.perigee.broker.replication.SlaveConductor;
-import io.perigee.broker.request.BrokerEvent;
-import io.perigee.broker.request.LogSequencer;
-import io.perigee.broker.request.MessageAppender;
-import io.perigee.broker.request.MetadataCoordinator;
-import io.perigee.broker.request.RaftSequencer;
-import io.perigee.broker.request.SlaveSequencer;
+import io.perigee.broker.replication.LogShipper;
+import io.perigee.broker.replication.SlaveQuorum;
+import io.perigee.broker.sequencer.LogSequencer;
+import io.perigee.broker.sequencer.MasterSequencer;
+import io.perigee.broker.slave.LogFetcher;
+import io.perigee.broker.slave.SlaveConductor;
+import io.perigee.broker.slave.SlaveSequencer;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Duty;
-import io.perigee.pipeline.EventRing;
-import io.perigee.pipeline.RingStage;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.collections.ArrayUtil;
 
 import java.util.function.LongConsumer;
 
-/** Wires the parts that differ between a master, a slave and a member of a Raft group. */
-final class BrokerRole implements AutoCloseable
+/** What differs between a master, a slave and a member of a Raft group. This is where the role is chosen. */
+abstract class BrokerRole implements AutoCloseable
 {
-    private final BrokerContext ctx;
-    private final CommitLog log;
-    private final DamageRepairs repairs;
-    private LogSequencer sequencer;
-    private SlaveConductor slave;
-    private RaftReplica raft;
-    private RaftSequencer member;
+    final BrokerContext ctx;
 
-    BrokerRole(final BrokerContext ctx, final CommitLog log)
+    BrokerRole(final BrokerContext ctx)
     {
         this.ctx = ctx;
-        this.log = log;
-        repairs = new DamageRepairs(ctx, log);
     }
 
-    /** The single writer of the log. Called once, before the other methods. */
-    Duty newSequencer(
-        final RingStage stage,
-        final EventRing<BrokerEvent> ring,
-        final RecordWriter writer,
-        final MessageAppender messages,
-        final MetadataCoordinator coordinator,
-        final UncommittedMetadata uncommitted,
+    /** Waits for the disk. */
+    static BrokerRole of(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final LogSequencer sequencer,
         final FlushGate flushGate,
         final MembersTable members)
     {
-        if (ctx.replica().isSlave())
+        if (ctx.replica().isMember())
         {
-            final LogFetcher fetcher = new LogFetcher(ctx, log, writer);
-            slave = new SlaveConductor(ctx, log, fetcher, repairs);
-            return new SlaveSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, fetcher);
+            return new Member(ctx, log, sequencer, flushGate, members);
         }
 
-        sequencer = new LogSequencer(ctx, stage, ring, writer, messages, coordinator, uncommitted, flushGate);
-        if (!ctx.replica().isMember())
-        {
-            return sequencer;
-        }
-        raft = new RaftReplica(ctx, log, writer, flushGate, repairs, members.body());
-        member = new RaftSequencer(ctx, raft, sequencer, writer, uncommitted);
+        return ctx.replica().isSlave() ? new Slave(ctx, log, sequencer) : new Master(ctx, sequencer, flushGate);
+    }
 
-        return member;
+    /** The single writer of the log. */
+    abstract Duty sequencer();
+
+    /** The shipper of the delivery lane. */
+    abstract LogShipper newShipper(CommitLog log);
+
+    /** Start the agents that wait for the disk, with the duties that the role adds. */
+    abstract void start(BrokerThreads threads, Duty flusher, Duty... housekeeping);
+
+    abstract void endTerm();
+
+    /** Gets the positions of damaged records; null if no other replica can repair them. */
+    LongConsumer repairs()
+    {
+        return null;
     }
 
     /** Null without a Raft group. */
     RaftReplica raft()
     {
-        return raft;
+        return null;
     }
 
-    /** Gets the positions of damaged records; null if no other replica can repair them. */
-    LongConsumer repairs()
+    AckPolicy ackPolicy()
     {
-        return null == slave && null == raft ? null : repairs::onDamage;
+        final boolean isSync = FlushMode.SYNC == ctx.get(BrokerContext.FLUSH_MODE);
+        return new AckPolicy(isSync ? AckLevel.DURABLE : AckLevel.LEADER, false, ErrorCode.OUTCOME_UNKNOWN);
     }
 
-    /** Start the agents that wait for the disk, with the duties that the role adds. */
-    void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
+    /** Whether the hot thread also polls links to other brokers. */
+    boolean hasPeers()
     {
-        threads.startFlusher(null == raft ? new Duty[] {flusher} : new Duty[] {flusher, raft.voteFile()});
-        threads.startBackground(null == raft ? housekeeping : ArrayUtil.add(housekeeping, raft.cutter()));
-        if (null != raft || null != slave)
-        {
-            threads.startBackground(null == raft ? new Duty[] {slave} : raft.background());
-        }
+        return true;
     }
 
-    void endTerm()
+    /** Whether the broker leads, or may do so later. */
+    boolean canLead()
     {
-        if (null == member)
-        {
-            sequencer.endTerm();
-        }
-        else
-        {
-            member.leave();
-        }
+        return true;
+    }
+
+    boolean isReady()
+    {
+        return ctx.positions().commit().get() >= ctx.positions().term().readyPosition();
+    }
+
+    /** The last term in which the broker has led its group; -1 without one. */
+    long leaderTerm()
+    {
+        return -1;
+    }
+
+    /** Up to here the log of a stopped broker is never cut. */
+    long finalPosition()
+    {
+        return ctx.positions().append().get();
     }
 
     @Override
     public void close()
     {
-        CloseHelper.close(raft);
+        CloseHelper.close(raft());
+    }
+
+    private static final class Master extends BrokerRole
+    {
+        private final MasterSequencer sequencer;
+
+        Master(final BrokerContext ctx, final LogSequencer shared, final FlushGate flushGate)
+        {
+            super(ctx);
+            sequencer = new MasterSequencer(ctx, shared, flushGate);
+        }
+
+        @Override
+        Duty sequencer()
+        {
+            return sequencer;
+        }
+
+        @Override
+        LogShipper newShipper(final CommitLog log)
+        {
+            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx), (position) -> {}, null);
+        }
+
+        @Override
+        void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
+        {
+            threads.startFlusher(flusher);
+            threads.startBackground(housekeeping);
+        }
+
+        @Override
+        void endTerm()
+        {
+            sequencer.endTerm();
+        }
+
+        @Override
+        boolean hasPeers()
+        {
+            return false;
+        }
+    }
+
+    private static final class Slave extends BrokerRole
+    {
+        private final DamageRepairs repairs;
+        private final SlaveConductor conductor;
+        private final SlaveSequencer sequencer;
+
+        Slave(final BrokerContext ctx, final CommitLog log, final LogSequencer shared)
+        {
+            super(ctx);
+            final LogFetcher fetcher = new LogFetcher(ctx, log, shared.writer());
+            repairs = new DamageRepairs(ctx, log);
+            conductor = new SlaveConductor(ctx, log, fetcher, repairs);
+            sequencer = new SlaveSequencer(ctx, shared, fetcher);
+        }
+
+        @Override
+        Duty sequencer()
+        {
+            return sequencer;
+        }
+
+        @Override
+        LogShipper newShipper(final CommitLog log)
+        {
+            return new LogShipper(ctx, log, SlaveQuorum.ofSlave(ctx), (position) -> {}, null);
+        }
+
+        @Override
+        void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
+        {
+            threads.startFlusher(flusher);
+            threads.startBackground(housekeeping);
+            threads.startBackground(conductor);
+        }
+
+        @Override
+        void endTerm()
+        {
+            throw new IllegalStateException("a slave has the terms of its master");
+        }
+
+        @Override
+        LongConsumer repairs()
+        {
+            return repairs::onDamage;
+        }
+
+        @Override
+        boolean canLead()
+        {
+            return false;
+        }
+    }
+
+    private static final class Member extends BrokerRole
+    {
+        private final DamageRepairs repairs;
+        private final RaftReplica raft;
+        private final RaftSequencer sequencer;
+
+        Member(
+            final BrokerContext ctx,
+            final CommitLog log,
+            final LogSequencer shared,
+            final FlushGate flushGate,
+            final MembersTable members)
+        {
+            super(ctx);
+            repairs = new DamageRepairs(ctx, log);
+            raft = new RaftReplica(ctx, log, shared.writer(), flushGate, repairs, members.body());
+            sequencer = new RaftSequencer(ctx, raft, shared);
+        }
+
+        @Override
+        Duty sequencer()
+        {
+            return sequencer;
+        }
+
+        @Override
+        LogShipper newShipper(final CommitLog log)
+        {
+            return new LogShipper(ctx, log, SlaveQuorum.ofMember(ctx), (position) -> {}, raft.shipper());
+        }
+
+        @Override
+        void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
+        {
+            threads.startFlusher(flusher, raft.voteFile());
+            threads.startBackground(ArrayUtil.add(housekeeping, raft.cutter()));
+            threads.startBackground(raft.background());
+        }
+
+        @Override
+        void endTerm()
+        {
+            sequencer.leave();
+        }
+
+        @Override
+        LongConsumer repairs()
+        {
+            return repairs::onDamage;
+        }
+
+        @Override
+        RaftReplica raft()
+        {
+            return raft;
+        }
+
+        @Override
+        AckPolicy ackPolicy()
+        {
+            final AckLevel level = ctx.get(BrokerContext.LEVEL);
+            return new AckPolicy(level, AckLevel.LEADER == level, ErrorCode.NOT_LEADER);
+        }
+
+        @Override
+        boolean isReady()
+        {
+            return super.isReady() && ctx.positions().append().get() > 0;
+        }
+
+        @Override
+        long leaderTerm()
+        {
+            return ctx.replica().leaderTerm;
+        }
+
+        @Override
+        long finalPosition()
+        {
+            return ctx.positions().commit().get();
+        }
     }
 }

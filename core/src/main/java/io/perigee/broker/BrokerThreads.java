@@ -72,11 +72,11 @@ final class BrokerThreads
      * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
      * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
      */
-    void startHot(final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
+    void startHot(final BrokerRole role, final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(touchLog, writing, answering);
+            startEventLoop(role, touchLog, writing, answering);
         }
         else
         {
@@ -85,17 +85,18 @@ final class BrokerThreads
         }
     }
 
-    private void startEventLoop(final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
+    private void startEventLoop(
+        final BrokerRole role, final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
     {
         final IdleStrategyKind kind = ctx.get(IDLE_STRATEGY);
-        final boolean isReplica = ctx.replica().isSlave() || ctx.replica().isMember();
+        final boolean isReplica = role.hasPeers();
         // A slave or member also polls links to other brokers, which do not ring this doorbell.
         final boolean usesDoorbell = IdleStrategyKind.YIELD == kind && !isReplica;
         final LongSupplier position = ctx.positions().append()::get;
         // A slave always sleeps: it gets whole forces of its master, and may share cores with it.
         final EventLoop loop = new EventLoop(
             IdleStrategyKind.BACKOFF == kind ? Sockets.NONE : ctx.transport().sockets(),
-            ctx.replica().isSlave() ? () -> 0 : position, usesDoorbell);
+            role.canLead() ? position : () -> 0, usesDoorbell);
         final DutyAgent agent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));

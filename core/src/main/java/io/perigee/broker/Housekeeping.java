@@ -1,9 +1,9 @@
 package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.DeferredReporter;
 import io.perigee.broker.delivery.DamagedRecordReporter;
 import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.state.DeferredReporter;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.DamageListener;
 import io.perigee.journal.log.LogRetention;

@@ -2,10 +2,10 @@ package io.perigee.broker;
 
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.member.MembersTable;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.producer.ProducerTable;
-import io.perigee.broker.replication.MembersTable;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.queue.ConsumeQueueStore;
 

@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
 import com.sun.management.ThreadMXBean;
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.lang.management.ManagementFactory;

@@ -10,11 +10,10 @@
  *          metadata          session            config
  *          topics, groups    of a client        settings, positions, counters
  * </pre>
- * A message is received by {@link io.perigee.broker.request.Ingress}, appended by
- * {@link io.perigee.broker.request.LogSequencer}, forced by {@link io.perigee.broker.append.Flusher} and
- * acknowledged by {@link io.perigee.broker.request.AckStage}. When it is committed,
+ * A message is received by {@link io.perigee.broker.ingress.Ingress}, appended by
+ * {@link io.perigee.broker.sequencer.LogSequencer}, forced by {@link io.perigee.broker.append.Flusher} and
+ * acknowledged by {@link io.perigee.broker.ack.AckStage}. When it is committed,
  * {@link io.perigee.broker.delivery.Dispatcher} enters it in its consume queue, and
  * {@link io.perigee.broker.delivery.Delivery} sends it to consumers.
  */
 package io.perigee.broker;
-

@@ -1,6 +1,6 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;

@@ -1,8 +1,8 @@
 package io.perigee.broker;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerPositions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.pipeline.ThreadingMode;

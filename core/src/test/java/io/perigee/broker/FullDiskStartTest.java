@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.journal.storage.StorageIo;

@@ -1,8 +1,8 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.search.SearchRequest;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.SendAckDecoder;

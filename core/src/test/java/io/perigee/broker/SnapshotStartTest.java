@@ -1,7 +1,7 @@
 package io.perigee.broker;
 
-import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.record.RecordLayout;

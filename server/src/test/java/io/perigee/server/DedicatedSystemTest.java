@@ -1,7 +1,7 @@
 package io.perigee.server;
 
-import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;

@@ -1,10 +1,10 @@
 package io.perigee.broker.append;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
 import io.perigee.broker.config.FlushMode;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.log.LogFlusher;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;

@@ -2,6 +2,9 @@ package io.perigee.broker.append;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaState;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordLayout;
@@ -32,7 +35,11 @@ public final class RecordWriter
     private final UncommittedMetadata uncommitted;
     private final RecordVersions versions;
     private final VersionGate gate;
+    private final BrokerPositions positions;
+    private final ReplicaState replica;
     private final long preparedLength;
+    private final long windowLength;
+    private long windowLimit;
     private long lastStoreTimestampMs;
     private long clockMs;
     private long majorityLimit = AppendBudget.UNLIMITED;
@@ -47,6 +54,9 @@ public final class RecordWriter
         appender = log.appender();
         preparedLength = log.preparer().preparedLengthBytes();
         durable = ctx.positions().durable();
+        positions = ctx.positions();
+        replica = ctx.replica();
+        windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         epochClock = ctx.epochClock();
         versions = ctx.versions();
         gate = new VersionGate(ctx, this);
@@ -78,6 +88,7 @@ public final class RecordWriter
             gate.onTerm(0 == appender.appendPosition());
         }
         term = newTerm;
+        windowLimit = 0;
         appender.term(newTerm);
     }
 
@@ -132,6 +143,21 @@ public final class RecordWriter
         // More than this is never prepared, so no record may wait for more.
         final long preparable = appender.appendPosition() + preparedLength;
         return count > 1 && Math.min(end, preparable) > space.preparedPosition() ? NOT_READY : 0;
+    }
+
+    /** Whether what is appended now can still be read from memory, and leaves a part of the tail window to offsets. */
+    public boolean hasWindow()
+    {
+        final long position = appendPosition();
+        if (position >= windowLimit)
+        {
+            // The dispatcher may wait for space on the disk or for slaves, and no request must wait for it then.
+            final boolean isDispatcherHeld = isStorageLimited() || replica.lacksSlaves;
+            windowLimit = Math.min(
+                isDispatcherHeld ? Long.MAX_VALUE : positions.dispatch().get() + windowLength / 2,
+                durable.get() + windowLength - windowLength / 8);
+        }
+        return position < windowLimit;
     }
 
     /** Whether the disk is full, so that messages must fit what is prepared. */

@@ -104,12 +104,12 @@ public final class UncommittedMetadata
     }
 
     /**
-     * Take back what the sequencer knows of records that are about to be cut off.
+     * Take back what the sequencer knows of the records from a position on, and continue {@link #replay} there.
      *
-     * @param endPosition    where the log will end.
-     * @param appendPosition where it ends now.
+     * @param endPosition    from which records are not committed in this term.
+     * @param appendPosition where the log ends now.
      */
-    public void cut(final long endPosition, final long appendPosition)
+    public void rewind(final long endPosition, final long appendPosition)
     {
         reader.seek(endPosition);
         while (reader.next(appendPosition) > 0)
@@ -126,12 +126,6 @@ public final class UncommittedMetadata
             }
         }
         changeEndPosition = changeEndPosition > endPosition ? 0 : changeEndPosition;
-    }
-
-    /** Take back all records after the commit position, and continue with {@link #replay} from there. */
-    public void rewind(final long commitPosition, final long appendPosition)
-    {
-        cut(commitPosition, appendPosition);
-        reader.seek(commitPosition);
+        reader.seek(endPosition);
     }
 }

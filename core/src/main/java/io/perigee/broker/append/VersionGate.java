@@ -1,8 +1,8 @@
 package io.perigee.broker.append;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.state.ReplicaState;
 import org.agrona.concurrent.NanoClock;
 
 /**

@@ -1,8 +1,8 @@
 package io.perigee.broker.checkpoint;
 
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.PlainMessages;
 import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.PlainMessages;
 import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.RecordLayout;

@@ -1,6 +1,6 @@
 package io.perigee.broker.delivery;
 
-import io.perigee.broker.config.DeferredReporter;
+import io.perigee.broker.state.DeferredReporter;
 import io.perigee.journal.storage.JournalException;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongHashSet;

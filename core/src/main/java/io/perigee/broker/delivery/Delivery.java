@@ -1,12 +1,12 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.Term;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.session.SessionReceiver;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.Term;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueueStore;

@@ -1,9 +1,9 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.PlainMessages;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.state.PlainMessages;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;

@@ -1,8 +1,8 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.Term;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.Term;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -30,14 +30,12 @@ final class PullAdapter
     private final CommitLog log;
     private final BrokerPositions positions;
     private final long maxLongPollNs;
-    private final boolean isMember;
 
     PullAdapter(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
     {
         this.topics = topics;
         this.log = log;
         this.positions = ctx.positions();
-        this.isMember = ctx.replica().isMember();
         this.maxLongPollNs = ctx.get(MAX_LONG_POLL);
     }
 
@@ -106,7 +104,7 @@ final class PullAdapter
     {
         return queueOffset > queue.consumeQueue().maxOffset() &&
             (term.isFollowing() || queueOffset <= queue.nextAppendOffset ||
-            (isMember ? readerTerm > term.number() : positions.dispatch().get() < log.recoveredPosition()));
+            (term.isElected() ? readerTerm > term.number() : positions.dispatch().get() < log.recoveredPosition()));
     }
 
     /**

@@ -1,10 +1,10 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.replication.LogShipper;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;

@@ -15,11 +15,11 @@ public final class CommittedOffset
     private long committedOffset = Group.NO_OFFSET;
 
     /** The member that reads the queue for the group; null if none has asked in this term. The sequencer only. */
-    public Object owner;
+    QueueOwner owner;
     /** Next in the list of {@link ChangedOffsets}. */
-    public CommittedOffset nextChanged;
+    CommittedOffset nextChanged;
     /** Whether it is in the list of {@link ChangedOffsets}. */
-    public boolean isChanged;
+    boolean isChanged;
     /** The last message whose store time was read for the lag, and that time. The monitor only. */
     public long datedOffset = Group.NO_OFFSET;
     public long datedTimestampMs;

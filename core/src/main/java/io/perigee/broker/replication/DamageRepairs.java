@@ -36,7 +36,7 @@ public final class DamageRepairs implements AutoCloseable
         CloseHelper.close(repair);
     }
 
-    int doWork(final long nowNs)
+    public int doWork(final long nowNs)
     {
         if (null == repair)
         {

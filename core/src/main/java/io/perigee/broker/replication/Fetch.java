@@ -28,7 +28,7 @@ import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
  * The slave's side of a fetch, for its first copy, its tail and its repairs alike. The owner takes records from the
  * stream; the credit follows them, and so bounds the stream. A refusal ends the session with its status.
  */
-final class Fetch implements AutoCloseable
+public final class Fetch implements AutoCloseable
 {
     private static final int MAX_CREDIT_LENGTH = 8 * 1024 * 1024;
 
@@ -61,12 +61,12 @@ final class Fetch implements AutoCloseable
     private ErrorCode failure = ErrorCode.OK;
     private RaftLog.Conflict conflict;
 
-    Fetch(final BrokerContext ctx)
+    public Fetch(final BrokerContext ctx)
     {
         this(ctx, ctx.replica().isMember() ? MemberLookup.ofOthers(ctx) : new MasterLookup(ctx), Lane.DELIVERY);
     }
 
-    Fetch(final BrokerContext ctx, final SourceLookup lookup, final Lane lane)
+    public Fetch(final BrokerContext ctx, final SourceLookup lookup, final Lane lane)
     {
         final int segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         this.ctx = ctx;
@@ -75,12 +75,12 @@ final class Fetch implements AutoCloseable
         creditLength = Math.min(MAX_CREDIT_LENGTH, segmentLength / 4);
     }
 
-    MasterSession session()
+    public MasterSession session()
     {
         return session;
     }
 
-    RecordStream records()
+    public RecordStream records()
     {
         return records;
     }
@@ -108,7 +108,7 @@ final class Fetch implements AutoCloseable
      * @param lastTerm of that record; 0 if it is not known.
      * @param brokerId 0 unless this slave is to count.
      */
-    void requestLog(
+    public void requestLog(
         final long logId, final long endPosition, final long lastTerm, final int lastCrc, final int brokerId)
     {
         records.begin(endPosition, lastTerm > 0, lastCrc);
@@ -131,7 +131,7 @@ final class Fetch implements AutoCloseable
     }
 
     /** On the peer lane: drop all further frames of the last fetch. The next one is for the leader of a term. */
-    void renew(final long leaderTerm)
+    public void renew(final long leaderTerm)
     {
         id++;
         term = leaderTerm;
@@ -141,19 +141,19 @@ final class Fetch implements AutoCloseable
     }
 
     /** On the peer lane: why the fetch is over; OK while it is not. */
-    ErrorCode failure()
+    public ErrorCode failure()
     {
         return failure;
     }
 
     /** Where the logs differ, as of the last refusal; null if that has not named it. */
-    RaftLog.Conflict conflict()
+    public RaftLog.Conflict conflict()
     {
         return conflict;
     }
 
     /** Send the request, and receive. For an open session. */
-    int poll(final long nowNs)
+    public int poll(final long nowNs)
     {
         final int frames = session.poll(nowNs);
         if (null != request && session.isOpen() && session.send(request.getAsInt()))
@@ -164,13 +164,13 @@ final class Fetch implements AutoCloseable
     }
 
     /** Report progress and give credit, after records were taken. */
-    void acknowledge(final long position)
+    public void acknowledge(final long position)
     {
         acknowledge(position, 0);
     }
 
     /** The same for a follower, which also reports how far it has forced its log. */
-    void acknowledge(final long position, final long durablePosition)
+    public void acknowledge(final long position, final long durablePosition)
     {
         final long limit = records.endPosition() + creditLength;
         if (RecordDefect.NONE != records.defect())
@@ -194,18 +194,18 @@ final class Fetch implements AutoCloseable
     }
 
     /** Whether the master has compared the logs, and sends. */
-    boolean isAccepted()
+    public boolean isAccepted()
     {
         return isAccepted;
     }
 
     /** Durable position of the master, as of its last frame. */
-    long masterPosition()
+    public long masterPosition()
     {
         return masterPosition;
     }
 
-    long visiblePosition()
+    public long visiblePosition()
     {
         return visiblePosition;
     }
@@ -215,7 +215,7 @@ final class Fetch implements AutoCloseable
      *
      * @throws TransportException if the master will refuse the next one, too.
      */
-    void reportEnd()
+    public void reportEnd()
     {
         final ErrorCode code = session.endCode();
         final String refusal = switch (code)
@@ -251,7 +251,7 @@ final class Fetch implements AutoCloseable
     }
 
     /** Report that a session works, if an end was reported before. */
-    void reportReturn()
+    public void reportReturn()
     {
         if (ErrorCode.OK != reportedCode)
         {
@@ -260,19 +260,19 @@ final class Fetch implements AutoCloseable
     }
 
     /** Report progress; the next end is reported again. */
-    void report(final String notice)
+    public void report(final String notice)
     {
         reportedCode = ErrorCode.OK;
         ctx.noticeHandler().accept(notice);
     }
 
     /** A reason for this slave to stop, from the rest of a sentence about the master. */
-    TransportException refusal(final ErrorCode code, final String predicate)
+    public TransportException refusal(final ErrorCode code, final String predicate)
     {
         return new TransportException(code, session + " " + predicate);
     }
 
-    TransportException otherLog()
+    public TransportException otherLog()
     {
         return refusal(ErrorCode.LOG_DIVERGED, "has another log than " + ctx.journal().get(JournalContext.DIRECTORY));
     }

@@ -1,7 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.Term;
+import io.perigee.broker.state.Term;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;

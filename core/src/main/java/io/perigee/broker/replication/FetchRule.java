@@ -4,8 +4,14 @@ import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 
 /** The difference between shipping to slaves and to the followers of a Raft leader. */
-interface FetchRule
+public interface FetchRule
 {
+    /** Whether any fetch is admitted. */
+    default boolean ships()
+    {
+        return true;
+    }
+
     /** OK or a refusal for a new fetch; null if the loader is to compare the records. */
     ErrorCode decide(FetchSession fetch);
 

@@ -1,5 +1,6 @@
 package io.perigee.broker.replication;
 
+import io.perigee.broker.member.FollowerPace;
 import io.perigee.broker.session.Session;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.RaftLog;
@@ -7,36 +8,36 @@ import io.perigee.raft.RaftLog;
 /**
  * One fetch of the log or of a snapshot, at the master. Owned by the shipper; the loader writes what is marked so.
  */
-final class FetchSession
+public final class FetchSession
 {
-    final Session session;
+    public final Session session;
     /** Null for the fetch of a snapshot. */
-    final Start start;
+    public final Start start;
     /** Of a slave that counts; otherwise 0. */
-    int brokerId;
+    public int brokerId;
     /** Whether a newer fetch has the same id: its slave has connected again, or is a clone. */
     boolean isSuperseded;
     /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
-    boolean isLearner;
+    public boolean isLearner;
     /** Of a follower, as {@link FollowerPace} decides: whether it gets each record at once, and whether none now. */
-    boolean isEager = true;
-    boolean isHeld;
-    long releasedNs;
+    public boolean isEager = true;
+    public boolean isHeld;
+    public long releasedNs;
     /** Highest version of the records that the replica supports, and its id as of {@link KnownSlaves}. */
-    int formatVersion;
+    public int formatVersion;
     int replicaId = KnownSlaves.MEMBER;
     long limitPosition;
-    long acknowledgedPosition;
+    public long acknowledgedPosition;
     /** Of a follower: the id of its fetch, the term that it follows, and how far it has forced its log. */
     long id;
-    long term;
-    long durablePosition;
+    public long term;
+    public long durablePosition;
     /** Why the log of a follower is refused, if the terms show that. */
-    RaftLog.Conflict conflict;
+    public RaftLog.Conflict conflict;
     /** As of the last frame; -1 before the first. */
-    long sentVisiblePosition = -1;
+    public long sentVisiblePosition = -1;
     int sentSnapshotLength;
-    volatile long sentPosition;
+    public volatile long sentPosition;
 
     /** Loader: OK, or why the fetch is refused; null until it has decided. */
     volatile ErrorCode status;
@@ -50,13 +51,13 @@ final class FetchSession
     byte[] snapshot;
     int identityLength;
 
-    FetchSession(final Session session, final Start start)
+    public FetchSession(final Session session, final Start start)
     {
         this.session = session;
         this.start = start;
     }
 
-    boolean isCounted()
+    public boolean isCounted()
     {
         return 0 != brokerId && !isSuperseded && sentVisiblePosition >= 0;
     }
@@ -74,7 +75,7 @@ final class FetchSession
      * @param lastTerm of the last record; 0 if there is nothing to compare.
      * @param lastCrc  of the last record.
      */
-    record Start(long logId, long position, long lastTerm, int lastCrc)
+    public record Start(long logId, long position, long lastTerm, int lastCrc)
     {
     }
 }

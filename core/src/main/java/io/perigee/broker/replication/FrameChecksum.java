@@ -9,10 +9,10 @@ import org.agrona.MutableDirectBuffer;
 import java.nio.ByteOrder;
 
 /** Protects the positions and terms in the frames between replicas; records have checksums of their own. */
-final class FrameChecksum
+public final class FrameChecksum
 {
     /** Of the schema. Older slaves send no checksums; members of a Raft group always do. */
-    static final int FIRST_VERSION = 10;
+    public static final int FIRST_VERSION = 10;
 
     private static final int BLOCK_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
@@ -22,13 +22,13 @@ final class FrameChecksum
     }
 
     /** Write the checksum of the frame at an offset into its field, whose offset is relative to the block. */
-    static void seal(final MutableDirectBuffer buffer, final int offset, final int field)
+    public static void seal(final MutableDirectBuffer buffer, final int offset, final int field)
     {
         buffer.putLong(offset + BLOCK_OFFSET + field, of(buffer, offset, field), ByteOrder.LITTLE_ENDIAN);
     }
 
     /** Whether the frame of a header has the right checksum, or is of a version without one. */
-    static boolean isValid(final MessageHeaderDecoder header, final int field)
+    public static boolean isValid(final MessageHeaderDecoder header, final int field)
     {
         return header.version() < FIRST_VERSION || of(header.buffer(), header.offset(), field) ==
             header.buffer().getLong(header.offset() + BLOCK_OFFSET + field, ByteOrder.LITTLE_ENDIAN);

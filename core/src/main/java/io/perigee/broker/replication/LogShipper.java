@@ -1,10 +1,10 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.session.Authorization;
 import io.perigee.broker.session.Session;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
@@ -71,13 +71,11 @@ public final class LogShipper
     private final long readLag;
     private volatile FetchSession[] fetches = {};
 
-    /** The shipper of the delivery lane; the Raft replica is null without a group. */
-    public LogShipper(final BrokerContext ctx, final CommitLog log, final RaftReplica raft)
-    {
-        this(ctx, log, new SlaveQuorum(ctx), (position) -> {}, null == raft ? null : raft.shipper());
-    }
-
-    LogShipper(
+    /**
+     * @param repairs     gets the positions of records that a replica has found damaged.
+     * @param toFollowers the shipper whose replicas take readers; null for this one.
+     */
+    public LogShipper(
         final BrokerContext ctx,
         final CommitLog log,
         final FetchRule rule,
@@ -138,7 +136,7 @@ public final class LogShipper
     }
 
     /** Send no further byte for any fetch. */
-    void removeAll()
+    public void removeAll()
     {
         fetches(new FetchSession[0]);
     }
@@ -147,7 +145,7 @@ public final class LogShipper
     public int doWork(final long nowNs)
     {
         final FetchSession[] open = fetches;
-        if (0 == open.length && (replica.isSlave() || quorum.isAtRest()))
+        if (0 == open.length && quorum.isAtRest())
         {
             return 0;
         }
@@ -228,7 +226,7 @@ public final class LogShipper
     private ErrorCode open(final FetchSession fetch, final int formatVersion)
     {
         fetch.formatVersion = Math.max(RecordFormat.FIRST_VERSION, formatVersion);
-        final ErrorCode status = replica.isSlave() ? ErrorCode.NOT_MASTER :
+        final ErrorCode status = !quorum.ships() ? ErrorCode.NOT_MASTER :
             !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
             null != find(fetch.session) ? ErrorCode.REQUEST_INVALID :
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;

@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * token, and pauses after a failure. One owner at a time. {@link #connect} may wait for the transport; {@link #poll}
  * and {@link #send} never wait, and do not allocate while the session is open.
  */
-final class MasterSession implements AutoCloseable
+public final class MasterSession implements AutoCloseable
 {
     private static final int FIRST_SCHEMA_VERSION = 9;
     private static final int FRAME_LIMIT = 16;
@@ -70,7 +70,7 @@ final class MasterSession implements AutoCloseable
     }
 
     /** Do the next step towards an open session; after a failure start again, with a pause. */
-    int connect(final long newNowNs)
+    public int connect(final long newNowNs)
     {
         nowNs = newNowNs;
         final State before = state;
@@ -94,7 +94,7 @@ final class MasterSession implements AutoCloseable
     }
 
     /** Deliver frames, keep the session alive, and notice its end. */
-    int poll(final long newNowNs)
+    public int poll(final long newNowNs)
     {
         nowNs = newNowNs;
         final int frames = session.poll(nowNs, FRAME_LIMIT);
@@ -107,38 +107,38 @@ final class MasterSession implements AutoCloseable
     }
 
     /** The buffer for the next frame, from offset 0. */
-    UnsafeBuffer request()
+    public UnsafeBuffer request()
     {
         return request;
     }
 
     /** Send that frame, with the session's id and sequence; false if there is no room now. */
-    boolean send(final int length)
+    public boolean send(final int length)
     {
         final boolean isSent = session.send(request, length) > 0;
         noticeEnd();
         return isSent;
     }
 
-    boolean isOpen()
+    public boolean isOpen()
     {
         return State.OPEN == state;
     }
 
     /** Whether the last attempt to open a session has failed. */
-    boolean isUnreachable()
+    public boolean isUnreachable()
     {
         return isUnreachable;
     }
 
     /** Why the last session or attempt has ended; OK while one is open, and before the first. */
-    ErrorCode endCode()
+    public ErrorCode endCode()
     {
         return endCode;
     }
 
     /** Of the master that has answered last. */
-    long logId()
+    public long logId()
     {
         return logId;
     }
@@ -150,7 +150,7 @@ final class MasterSession implements AutoCloseable
     }
 
     /** The address of the master, as it is stored. */
-    String addressText()
+    public String addressText()
     {
         return MasterLookup.text(lookup.address());
     }

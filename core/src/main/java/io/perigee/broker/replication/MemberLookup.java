@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Names members of a Raft group in turn. They reach each other over UDP, and need no NameServer. */
-final class MemberLookup implements SourceLookup
+public final class MemberLookup implements SourceLookup
 {
     private final List<Member> members;
     private int next;
     private BrokerAddress address;
 
-    MemberLookup(final List<Member> members)
+    public MemberLookup(final List<Member> members)
     {
         this.members = members;
     }

@@ -2,7 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.ReplicaState;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
@@ -16,10 +16,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Appends fetched records as they are, and publishes whole batches. Part of the sequencer of a slave or follower. */
-final class RecordCopier
+public final class RecordCopier
 {
     /** Gets the records that are no messages, padding too. */
-    interface Listener
+    public interface Listener
     {
         void onRecord(DirectBuffer buffer, int offset, long position);
     }
@@ -32,10 +32,20 @@ final class RecordCopier
     private final Position append;
     private final Position durable;
     private final int segmentLength;
+    private final boolean keepsReserve;
     private long lastTerm;
 
-    RecordCopier(final BrokerContext ctx, final CommitLog log, final RecordWriter writer, final Listener listener)
+    /**
+     * @param keepsReserve whether records wait while only the reserve of the disk is free.
+     */
+    public RecordCopier(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final RecordWriter writer,
+        final boolean keepsReserve,
+        final Listener listener)
     {
+        this.keepsReserve = keepsReserve;
         this.writer = writer;
         this.listener = listener;
         appender = writer.appender();
@@ -50,19 +60,19 @@ final class RecordCopier
     }
 
     /** Term of the last record that was recovered or copied. */
-    long lastTerm()
+    public long lastTerm()
     {
         return lastTerm;
     }
 
     /** Take back the first part of a batch. */
-    void takeBack()
+    public void takeBack()
     {
         appender.cut(append.get());
     }
 
     /** Append a bounded number of records; no batch starts at the limit or after it. */
-    int copy(final Fetch fetch, final long limitPosition)
+    public int copy(final Fetch fetch, final long limitPosition)
     {
         final RecordStream records = fetch.records();
         final long durablePosition = durable.get();
@@ -79,7 +89,7 @@ final class RecordCopier
                 break;
             }
             // A follower takes all that its leader has accepted: offsets and terms could not pass a refused message.
-            if (replica.isSlave() && writer.room(records.length(), 1) < 0 ||
+            if (keepsReserve && writer.room(records.length(), 1) < 0 ||
                 !appender.copy(buffer, offset, durablePosition))
             {
                 // The space may be free only when the unused end of the last segment is written.

@@ -1,10 +1,10 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerCounters;
-import io.perigee.broker.config.BrokerPositions;
-import io.perigee.broker.config.ReplicaState;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.state.BrokerCounters;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 
@@ -12,7 +12,7 @@ import io.perigee.protocol.ErrorCode;
  * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
  * takes readers. Part of the shipper.
  */
-final class SlaveQuorum implements FetchRule
+public final class SlaveQuorum implements FetchRule
 {
     private final ReplicaState replica;
     private final BrokerCounters counters;
@@ -20,6 +20,9 @@ final class SlaveQuorum implements FetchRule
     private final RecordVersions versions;
     private final KnownSlaves knownSlaves;
     private final long timeoutNs;
+    private final Position shipped;
+    private final boolean ships;
+    private final boolean countsSlaves;
     private int requiredSlaves;
     /** After a start the required slaves get one timeout to connect, from the first commit of the term on. */
     private boolean isStarting;
@@ -31,8 +34,12 @@ final class SlaveQuorum implements FetchRule
     private long timedPosition = -1;
     private long timedNs;
 
-    SlaveQuorum(final BrokerContext ctx)
+    private SlaveQuorum(
+        final BrokerContext ctx, final Position shipped, final boolean ships, final boolean countsSlaves)
     {
+        this.shipped = shipped;
+        this.ships = ships;
+        this.countsSlaves = countsSlaves;
         replica = ctx.replica();
         counters = ctx.counters();
         positions = ctx.positions();
@@ -44,11 +51,33 @@ final class SlaveQuorum implements FetchRule
         startNs = ctx.nanoClock().nanoTime();
     }
 
+    /** A master ships durable records, so that a slave is never cut. */
+    public static SlaveQuorum ofMaster(final BrokerContext ctx)
+    {
+        return new SlaveQuorum(ctx, ctx.positions().durable(), true, true);
+    }
+
+    /** A Raft group ships committed records to mirrors, and counts no slaves. */
+    public static SlaveQuorum ofMember(final BrokerContext ctx)
+    {
+        return new SlaveQuorum(ctx, ctx.positions().commit(), true, false);
+    }
+
+    public static SlaveQuorum ofSlave(final BrokerContext ctx)
+    {
+        return new SlaveQuorum(ctx, ctx.positions().durable(), false, false);
+    }
+
+    @Override
+    public boolean ships()
+    {
+        return ships;
+    }
+
     @Override
     public ErrorCode decide(final FetchSession fetch)
     {
-        // A Raft group ships committed records to mirrors, and counts no slaves.
-        fetch.brokerId = replica.isMember() ? 0 : fetch.brokerId;
+        fetch.brokerId = countsSlaves ? fetch.brokerId : 0;
 
         return null;
     }
@@ -68,13 +97,13 @@ final class SlaveQuorum implements FetchRule
     @Override
     public Position shipped()
     {
-        return replica.isMember() ? positions.commit() : positions.durable();
+        return shipped;
     }
 
     @Override
     public boolean isAtRest()
     {
-        return !isStarting && requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
+        return !ships || !isStarting && requiredSlaves == replica.requiredSlaves && 0 == replica.peerCount;
     }
 
     @Override

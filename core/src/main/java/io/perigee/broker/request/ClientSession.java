@@ -12,7 +12,7 @@ import java.lang.invoke.VarHandle;
  * A client's session on the request lane. Ingress receives on it, the ack stage answers; the only word between them
  * outside the ring is how many requests have been answered.
  */
-final class ClientSession extends Session
+public final class ClientSession extends Session
 {
     private static final int INITIAL_GROUPS = 2;
     private static final VarHandle ANSWERED;
@@ -30,49 +30,48 @@ final class ClientSession extends Session
     }
 
     /** Set at Connect, before the session passes through the ring for the first time. */
-    String clientId = "";
+    public String clientId = "";
 
     /** Ingress: requests that went into the ring. */
-    long claimed;
+    public long claimed;
     /** Ingress: why the session is over. */
-    ErrorCode closeStatus = ErrorCode.OK;
+    public ErrorCode closeStatus = ErrorCode.OK;
+    /** Ingress: until when the client of a session that is over may consume the queues that it had. */
+    public long leaseEndNs;
     /** Ingress: the large message of which parts are missing, else null. */
-    LargePayload largePayload;
+    public LargePayload largePayload;
 
     /** Sequencer: the groups that the session has joined; others may have joined them since. */
-    final IntHashSet groupIds = new IntHashSet(INITIAL_GROUPS);
+    public final IntHashSet groupIds = new IntHashSet(INITIAL_GROUPS);
 
     /** Ack stage: answers that were not sent yet; made when the session connects. */
-    ReplyRing replies;
-    /** Ack stage: members of the session's group; null if it has not joined one. */
-    GroupMembers.Member[] members;
-    int membersGroupId;
-    /** Ack stage: whether the client is still to be told of the members, from this one on. */
-    boolean areMembersDue;
-    int sentMembers;
+    public ReplyRing replies;
+    /** Ack stage: the last notice, null without one, and how many of its parts are still to be sent. */
+    public Clients.Notice notice;
+    public int unsentParts;
     /** Ack stage: since when answers could not be sent; 0 if they can. */
-    long blockedSinceNs;
+    public long blockedSinceNs;
     /** Ack stage: whether the session stands in the list of those with answers. */
-    boolean isDirty;
+    public boolean isDirty;
     /** Ack stage: what the client is told at Connect. */
-    ErrorCode connectStatus;
+    public ErrorCode connectStatus;
     /** Ack stage: whether the session has ended. */
-    boolean isOver;
+    public boolean isOver;
 
     private long answered;
 
     /** Whether it only waits until this member leads. Set at Connect; then the ack agent. */
-    boolean isStandby;
+    public boolean isStandby;
 
-    ClientSession(final Link link)
+    public ClientSession(final Link link)
     {
         super(link);
     }
 
     /** Whether there is anything to send. The ack stage only. */
-    boolean hasUnsent()
+    public boolean hasUnsent()
     {
-        return !replies.isEmpty() || areMembersDue;
+        return !replies.isEmpty() || unsentParts > 0;
     }
 
     /**
@@ -80,7 +79,7 @@ final class ClientSession extends Session
      *
      * @return count.
      */
-    long inFlight()
+    public long inFlight()
     {
         return claimed - (long)ANSWERED.getAcquire(this);
     }
@@ -90,7 +89,7 @@ final class ClientSession extends Session
      *
      * @param count of requests that they answer.
      */
-    void onAnswered(final int count)
+    public void onAnswered(final int count)
     {
         ANSWERED.setRelease(this, (long)ANSWERED.get(this) + count);
     }

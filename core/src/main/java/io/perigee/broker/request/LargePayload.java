@@ -29,7 +29,7 @@ public final class LargePayload
         this.capacity = capacity;
     }
 
-    UnsafeBuffer buffer()
+    public UnsafeBuffer buffer()
     {
         if (null == buffer)
         {
@@ -39,42 +39,42 @@ public final class LargePayload
     }
 
     /** Start another message with the fields of its first frame. */
-    void begin(final BrokerEvent event, final long nowNs)
+    public void begin(final BrokerEvent event, final long nowNs)
     {
         firstFrame.copyMessage(event);
         startNs = nowNs;
         receivedLength = 0;
     }
 
-    BrokerEvent firstFrame()
+    public BrokerEvent firstFrame()
     {
         return firstFrame;
     }
 
-    long ageNs(final long nowNs)
+    public long ageNs(final long nowNs)
     {
         return nowNs - startNs;
     }
 
-    long pauseNs(final long nowNs)
+    public long pauseNs(final long nowNs)
     {
         return nowNs - lastPartNs;
     }
 
     /** Whether a part follows the one before it and does not exceed the message. */
-    boolean accepts(final int payloadOffset, final int length)
+    public boolean accepts(final int payloadOffset, final int length)
     {
         return payloadOffset == receivedLength && length > 0 && length <= firstFrame.payloadLength - receivedLength;
     }
 
-    void append(final DirectBuffer part, final int offset, final int length, final long nowNs)
+    public void append(final DirectBuffer part, final int offset, final int length, final long nowNs)
     {
         lastPartNs = nowNs;
         buffer().putBytes(receivedLength, part, offset, length);
         receivedLength += length;
     }
 
-    boolean isComplete()
+    public boolean isComplete()
     {
         return receivedLength == firstFrame.payloadLength;
     }

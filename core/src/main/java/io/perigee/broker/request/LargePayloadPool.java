@@ -28,7 +28,7 @@ public final class LargePayloadPool
      *
      * @return null if none is free.
      */
-    LargePayload take()
+    public LargePayload take()
     {
         if (freeCount > 0)
         {
@@ -43,7 +43,7 @@ public final class LargePayloadPool
      *
      * @param payload that is not needed any more.
      */
-    void putBack(final LargePayload payload)
+    public void putBack(final LargePayload payload)
     {
         free[freeCount++] = payload;
     }
@@ -53,7 +53,7 @@ public final class LargePayloadPool
      *
      * @param payload that was copied into the log.
      */
-    void release(final LargePayload payload)
+    public void release(final LargePayload payload)
     {
         // There are never more buffers than places.
         returned.offer(payload);

@@ -9,7 +9,7 @@ import java.util.Arrays;
  * need more, and grows to as many rows as the session may have requests in flight, so that it is never full. Owned by
  * the ack stage.
  */
-final class ReplyRing
+public final class ReplyRing
 {
     private static final int INITIAL_ROWS = 64;
 
@@ -18,38 +18,43 @@ final class ReplyRing
     private int head;
     private int tail;
 
-    ReplyRing(final int maxInFlight)
+    public ReplyRing(final int maxInFlight)
     {
         maxRows = BitUtil.findNextPositivePowerOfTwo(maxInFlight);
         rows = new Reply[Math.min(INITIAL_ROWS, maxRows)];
         Arrays.setAll(rows, (i) -> new Reply());
     }
 
-    boolean isEmpty()
+    public boolean isEmpty()
     {
         return head == tail;
     }
 
     /** How many rows there are; a run of sends is one. */
-    int size()
+    public int size()
     {
         return tail - head;
     }
 
-    /**
-     * Add the answer to a request.
-     *
-     * @param event that is done.
-     */
-    void add(final BrokerEvent event)
+    /** Add the answer to a send that is done. */
+    public void add(final BrokerEvent event)
     {
         switch (event.kind)
         {
             case SEND_RUN -> RunResults.answer(event, this);
             case SEND -> addSends(event.requestSequence, 1, event.status,
                 event.queueId, event.queueOffset, event.position, event.recordLength);
-            default -> addRow().set(event);
+            default -> addRow(event.requestSequence, 1, event.status,
+                event.queueId, event.queueOffset, event.position, event.recordLength).isOpen = false;
         }
+    }
+
+    /** Add the answer to another request. */
+    public void add(final Request request)
+    {
+        final Reply row = addRow(request.sequence, 1, request.status, 0, 0, 0, 0);
+        row.request = request;
+        row.isOpen = false;
     }
 
     /** Add the answer to consecutive sends, each one queue offset and record length after the last. */
@@ -63,7 +68,7 @@ final class ReplyRing
         final int recordLength)
     {
         final Reply last = row(size() - 1);
-        if (head != tail && EventKind.SEND == last.kind && 0 == (status | last.status) &&
+        if (head != tail && last.isOpen && 0 == (status | last.status) &&
             queueId == last.queueId && recordLength == last.recordLength &&
             requestSequence == last.requestSequence + last.runLength &&
             queueOffset == last.queueOffset + last.runLength &&
@@ -73,15 +78,7 @@ final class ReplyRing
             return;
         }
 
-        final Reply row = addRow();
-        row.kind = EventKind.SEND;
-        row.requestSequence = requestSequence;
-        row.runLength = count;
-        row.status = status;
-        row.queueId = queueId;
-        row.queueOffset = queueOffset;
-        row.position = position;
-        row.recordLength = recordLength;
+        addRow(requestSequence, count, status, queueId, queueOffset, position, recordLength).isOpen = true;
     }
 
     /**
@@ -90,7 +87,7 @@ final class ReplyRing
      * @param i from 0 to {@link #size()} less one.
      * @return the row, until it is removed.
      */
-    Reply row(final int i)
+    public Reply row(final int i)
     {
         return rows[head + i & rows.length - 1];
     }
@@ -101,26 +98,48 @@ final class ReplyRing
      * @param rowCount of them.
      * @return how many requests they answer.
      */
-    int remove(final int rowCount)
+    public int remove(final int rowCount)
     {
         int requests = 0;
         for (int i = 0; i < rowCount; i++)
         {
-            requests += row(i).runLength;
+            final Reply row = row(i);
+            requests += row.runLength;
+            if (null != row.request)
+            {
+                row.request.release();
+                row.request = null;
+            }
         }
         head += rowCount;
 
         return requests;
     }
 
-    private Reply addRow()
+    private Reply addRow(
+        final long requestSequence,
+        final int count,
+        final int status,
+        final int queueId,
+        final long queueOffset,
+        final long position,
+        final int recordLength)
     {
         if (size() == rows.length)
         {
             grow();
         }
         tail++;
-        return row(size() - 1);
+        final Reply row = row(size() - 1);
+        row.requestSequence = requestSequence;
+        row.runLength = count;
+        row.status = status;
+        row.queueId = queueId;
+        row.queueOffset = queueOffset;
+        row.position = position;
+        row.recordLength = recordLength;
+
+        return row;
     }
 
     private void grow()

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * The outcomes of the messages of runs, in the order of the ring, from the sequencer to the ack stage. Neighbours in a
  * queue and in the log share a row. The event of a run publishes its rows.
  */
-final class RunResults
+public final class RunResults
 {
     /** Twice the default window of a publisher; a power of two. */
     private static final int CAPACITY = 8192;
@@ -18,19 +18,19 @@ final class RunResults
     private final AtomicLong head = new AtomicLong();
     private long tail;
 
-    RunResults()
+    public RunResults()
     {
         Arrays.setAll(rows, (i) -> new Row());
     }
 
     /** Sequencer: whether each message of a run can have a row. */
-    boolean hasRoom(final BrokerEvent run)
+    public boolean hasRoom(final BrokerEvent run)
     {
         return tail + run.messageCount - head.getAcquire() <= CAPACITY;
     }
 
     /** Sequencer: the next messages of a run have this outcome, each one queue offset and length after the last. */
-    void add(
+    public void add(
         final BrokerEvent run,
         final int count,
         final int status,
@@ -84,7 +84,7 @@ final class RunResults
     }
 
     /** Ack stage: free the rows of a run, answered or not. */
-    static void release(final BrokerEvent run)
+    public static void release(final BrokerEvent run)
     {
         if (run.resultCount > 0)
         {

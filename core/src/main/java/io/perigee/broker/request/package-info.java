@@ -1,5 +1,5 @@
 /**
- * The write path: receives requests, appends records, decides what is committed, and answers.
+ * What the stages of the request lane share: the ring's event, a client's session with its answers, and the contracts
+ * by which a feature adds its requests.
  */
 package io.perigee.broker.request;
-

@@ -1,6 +1,5 @@
 package io.perigee.broker.search;
 
-import io.perigee.broker.session.Session;
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.index.MessageKeys;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -28,10 +27,11 @@ public final class SearchRequest
     /** As many messages as are wanted if nothing is said. */
     public static final int COUNT_DEFAULT = 32;
 
-    public static final int FREE = 0;
-    static final int CLAIMED = 1;
-    public static final int SUBMITTED = 2;
-    public static final int ANSWERED = 3;
+    /** In the order in which they follow each other. */
+    enum State
+    {
+        FREE, CLAIMED, SUBMITTED, ANSWERED
+    }
 
     /** The text that is searched for. */
     public final UnsafeBuffer key = new UnsafeBuffer(new byte[MessageKeys.MAX_KEY_LENGTH]);
@@ -44,12 +44,6 @@ public final class SearchRequest
     public long endTimestampMs;
     /** Log position, or queue offset. */
     public long position;
-
-    /** Ack stage: receiver of the answer. */
-    public Session session;
-    public long requestSequence;
-    /** Ack stage: how many rows were sent already. */
-    public int sentRows;
 
     public int status;
     public boolean isCut;
@@ -64,16 +58,20 @@ public final class SearchRequest
     private final int[] topicIds = new int[KeyLookup.MAX_COUNT];
     private final int[] queueIds = new int[KeyLookup.MAX_COUNT];
 
-    private volatile int state = FREE;
+    private volatile State state = State.FREE;
 
-    public int state()
+    State state()
     {
         return state;
     }
 
     /** Pass it to the next owner. */
-    public void state(final int newState)
-    {
+    void transition(final State newState)
+{
+        if (State.FREE == newState ? State.ANSWERED != state : newState.ordinal() != state.ordinal() + 1)
+        {
+            throw new IllegalStateException("a search is " + state + " and cannot be " + newState);
+        }
         state = newState;
     }
 
@@ -84,7 +82,6 @@ public final class SearchRequest
         backlogBytes = 0;
         ageMs = 0;
         rowCount = 0;
-        sentRows = 0;
     }
 
     void addRow(

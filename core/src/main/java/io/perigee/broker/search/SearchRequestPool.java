@@ -1,10 +1,13 @@
 package io.perigee.broker.search;
 
+import io.perigee.broker.request.Feature;
+import io.perigee.broker.request.RequestTable;
+
 /**
  * Searches that wait for housekeeping, which alone reads the files that they need. Their number is bounded, and further
  * ones are refused. A long search delays other searches only.
  */
-public final class SearchRequestPool
+public final class SearchRequestPool implements Feature
 {
     private final SearchRequest[] searches;
     private int nextSubmitted;
@@ -18,18 +21,24 @@ public final class SearchRequestPool
         }
     }
 
+    @Override
+    public void addRequests(final RequestTable requests)
+    {
+        requests.add(() -> new MessageQueryRequest(this));
+    }
+
     /**
      * Take a search that is free. Ingress only.
      *
      * @return null if there is none.
      */
-    public SearchRequest claim()
+    SearchRequest claim()
     {
         for (final SearchRequest search : searches)
         {
-            if (SearchRequest.FREE == search.state())
+            if (SearchRequest.State.FREE == search.state())
             {
-                search.state(SearchRequest.CLAIMED);
+                search.transition(SearchRequest.State.CLAIMED);
                 return search;
             }
         }
@@ -46,7 +55,7 @@ public final class SearchRequestPool
         for (int i = 0; i < searches.length; i++)
         {
             final int index = (nextSubmitted + i) % searches.length;
-            if (SearchRequest.SUBMITTED == searches[index].state())
+            if (SearchRequest.State.SUBMITTED == searches[index].state())
             {
                 nextSubmitted = index + 1;
                 return searches[index];

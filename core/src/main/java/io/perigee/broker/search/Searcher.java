@@ -1,7 +1,7 @@
 package io.perigee.broker.search;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.PlainMessages;
+import io.perigee.broker.state.PlainMessages;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -126,7 +126,7 @@ public final class Searcher implements Duty
             {
                 final SearchRequest done = search;
                 search = null;
-                done.state(SearchRequest.ANSWERED);
+                done.transition(SearchRequest.State.ANSWERED);
             }
         }
 

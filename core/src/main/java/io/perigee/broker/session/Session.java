@@ -1,6 +1,6 @@
 package io.perigee.broker.session;
 
-import io.perigee.broker.config.Term;
+import io.perigee.broker.state.Term;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;

@@ -3,7 +3,7 @@ package io.perigee.broker.counts;
 import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerLauncher;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.nameserver.RegistrationAgent;

@@ -1,6 +1,6 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.sim.Trace;
 import io.perigee.sim.TraceKind;
 import io.perigee.sim.server.SimulatedCounters;

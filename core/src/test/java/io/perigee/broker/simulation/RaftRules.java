@@ -1,7 +1,8 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.MemberView;
-import io.perigee.broker.config.BrokerPositions;
+import io.perigee.broker.history.History;
+import io.perigee.broker.state.BrokerPositions;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;

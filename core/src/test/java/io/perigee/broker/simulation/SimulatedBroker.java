@@ -2,8 +2,8 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerCounters;
 import io.perigee.broker.history.History;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.storage.DirectoryLayout;

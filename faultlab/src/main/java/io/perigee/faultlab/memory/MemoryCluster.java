@@ -2,7 +2,7 @@ package io.perigee.faultlab.memory;
 
 import io.perigee.broker.Broker;
 import io.perigee.broker.BrokerFixture;
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.journal.storage.StorageIo;

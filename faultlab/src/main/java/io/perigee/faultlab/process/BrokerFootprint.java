@@ -1,6 +1,6 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Shell;
 import io.perigee.transport.aeron.AeronCounters;

@@ -1,6 +1,6 @@
 package io.perigee.perf.load;
 
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;

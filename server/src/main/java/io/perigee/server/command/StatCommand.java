@@ -1,7 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.config.BrokerCounters;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;

@@ -1,0 +1,60 @@
+package io.perigee.broker;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.UncommittedMetadata;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delay.DelayedMessageLoader;
+import io.perigee.broker.group.GroupCoordinator;
+import io.perigee.broker.member.MemberRequest;
+import io.perigee.broker.request.Feature;
+import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.retry.RetryCoordinator;
+import io.perigee.broker.search.SearchRequestPool;
+import io.perigee.broker.sequencer.LogSequencer;
+import io.perigee.broker.status.LatencyQueryRequest;
+import io.perigee.broker.status.ReplicaRequest;
+import io.perigee.broker.topic.TopicCoordinator;
+import io.perigee.journal.log.CommitLog;
+
+import java.util.List;
+
+/** The features of a broker: their parts of the sequencer, and their requests. */
+final class Features
+{
+    final SearchRequestPool searches;
+    final DelayedMessageLoader delayedLoader;
+    /** In the order in which they start a term. */
+    final List<Feature> all;
+    private final BrokerContext ctx;
+    private final CommitLog log;
+
+    Features(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final Tables tables,
+        final RecordWriter writer,
+        final UncommittedMetadata uncommitted)
+    {
+        this.ctx = ctx;
+        this.log = log;
+        searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
+        delayedLoader = new DelayedMessageLoader(log.newReader(), ctx.errorHandler());
+        final GroupCoordinator groups =
+            new GroupCoordinator(ctx, writer, tables.groups, tables.delayed, uncommitted, log.logId());
+        final TopicCoordinator topics = new TopicCoordinator(ctx, writer, tables.topics, uncommitted, groups);
+        final RetryCoordinator retries =
+            new RetryCoordinator(ctx, writer, groups, tables.delayed, topics, delayedLoader, log.newReader());
+        all = List.of(groups, topics, retries, searches);
+    }
+
+    RequestTable newRequests(final BrokerRole role, final LogSequencer sequencer)
+    {
+        final RequestTable requests = new RequestTable();
+        all.forEach((feature) -> feature.addRequests(requests));
+        requests.add(() -> new ReplicaRequest(ctx, log));
+        requests.add(() -> new LatencyQueryRequest(ctx));
+        requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));
+
+        return requests;
+    }
+}

@@ -1,0 +1,453 @@
+package io.perigee.broker.ack;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.Clients;
+import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.ReplyRing;
+import io.perigee.broker.request.Request;
+import io.perigee.broker.request.RunResults;
+import io.perigee.broker.session.SessionPublisher;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.DeferredReporter;
+import io.perigee.broker.state.ReplicaState;
+import io.perigee.broker.state.Term;
+import io.perigee.pipeline.Duty;
+import io.perigee.pipeline.EventRing;
+import io.perigee.pipeline.Position;
+import io.perigee.pipeline.RingStage;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import java.util.ArrayList;
+
+import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
+import static io.perigee.broker.config.BrokerContext.SLOW_CLIENT_TIMEOUT;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * Answers requests when their records are committed: the last stage of the ring. It never waits for a client: answers
+ * go into the session's reply ring, and from there into as few frames as possible.
+ */
+public final class AckStage implements Duty, Clients
+{
+    private static final long SLOW_TICK_NS = MILLISECONDS.toNanos(50);
+
+    private final RingStage stage;
+    private final EventRing<BrokerEvent> ring;
+    private final BrokerPositions positions;
+    private final Position commit;
+    private final ReplicaState replica;
+    private final ResponsePublisher responses;
+    private final AtomicCounter repliesBlocked;
+    private final ArrayList<ClientSession> sessions = new ArrayList<>();
+    private final ArrayList<ClientSession> dirty = new ArrayList<>();
+    private final ArrayList<ClientSession> connecting = new ArrayList<>();
+    private final SessionPublisher publisher;
+    private final DeferredReporter<String> slowClients;
+    private final ArrayList<LateAnswer> lateAnswers = new ArrayList<>();
+    private final long slowClientTimeoutNs;
+    private final boolean acksAtOnce;
+    private final ErrorCode undecidedStatus;
+    private long cycleNs;
+    private long nextSlowTickNs;
+    private Term term;
+    private boolean hasStandbys;
+    private int memberCount;
+
+    public AckStage(
+        final BrokerContext ctx,
+        final RingStage stage,
+        final EventRing<BrokerEvent> ring,
+        final AckPolicy policy,
+        final SessionPublisher publisher,
+        final DeferredReporter<String> slowClients)
+    {
+        this.stage = stage;
+        this.ring = ring;
+        this.responses = new ResponsePublisher(policy.level());
+        this.slowClients = slowClients;
+        this.publisher = publisher;
+        this.positions = ctx.positions();
+        this.commit = positions.commit();
+        this.term = positions.term();
+        this.replica = ctx.replica();
+        this.acksAtOnce = policy.isImmediate();
+        this.undecidedStatus = policy.undecidedStatus();
+        this.repliesBlocked = ctx.counters().repliesBlocked();
+        this.slowClientTimeoutNs = ctx.get(SLOW_CLIENT_TIMEOUT);
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        nextSlowTickNs = nowNs + SLOW_TICK_NS;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        int workCount = 0;
+        cycleNs = nowNs;
+        // Read before the events: all events of an ended term are in the ring by then.
+        final Term currentTerm = positions.term();
+        if (stage.hasNext())
+        {
+            final long commitPosition = commit.get();
+            while (workCount < FRAMES_PER_CYCLE && stage.hasNext())
+            {
+                final BrokerEvent event = ring.get(stage.next());
+                // Checked after the commit position was read, which may belong to a later term.
+                if (isUndecided(event))
+                {
+                    event.status = undecidedStatus(event).status();
+                }
+                else if (isWaiting(event, commitPosition))
+                {
+                    break;
+                }
+                complete(event, nowNs);
+                stage.advance();
+                workCount++;
+            }
+            if (workCount > 0)
+            {
+                stage.publish();
+            }
+        }
+
+        if (currentTerm != term && workCount < FRAMES_PER_CYCLE)
+        {
+            term = currentTerm;
+            endOlderSessions();
+        }
+        workCount += activateStandbys() + drain(nowNs) + sendLateAnswers(nowNs);
+        for (int i = connecting.size() - 1; i >= 0; i--)
+        {
+            final ClientSession session = connecting.get(i);
+            if (connect(session, nowNs))
+            {
+                connecting.remove(i);
+                workCount++;
+            }
+        }
+        if (nowNs - nextSlowTickNs >= 0)
+        {
+            nextSlowTickNs = nowNs + SLOW_TICK_NS;
+            checkSessions(nowNs);
+        }
+
+        return workCount;
+    }
+
+    @Override
+    public void onClose()
+    {
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final ClientSession session = sessions.get(i);
+            responses.drain(session);
+            publisher.close(session, ErrorCode.SHUTTING_DOWN, 0);
+        }
+        sessions.clear();
+        publisher.closeAll();
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "ack";
+    }
+
+    @Override
+    public void answer(final Request request)
+    {
+        if (request.session.isReplying)
+        {
+            request.session.replies.add(request);
+            markDirty(request.session);
+        }
+    }
+
+    @Override
+    public void answerLater(final LateAnswer answer)
+    {
+        lateAnswers.add(answer);
+    }
+
+    @Override
+    public void announce(final ClientSession session, final Notice notice)
+    {
+        if (null != notice && session.isReplying)
+        {
+            session.notice = notice;
+            session.unsentParts = notice.partCount();
+            markDirty(session);
+        }
+    }
+
+    @Override
+    public void repeatNotices()
+    {
+        sessions.forEach((session) -> announce(session, session.notice));
+    }
+
+    @Override
+    public void end(final ClientSession session, final ErrorCode status)
+    {
+        if (session.isOver)
+        {
+            return;
+        }
+        session.isOver = true;
+        connecting.remove(session);
+        if (session.isReplying)
+        {
+            responses.drain(session);
+            sessions.remove(session);
+            if (session.isDirty)
+            {
+                session.isDirty = false;
+                dirty.remove(session);
+            }
+        }
+        publisher.close(session, status, cycleNs);
+    }
+
+    private static boolean isUndecided(final BrokerEvent event)
+    {
+        return event.term.isUndecided(event.endPosition) ||
+            null != event.request && event.term.isEnded() && isUnconfirmed(event);
+    }
+
+    private static boolean isUnconfirmed(final BrokerEvent event)
+    {
+        return null != event.request && event.request.round > event.term.confirmedRound();
+    }
+
+    private ErrorCode undecidedStatus(final BrokerEvent event)
+    {
+        return EventKind.CONNECT == event.kind && ErrorCode.OUTCOME_UNKNOWN == undecidedStatus ?
+            ErrorCode.TERM_ENDED : undecidedStatus;
+    }
+
+    private boolean isWaiting(final BrokerEvent event, final long commitPosition)
+    {
+        return event.endPosition > commitPosition && !(acksAtOnce && event.isSend()) ||
+            isUnconfirmed(event) || awaitsSlaves(event);
+    }
+
+    /** Once this member serves as the leader, the sessions that have waited for that become ordinary ones. */
+    private int activateStandbys()
+    {
+        if (!hasStandbys || term.isFollowing() || commit.get() < term.readyPosition() || term.isEnded())
+        {
+            return 0;
+        }
+
+        int count = 0;
+        hasStandbys = false;
+        for (final ClientSession session : sessions)
+        {
+            if (session.isStandby)
+            {
+                session.term = term;
+                session.isStandby = !publisher.leaderNotice(session);
+                hasStandbys |= session.isStandby;
+                count += session.isStandby ? 0 : 1;
+            }
+        }
+
+        return count;
+    }
+
+    /** Whether a committed event has to wait. Without enough slaves none does, and a send gets that as its status. */
+    private boolean awaitsSlaves(final BrokerEvent event)
+    {
+        // In the opposite order of the shipper's writes.
+        final boolean lacksSlaves = replica.lacksSlaves;
+        if (event.endPosition <= replica.visiblePosition)
+        {
+            return false;
+        }
+        if (lacksSlaves && (event.isSend() || null != event.request && event.request.storesMessage()))
+        {
+            event.status = ErrorCode.SLAVE_NOT_AVAILABLE.status();
+        }
+        return !lacksSlaves;
+    }
+
+    private void complete(final BrokerEvent event, final long nowNs)
+    {
+        final ClientSession session = event.session;
+        if (ErrorCode.NOT_LEADER.status() == event.status && EventKind.CONNECT != event.kind)
+        {
+            // Without an answer the client repeats the request at the next leader, if that is safe.
+            end(session, ErrorCode.NOT_LEADER);
+        }
+        if (EventKind.CONNECT == event.kind)
+        {
+            session.connectStatus = ErrorCode.of(event.status);
+            if (!connect(session, nowNs))
+            {
+                session.blockedSinceNs = nowNs;
+                connecting.add(session);
+            }
+        }
+        else if (EventKind.CLOSE == event.kind)
+        {
+            end(session, session.closeStatus);
+        }
+        else if (null == event.request && session.isReplying)
+        {
+            session.replies.add(event);
+            markDirty(session);
+        }
+        if (EventKind.SEND_RUN == event.kind)
+        {
+            RunResults.release(event);
+        }
+        if (null != event.request)
+        {
+            event.request.status = event.status;
+            event.request.complete(this);
+            event.request = null;
+        }
+        event.session = null;
+        event.term = null;
+    }
+
+    private void markDirty(final ClientSession session)
+    {
+        if (!session.isDirty)
+        {
+            session.isDirty = true;
+            dirty.add(session);
+        }
+    }
+
+    private boolean connect(final ClientSession session, final long nowNs)
+    {
+        if (!publisher.connectReply(session, session.connectStatus, nowNs))
+        {
+            return false;
+        }
+        session.blockedSinceNs = 0;
+        if (session.isReplying)
+        {
+            session.replies = new ReplyRing(session.maxInFlight);
+            sessions.add(session);
+            session.isStandby &= session.term.isFollowing();
+            hasStandbys |= session.isStandby;
+        }
+
+        return true;
+    }
+
+    /** End the sessions of an ended term; their clients reconnect, as after a restart. */
+    private void endOlderSessions()
+    {
+        for (final ClientSession session : connecting)
+        {
+            if (session.term.isEnded())
+            {
+                session.connectStatus = ErrorCode.TERM_ENDED;
+            }
+        }
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            if (sessions.get(i).term.isEnded() && !sessions.get(i).isStandby)
+            {
+                end(sessions.get(i), ErrorCode.TERM_ENDED);
+            }
+        }
+    }
+
+    private void endTooSlow(final ClientSession session)
+    {
+        slowClients.add(session.clientId);
+        end(session, ErrorCode.SESSION_TOO_SLOW);
+        // The client does not read, so there is no last frame to wait for.
+        session.link().close();
+    }
+
+    private int drain(final long nowNs)
+    {
+        int workCount = 0;
+        for (int i = dirty.size() - 1; i >= 0; i--)
+        {
+            final ClientSession session = dirty.get(i);
+            final int sent = responses.drain(session);
+            if (sent > 0)
+            {
+                session.lastSentNs = nowNs;
+                session.blockedSinceNs = 0;
+                workCount += sent;
+            }
+            if (!session.hasUnsent())
+            {
+                session.isDirty = false;
+                session.blockedSinceNs = 0;
+                final ClientSession last = dirty.remove(dirty.size() - 1);
+                if (last != session)
+                {
+                    dirty.set(i, last);
+                }
+            }
+            else if (0 == session.blockedSinceNs)
+            {
+                session.blockedSinceNs = nowNs;
+                repliesBlocked.increment();
+            }
+        }
+
+        return workCount;
+    }
+
+    private int sendLateAnswers(final long nowNs)
+    {
+        int workCount = 0;
+        for (int i = lateAnswers.size() - 1; i >= 0; i--)
+        {
+            if (lateAnswers.get(i).send(nowNs))
+            {
+                lateAnswers.remove(i);
+                workCount++;
+            }
+        }
+
+        return workCount;
+    }
+
+    private void checkSessions(final long nowNs)
+    {
+        publisher.closeLingering(nowNs);
+        final int lastMemberCount = memberCount;
+        memberCount = replica.memberCount;
+        for (int i = connecting.size() - 1; i >= 0; i--)
+        {
+            if (nowNs - connecting.get(i).blockedSinceNs > slowClientTimeoutNs)
+            {
+                endTooSlow(connecting.get(i));
+            }
+        }
+        for (int i = sessions.size() - 1; i >= 0; i--)
+        {
+            final ClientSession session = sessions.get(i);
+            if (0 != session.blockedSinceNs && nowNs - session.blockedSinceNs > slowClientTimeoutNs)
+            {
+                endTooSlow(session);
+            }
+            else if (session.isStandby && memberCount != lastMemberCount)
+            {
+                // Its client connects again, and to a new member, too.
+                end(session, ErrorCode.SESSION_EXPIRED);
+            }
+            else
+            {
+                publisher.keepAlive(session, nowNs);
+            }
+        }
+    }
+}

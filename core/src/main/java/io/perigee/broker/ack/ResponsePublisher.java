@@ -1,0 +1,139 @@
+package io.perigee.broker.ack;
+
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.Clients;
+import io.perigee.broker.request.Reply;
+import io.perigee.broker.request.ReplyRing;
+import io.perigee.broker.request.Request;
+import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.SendAckEncoder;
+import io.perigee.transport.Link;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/** Encodes answers and notices into the transport's buffer. Part of the ack stage. */
+final class ResponsePublisher
+{
+    private static final int ACK_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH +
+        SendAckEncoder.BLOCK_LENGTH + SendAckEncoder.ResultsEncoder.HEADER_SIZE;
+    private static final int ACK_ROW_LENGTH = SendAckEncoder.ResultsEncoder.sbeBlockLength();
+    /** Each answer starts with these fields, and each notice with the first two. */
+    private static final int SESSION_ID_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final int SEQUENCE_OFFSET = SESSION_ID_OFFSET + Long.BYTES;
+    private static final int REQUEST_SEQUENCE_OFFSET = SEQUENCE_OFFSET + Long.BYTES;
+
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final SendAckEncoder sendAckEncoder = new SendAckEncoder();
+    private final UnsafeBuffer scratch = new UnsafeBuffer(new byte[Clients.MAX_FRAME_LENGTH]);
+    private final AckLevel level;
+
+    ResponsePublisher(final AckLevel level)
+    {
+        this.level = level;
+    }
+
+    /**
+     * Send a session's answers, then its notice, as far as the transport takes them.
+     *
+     * @param session with something to send.
+     * @return how many requests were answered and parts of the notice sent.
+     */
+    int drain(final ClientSession session)
+    {
+        final ReplyRing replies = session.replies;
+        int answered = 0;
+        while (!replies.isEmpty())
+        {
+            final Request first = replies.row(0).request;
+            final int rowCount = null == first ? sendAck(session) : sendAnswer(session, first);
+            if (0 == rowCount)
+            {
+                break;
+            }
+            session.nextSendSequence++;
+            answered += replies.remove(rowCount);
+        }
+        if (answered > 0)
+        {
+            session.onAnswered(answered);
+        }
+
+        return answered + sendNotice(session);
+    }
+
+    private int sendAck(final ClientSession session)
+    {
+        final ReplyRing replies = session.replies;
+        final Link link = session.link();
+        final int rowLimit = Math.min(
+            replies.size(), (link.maxFrameLengthBytes() - ACK_HEADER_LENGTH) / ACK_ROW_LENGTH);
+        int rowCount = 0;
+        while (rowCount < rowLimit && null == replies.row(rowCount).request)
+        {
+            rowCount++;
+        }
+        if (!session.tryClaim(ACK_HEADER_LENGTH + rowCount * ACK_ROW_LENGTH))
+        {
+            return 0;
+        }
+
+        final SendAckEncoder.ResultsEncoder results = sendAckEncoder
+            .wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence)
+            .level(level.ordinal())
+            .reserved(0)
+            .resultsCount(rowCount);
+        for (int i = 0; i < rowCount; i++)
+        {
+            final Reply row = replies.row(i);
+            results.next()
+                .requestSequence(row.requestSequence)
+                .position(row.position)
+                .queueOffset(row.queueOffset)
+                .recordLengthBytes(row.recordLength)
+                .queueId(row.queueId)
+                .runLength(row.runLength)
+                .status(row.status);
+        }
+        link.commit();
+
+        return rowCount;
+    }
+
+    private int sendAnswer(final ClientSession session, final Request request)
+    {
+        final int length = request.encode(scratch, headerEncoder);
+        scratch.putLong(REQUEST_SEQUENCE_OFFSET, request.sequence, LITTLE_ENDIAN);
+
+        return offer(session, length) ? 1 : 0;
+    }
+
+    private int sendNotice(final ClientSession session)
+    {
+        int frames = 0;
+        while (session.unsentParts > 0 && session.replies.isEmpty() && offer(session,
+            session.notice.encode(session.notice.partCount() - session.unsentParts, scratch, headerEncoder)))
+        {
+            session.nextSendSequence++;
+            session.unsentParts--;
+            frames++;
+        }
+
+        return frames;
+    }
+
+    private boolean offer(final ClientSession session, final int bodyLength)
+    {
+        scratch.putLong(SESSION_ID_OFFSET, session.id, LITTLE_ENDIAN);
+        scratch.putLong(SEQUENCE_OFFSET, session.nextSendSequence, LITTLE_ENDIAN);
+        final int length = MessageHeaderEncoder.ENCODED_LENGTH + bodyLength;
+        final boolean isSent = session.offer(scratch, length);
+        // No byte of this frame may reach another client as padding.
+        scratch.setMemory(0, length, (byte)0);
+
+        return isSent;
+    }
+}

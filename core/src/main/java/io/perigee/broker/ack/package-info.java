@@ -1,0 +1,4 @@
+/**
+ * The last stage of the request lane: answers what is committed.
+ */
+package io.perigee.broker.ack;

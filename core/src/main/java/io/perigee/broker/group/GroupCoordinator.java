@@ -1,0 +1,200 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.UncommittedMetadata;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.Feature;
+import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.TopicCoordinator;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordType;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
+import static io.perigee.broker.config.BrokerContext.OFFSETS_INTERVAL;
+
+/**
+ * Keeps the members of consumer groups, and appends their leases and offsets. Changed offsets are gathered, so that
+ * many commits cost at most one record for each interval. Part of the sequencer.
+ */
+public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.Readers
+{
+    private static final int ROW_LIMIT = 128;
+
+    final BrokerContext ctx;
+    final RecordWriter writer;
+    final TopicTable topics;
+    final GroupTable groups;
+    final UncommittedMetadata uncommitted;
+    final GroupMembers members = new GroupMembers();
+    final ChangedOffsets changedOffsets = new ChangedOffsets();
+    /** Holds the body of the next record. */
+    final UnsafeBuffer scratch = new UnsafeBuffer(new byte[ROW_LIMIT * GroupRecords.OFFSETS_ROW_LENGTH]);
+    /** The owners of the term before may be alive, and keep their queues for their full timeouts from here on. */
+    long termStartNs;
+    private final DelayedMessages delayed;
+    private final long logId;
+    private final long intervalNs;
+    private long nextWriteNs;
+
+    public GroupCoordinator(
+        final BrokerContext ctx,
+        final RecordWriter writer,
+        final GroupTable groups,
+        final DelayedMessages delayed,
+        final UncommittedMetadata uncommitted,
+        final long logId)
+    {
+        this.ctx = ctx;
+        this.writer = writer;
+        this.groups = groups;
+        this.delayed = delayed;
+        this.uncommitted = uncommitted;
+        this.logId = logId;
+        topics = groups.topics();
+        intervalNs = ctx.get(OFFSETS_INTERVAL);
+    }
+
+    public GroupTable table()
+    {
+        return groups;
+    }
+
+    /** A group of which a session is a member; null if it is none, or the group is not committed yet. */
+    public Group groupOf(final ClientSession session, final int groupId)
+    {
+        return null == members.find(session, groupId) ? null : groups.byId(groupId);
+    }
+
+    @Override
+    public void addRequests(final RequestTable requests)
+    {
+        requests.add(() -> new GroupJoinRequest(this));
+        requests.add(() -> new GroupLeaveRequest(this));
+        requests.add(() -> new GroupDeleteRequest(this));
+        requests.add(() -> new GroupDescribeRequest(this));
+        requests.add(() -> new GroupQueryRequest(this, delayed));
+        requests.add(() -> new GroupStartRequest(this));
+        requests.add(() -> new OffsetResetRequest(this));
+        requests.addReused(() -> new GroupPollRequest(this));
+        requests.addReused(() -> new LeaseRequest(this));
+        requests.addReused(() -> new OffsetQueryRequest(this));
+        requests.addReused(() -> new OffsetCommitRequest(this, logId));
+    }
+
+    @Override
+    public boolean beginTerm(final long nowNs)
+    {
+        termStartNs = nowNs;
+        members.begin(writer.term());
+
+        return true;
+    }
+
+    @Override
+    public void flush()
+    {
+        appendChanged();
+    }
+
+    @Override
+    public void endTerm()
+    {
+        changedOffsets.clear();
+        groups.revertOffsets();
+    }
+
+    @Override
+    public boolean hasRoomForQueues(final int topicId, final int queueCount)
+    {
+        return queueCount <= 0 || groups.offsetCount() + queueCount * groups.countIn(topicId) <= ctx.get(MAX_OFFSETS);
+    }
+
+    @Override
+    public void onTopicChange(final int topicId, final String reason)
+    {
+        for (int groupId = 1; groupId <= groups.lastId(); groupId++)
+        {
+            if (members.of(groupId).length > 0 && null != groups.byId(groupId).offset(topicId, 0))
+            {
+                onRebalance(groupId, reason, GroupMembers.NO_MEMBER);
+            }
+        }
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        nextWriteNs = nowNs;
+    }
+
+    @Override
+    public boolean isDue(final long nowNs)
+    {
+        return !changedOffsets.isEmpty() && nowNs - nextWriteNs >= 0;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        if (!isDue(nowNs))
+        {
+            return 0;
+        }
+        final long end = appendChanged();
+        nextWriteNs = RecordWriter.NOT_READY == end ? nowNs : nowNs + intervalNs;
+
+        return end < 0 ? 0 : 1;
+    }
+
+    /**
+     * Write the offsets that have changed; those that find no room are written later.
+     *
+     * @return negative, as of {@link RecordWriter}, if not all were written.
+     */
+    long appendChanged()
+    {
+        long end = 0;
+        while (end >= 0 && !changedOffsets.isEmpty())
+        {
+            final int rows = changedOffsets.put(scratch, ROW_LIMIT);
+            final int length = rows * GroupRecords.OFFSETS_ROW_LENGTH;
+            end = writer.appendMetadata(RecordType.OFFSETS, 0, scratch, length);
+            changedOffsets.removeFirst(end < 0 ? 0 : rows);
+        }
+
+        return end;
+    }
+
+    /**
+     * Free a queue. If the disk is full, the next owner begins where this one has ended all the same: the offsets are
+     * here.
+     *
+     * @return false if the log is not ready ahead.
+     */
+    boolean release(final CommittedOffset offset, final long nowNs)
+    {
+        final Lease released = new Lease(offset.groupId(), offset.owner.lease().generation(), 0, 0);
+        if (RecordWriter.NOT_READY == appendChanged() || RecordWriter.NOT_READY == append(offset, released))
+        {
+            return false;
+        }
+        offset.owner.onLost(nowNs);
+
+        return true;
+    }
+
+    long append(final CommittedOffset offset, final Lease lease)
+    {
+        GroupRecords.putLeasesRow(scratch, 0, offset.topicId(), offset.queueId(), lease);
+        return writer.appendMetadata(RecordType.LEASES, 0, scratch, GroupRecords.LEASES_ROW_LENGTH);
+    }
+
+    void onRebalance(final int groupId, final String reason, final long lostMemberId)
+    {
+        members.onRebalance(groupId, writer.storeTimestampMs(), reason, lostMemberId);
+    }
+}

@@ -1,0 +1,150 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.Clients;
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.broker.topic.Topic;
+import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupInfoEncoder;
+import io.perigee.protocol.GroupQueryDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists the members, queues and rebalances of a group, from a row on, as far as a frame goes. */
+final class GroupQueryRequest extends GroupRequest
+{
+    /** In the place of a topic id. */
+    private static final int MEMBER = 0;
+    private static final int REBALANCE = -1;
+    private static final int ROWS_LENGTH = Clients.MAX_FRAME_LENGTH - MessageHeaderEncoder.ENCODED_LENGTH -
+        GroupInfoEncoder.BLOCK_LENGTH - GroupInfoEncoder.RowsEncoder.HEADER_SIZE -
+        GroupInfoEncoder.groupNameHeaderLength();
+    private static final int ROW_LENGTH =
+        GroupInfoEncoder.RowsEncoder.sbeBlockLength() + GroupInfoEncoder.RowsEncoder.clientIdHeaderLength();
+
+    private final GroupQueryDecoder frame = new GroupQueryDecoder();
+    private final DelayedMessages delayed;
+    private final GroupInfoEncoder reply = new GroupInfoEncoder();
+    private final List<Row> rows = new ArrayList<>();
+    private int firstRow;
+    private String requestedName;
+    private String name = "";
+    private int groupCount;
+    private int rowCount;
+    private long waitingRetries;
+    private long deadLetters;
+
+    GroupQueryRequest(final GroupCoordinator coordinator, final DelayedMessages delayed)
+    {
+        super(GroupQueryDecoder.TEMPLATE_ID, coordinator);
+        this.delayed = delayed;
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        groupId = frame.groupId();
+        firstRow = Math.max(0, frame.firstRow());
+        requestedName = frame.groupName();
+
+        return RequestKind.GROUP_QUERY;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final Group group = requestedName.isEmpty() ? groups.byId(groupId) : groups.byName(requestedName);
+        groupCount = groups.lastId();
+        if (null == group)
+        {
+            return finish(ErrorCode.GROUP_NOT_FOUND);
+        }
+
+        groupId = group.id();
+        name = group.name();
+        rowCount = members.of(groupId).length + group.offsets().size() + members.rebalances(groupId).size();
+        int room = ROWS_LENGTH - Clients.MAX_CHARACTER_LENGTH * name.length();
+        for (int i = firstRow; i < rowCount && room >= 0; i++)
+        {
+            final Row row = row(group, i);
+            room -= ROW_LENGTH + Clients.MAX_CHARACTER_LENGTH * Clients.shortened(row.text).length();
+            if (room >= 0)
+            {
+                rows.add(row);
+            }
+        }
+        waitingRetries = FailedMessages.waitingRetries(
+            delayed, group, coordinator.topics.byName(FailedMessages.RETRY_TOPIC_PREFIX + name));
+        deadLetters = FailedMessages.deadLetters(
+            group, coordinator.topics.byName(FailedMessages.DEAD_LETTER_TOPIC_PREFIX + name));
+
+        return true;
+    }
+
+    @Override
+    public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
+    {
+        final GroupInfoEncoder.RowsEncoder encoder = reply.wrapAndApplyHeader(buffer, 0, header)
+            .status(status)
+            .groupId(groupId)
+            .groupCount(groupCount)
+            .rowCount(rowCount)
+            .waitingRetries(waitingRetries)
+            .deadLetters(deadLetters)
+            .rowsCount(rows.size());
+        for (final Row row : rows)
+        {
+            encoder.next().queueOffset(row.queueOffset).topicId(row.topicId).queueId(row.queueId)
+                .maxQueueOffset(row.maxOffset).lag(row.lag).perSecond(row.perSecond)
+                .clientId(Clients.shortened(row.text));
+        }
+
+        return reply.groupName(name).encodedLength();
+    }
+
+    private Row row(final Group group, final int index)
+    {
+        final GroupMembers.Member[] ofGroup = members.of(groupId);
+        final int queueIndex = index - ofGroup.length;
+        if (queueIndex < 0)
+        {
+            return new Row(MEMBER, 0, Group.NO_OFFSET, 0, 0, 0, members.name(groupId, ofGroup[index].session()));
+        }
+        if (queueIndex < group.offsets().size())
+        {
+            return row(group, group.offsets().get(queueIndex));
+        }
+        final GroupMembers.Rebalance rebalance = members.rebalances(groupId).get(queueIndex - group.offsets().size());
+
+        return new Row(REBALANCE, 0, rebalance.timestampMs(), 0, 0, 0, rebalance.reason());
+    }
+
+    private Row row(final Group group, final CommittedOffset offset)
+    {
+        final Topic topic = coordinator.topics.byId(offset.topicId());
+        final ConsumeQueue queue = topic.queue(offset.queueId()).consumeQueue();
+        final long maxOffset = queue.maxOffset();
+        final long lag = FailedMessages.isResendMark(group, topic, offset) ?
+            0 : Math.max(0, maxOffset - Math.max(queue.minOffset(), offset.currentOffset()));
+        final ClientSession owner = null == offset.owner ? null : offset.owner.session();
+
+        return new Row(offset.topicId(), offset.queueId(), offset.currentOffset(), maxOffset, lag,
+            null == owner ? 0 : offset.owner.rate().perSecond(coordinator.writer.storeTimestampMs()),
+            null == owner ? "" : members.name(groupId, owner));
+    }
+
+    /** A member with its name, a queue with the name of its owner, or a rebalance with its time and reason. */
+    private record Row(
+        int topicId, int queueId, long queueOffset, long maxOffset, long lag, int perSecond, String text)
+    {
+    }
+}

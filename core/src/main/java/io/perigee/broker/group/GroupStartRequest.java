@@ -1,0 +1,141 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupStartAction;
+import io.perigee.protocol.GroupStartDecoder;
+import io.perigee.protocol.GroupStartReplyEncoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
+
+/**
+ * Reads or stores the time from which a group gets the messages of a topic. The members decide which start counts; a
+ * change names the start that it replaces, so that the first of two concurrent ones wins.
+ */
+final class GroupStartRequest extends QueueRequest
+{
+    private final GroupStartDecoder frame = new GroupStartDecoder();
+    private final GroupStartReplyEncoder reply = new GroupStartReplyEncoder();
+    /** One of {@link GroupStartAction}. */
+    private int action;
+    /** The time of a start, or the queue offset to move back to. */
+    private long argument;
+    private int startId;
+    private int replacedId;
+    private long nowMs;
+    /** Null if none is stored. */
+    private GroupStart stored;
+    private boolean hasOffsets;
+
+    GroupStartRequest(final GroupCoordinator coordinator)
+    {
+        super(GroupStartDecoder.TEMPLATE_ID, coordinator);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        begin(frame.groupId(), frame.topicId(), frame.queueId());
+        action = frame.action();
+        argument = frame.argument();
+        startId = frame.startId();
+        replacedId = frame.replacedId();
+        isDurable = GroupStartAction.READ != action;
+
+        return isDurable ? RequestKind.GROUP_START_STORE : RequestKind.GROUP_START_READ;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final Group group = groups.byId(groupId);
+        // The client relies on a reading that is not older than its request.
+        coordinator.writer.readClock();
+        nowMs = coordinator.writer.storeTimestampMs();
+        stored = null == group ? null : group.start(topicId);
+        hasOffsets = null != group && group.hasCommittedIn(topicId);
+        if (GroupStartAction.READ == action)
+        {
+            return true;
+        }
+
+        finish(changeStatus());
+        if (ErrorCode.OK.status() != status || storedId() != replacedId)
+        {
+            return true;
+        }
+
+        return GroupStartAction.MOVE_BACK == action ? moveBack(group) : store();
+    }
+
+    @Override
+    public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
+    {
+        return reply.wrapAndApplyHeader(buffer, 0, header)
+            .nowMs(nowMs)
+            .startMs(null == stored ? 0 : stored.timeMs())
+            .startId(storedId())
+            .hasOffsets(hasOffsets ? 1 : 0)
+            .status(status)
+            .encodedLength();
+    }
+
+    private int storedId()
+    {
+        return null == stored ? GroupStart.NONE : stored.id();
+    }
+
+    private ErrorCode changeStatus()
+    {
+        final boolean isValid = argument >= 0 && switch (action)
+        {
+            case GroupStartAction.STORE, GroupStartAction.STORE_AND_RESTART -> startId > 0;
+            case GroupStartAction.MOVE_BACK -> GroupStart.NONE != replacedId;
+            default -> false;
+        };
+        if (!isValid)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+        if (null == coordinator.groupOf(session, groupId))
+        {
+            return ErrorCode.NOT_A_MEMBER;
+        }
+        if (null == coordinator.topics.byId(topicId))
+        {
+            return ErrorCode.TOPIC_NOT_FOUND;
+        }
+
+        return null == stored && groups.startCount() >= coordinator.ctx.get(MAX_OFFSETS) ?
+            ErrorCode.LIMIT_REACHED : ErrorCode.OK;
+    }
+
+    private boolean store()
+    {
+        GroupRecords.putStartRow(
+            coordinator.scratch, 0, groupId, replacedId, new GroupStart(topicId, startId, argument));
+        final long end = appendRow();
+        if (end >= 0 && GroupStartAction.STORE_AND_RESTART == action)
+        {
+            restartMembers("an earlier start in topic " + coordinator.topics.byId(topicId).name() +
+                " was found at another broker");
+        }
+
+        return end >= 0 || refuseAppend(end);
+    }
+
+    /** Also without an offset: the owner of the queue may be about to commit the later start. */
+    private boolean moveBack(final Group group)
+    {
+        final CommittedOffset offset = group.offset(topicId, queueId);
+        final long current = null == offset ? Group.NO_OFFSET : offset.currentOffset();
+
+        return Group.NO_OFFSET != current && current <= argument || reset(argument);
+    }
+}

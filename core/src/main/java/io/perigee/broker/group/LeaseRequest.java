@@ -1,0 +1,146 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.broker.topic.Lease;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LeaseReplyEncoder;
+import io.perigee.protocol.LeaseRequestDecoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Gives a queue to a member, or takes it back. A queue has one owner at a time. It is never taken from a member that is
+ * alive; members learn of each other, and release what is not theirs any more.
+ */
+final class LeaseRequest extends QueueRequest
+{
+    private static final int ACQUIRE = 0;
+    /** The owner only asks whether another member waits for the queue. */
+    private static final int OFFER = 2;
+
+    private final LeaseRequestDecoder frame = new LeaseRequestDecoder();
+    private final LeaseReplyEncoder reply = new LeaseReplyEncoder();
+    private int action;
+    /** Whether another member had the queue since the last lease. */
+    private boolean wasTaken;
+    /** Of a queue that is taken: when its lost owner loses it; 0 if the owner is connected. */
+    private int retryMs;
+
+    LeaseRequest(final GroupCoordinator coordinator)
+    {
+        super(LeaseRequestDecoder.TEMPLATE_ID, coordinator);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        begin(frame.groupId(), frame.topicId(), frame.queueId());
+        generation = frame.generation();
+        action = frame.release();
+        wasTaken = false;
+        retryMs = 0;
+
+        return RequestKind.LEASE;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final Group group = groups.byId(groupId);
+        final GroupMembers.Member member = members.find(session, groupId);
+        if (null == group || null == member || 0 == member.memberId())
+        {
+            return finish(ErrorCode.NOT_A_MEMBER);
+        }
+        final TopicQueue queue = queue();
+        if (null == queue || !hasRoom(group))
+        {
+            return true;
+        }
+
+        final CommittedOffset offset = group.committed(topicId, queueId);
+        final Lease stored = queue.lease(groupId);
+        if (null == offset.owner && null != stored)
+        {
+            offset.owner =
+                new QueueOwner(stored, null, coordinator.termStartNs + (stored.isOwned() ? stored.timeoutNs() : 0));
+        }
+
+        return ACQUIRE == action ? acquire(member.memberId(), offset, nowNs) : release(offset, nowNs);
+    }
+
+    @Override
+    public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
+    {
+        return reply.wrapAndApplyHeader(buffer, 0, header)
+            .generation(generation)
+            .queueOffset(queueOffset)
+            .resetEpoch(resetEpoch)
+            .status(status)
+            .wasTaken(wasTaken ? 1 : 0)
+            .retryMs(retryMs)
+            .reachedLimit(limit)
+            .encodedLength();
+    }
+
+    private boolean acquire(final long newOwnerId, final CommittedOffset offset, final long nowNs)
+    {
+        final QueueOwner owner = offset.owner;
+        if (null != owner && owner.isTakenFor(newOwnerId, nowNs))
+        {
+            owner.waiting = session;
+            owner.waitingAmong = members.of(groupId);
+            if (owner.isOffered && null != owner.session())
+            {
+                owner.isOffered = false;
+                notice = new MembersNotice(groupId, owner.waitingAmong, owner.session());
+            }
+            retryMs = (int)TimeUnit.NANOSECONDS.toMillis(owner.remainingNs(nowNs) + 999_999);
+            return finish(ErrorCode.QUEUE_TAKEN);
+        }
+
+        final int timeoutMs = (int)TimeUnit.NANOSECONDS.toMillis(session.timeoutNs());
+        final Lease lease = new Lease(groupId, members.nextGeneration(), newOwnerId, timeoutMs);
+        final long end = coordinator.append(offset, lease);
+        if (end < 0)
+        {
+            return refuseAppend(end);
+        }
+        offset.owner = new QueueOwner(lease, session, nowNs);
+        wasTaken = null != owner && newOwnerId != owner.lease().memberId() && owner.lease().generation() > generation;
+        generation = lease.generation();
+        queueOffset = offset.currentOffset();
+        resetEpoch = offset.resetEpoch();
+        endPosition = end;
+
+        return true;
+    }
+
+    private boolean release(final CommittedOffset offset, final long nowNs)
+    {
+        final QueueOwner owner = offset.owner;
+        if (null == owner || !owner.isOwner(session, generation))
+        {
+            return finish(ErrorCode.QUEUE_TAKEN);
+        }
+        if (OFFER == action)
+        {
+            owner.isOffered = owner.waitingAmong != members.of(groupId);
+            return finish(owner.isOffered ? ErrorCode.QUEUE_TAKEN : ErrorCode.OK);
+        }
+        if (!coordinator.release(offset, nowNs))
+        {
+            return false;
+        }
+        notice = null == owner.waiting ? null : new MembersNotice(groupId, members.of(groupId), owner.waiting);
+
+        return true;
+    }
+}

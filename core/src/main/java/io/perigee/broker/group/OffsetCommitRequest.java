@@ -1,0 +1,106 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.OffsetCommitDecoder;
+import org.agrona.DirectBuffer;
+
+/** Moves a group's offset forward, for the owner of the queue. */
+final class OffsetCommitRequest extends QueueRequest
+{
+    private final OffsetCommitDecoder frame = new OffsetCommitDecoder();
+    private final long logId;
+    private long target;
+    /** The log that the offset belongs to; 0 if the client does not say. */
+    private long clientLogId;
+
+    OffsetCommitRequest(final GroupCoordinator coordinator, final long logId)
+    {
+        super(OffsetCommitDecoder.TEMPLATE_ID, coordinator);
+        this.logId = logId;
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        begin(frame.groupId(), frame.topicId(), frame.queueId());
+        generation = frame.generation();
+        target = frame.queueOffset();
+        isDurable = 0 != frame.durable();
+        // Fields that an older client does not send are negative.
+        clientLogId = Math.max(0, frame.logId());
+        resetEpoch = frame.resetEpoch();
+
+        return isDurable ? RequestKind.OFFSET_COMMIT_DURABLE : RequestKind.OFFSET_COMMIT;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final Group group = groups.byId(groupId);
+        final TopicQueue queue = queue();
+        if (null == queue)
+        {
+            return true;
+        }
+        finish(ownerStatus(group));
+        if (ErrorCode.OK.status() != status || !hasRoom(group))
+        {
+            return true;
+        }
+
+        final CommittedOffset offset = group.committed(topicId, queueId);
+        final long before = offset.currentOffset();
+        // The member may have read further at the master.
+        target = server.writesLog() ? target : Math.min(target, queue.nextAppendOffset);
+        final ErrorCode code = commitStatus(queue, offset);
+        if (ErrorCode.OK == code && offset.moveTo(offset.resetEpoch(), target))
+        {
+            coordinator.changedOffsets.add(offset);
+            if (null != offset.owner && before >= 0)
+            {
+                offset.owner.rate().add(target - before, coordinator.writer.storeTimestampMs());
+            }
+        }
+        finish(code);
+        queueOffset = offset.currentOffset();
+        resetEpoch = offset.resetEpoch();
+        final long end = isDurable ? coordinator.appendChanged() : 0;
+
+        return end >= 0 || refuseAppend(end);
+    }
+
+    /** Why the session may not commit; OK if it has the lease of the queue, or is the only member and owns all. */
+    private ErrorCode ownerStatus(final Group group)
+    {
+        final GroupMembers.Member member = null == group ? null : members.find(session, groupId);
+        if (null == member || 0 == member.memberId() && generation != member.generation())
+        {
+            return ErrorCode.NOT_A_MEMBER;
+        }
+        final CommittedOffset offset = group.offset(topicId, queueId);
+        final boolean hasLease = null != offset && null != offset.owner && offset.owner.isOwner(session, generation);
+
+        return 0 == member.memberId() || hasLease ? ErrorCode.OK : ErrorCode.QUEUE_TAKEN;
+    }
+
+    /** A group that was moved past the end of a queue would miss what comes there. */
+    private ErrorCode commitStatus(final TopicQueue queue, final CommittedOffset offset)
+    {
+        if (0 != clientLogId && clientLogId != logId)
+        {
+            return ErrorCode.LOG_CHANGED;
+        }
+        if (resetEpoch >= 0 && resetEpoch != offset.resetEpoch())
+        {
+            return ErrorCode.OFFSETS_RESET;
+        }
+
+        return target < 0 ? ErrorCode.OFFSET_TOO_SMALL :
+            target > queue.nextAppendOffset ? ErrorCode.OFFSET_TOO_LARGE : ErrorCode.OK;
+    }
+}

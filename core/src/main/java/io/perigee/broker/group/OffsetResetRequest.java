@@ -1,0 +1,45 @@
+package io.perigee.broker.group;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.OffsetResetDecoder;
+import org.agrona.DirectBuffer;
+
+/** Moves a group's offset anywhere. After the last queue of a reset the members start again. */
+final class OffsetResetRequest extends QueueRequest
+{
+    private final OffsetResetDecoder frame = new OffsetResetDecoder();
+    private long target;
+    private boolean isLast;
+
+    OffsetResetRequest(final GroupCoordinator coordinator)
+    {
+        super(OffsetResetDecoder.TEMPLATE_ID, coordinator);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        begin(frame.groupId(), frame.topicId(), frame.queueId());
+        target = frame.queueOffset();
+        isLast = 0 != frame.last();
+
+        return RequestKind.OFFSET_RESET;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        isDurable = true;
+        final boolean isDone = reset(target);
+        if (isDone && isLast && ErrorCode.OK.status() == status)
+        {
+            restartMembers("the offsets of topic " + coordinator.topics.byId(topicId).name() + " were reset");
+        }
+
+        return isDone;
+    }
+}

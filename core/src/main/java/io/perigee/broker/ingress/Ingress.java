@@ -1,0 +1,301 @@
+package io.perigee.broker.ingress;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.latency.LatencyTracer;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.Request;
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.session.Authorization;
+import io.perigee.broker.session.SessionReceiver;
+import io.perigee.pipeline.Duty;
+import io.perigee.pipeline.EventRing;
+import io.perigee.protocol.AuthorizeDecoder;
+import io.perigee.protocol.CloseSessionDecoder;
+import io.perigee.protocol.ConnectDecoder;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TraceDecoder;
+import io.perigee.protocol.TraceSampler;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.Lane;
+import io.perigee.transport.Link;
+import io.perigee.transport.LinkAcceptor;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import java.util.ArrayDeque;
+
+import static io.perigee.broker.config.BrokerContext.MAX_IN_FLIGHT;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * Receives the request lane, and fills a ring event for each request, or for each run of sends. A run ends with the
+ * duty cycle, so no message waits for another. The only producer of the ring.
+ */
+public final class Ingress extends SessionReceiver<ClientSession> implements Duty
+{
+    private static final long TICK_NS = MILLISECONDS.toNanos(100);
+    /** A longer time between two cycles is a pause of this process, in which it has read no frames. */
+    private static final long MAX_CYCLE_NS = MILLISECONDS.toNanos(20);
+
+    private final EventRing<BrokerEvent> ring;
+    private final SendAdapter sendAdapter;
+    private final RunAdapter runs;
+    private final RequestTable requests;
+    private final Authorization authorization;
+    private final AtomicCounter ringFull;
+    private final AtomicCounter sessionCount;
+    private final int maxInFlight;
+    private final NanoClock clock;
+    private final LatencyTracer tracer;
+    private final int traceInterval;
+    private final TraceSampler sampler = new TraceSampler();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final TraceDecoder trace = new TraceDecoder();
+    private final ArrayDeque<ClientSession> closing = new ArrayDeque<>();
+    /** Time without the pauses of this process, which are no fault of the senders of large messages. */
+    private long servedNs;
+    private long nextTickNs;
+    /** Whether the next message is a latency sample. Only the first one of a run can be. */
+    private boolean isSampleDue;
+
+    public Ingress(
+        final BrokerContext ctx,
+        final LinkAcceptor acceptor,
+        final EventRing<BrokerEvent> ring,
+        final SendAdapter sendAdapter,
+        final RequestTable requests)
+    {
+        super(ctx, acceptor, Lane.REQUEST);
+        this.ring = ring;
+        this.sendAdapter = sendAdapter;
+        this.runs = sendAdapter.runs();
+        this.requests = requests;
+        this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
+        this.ringFull = ctx.counters().ringFull();
+        this.sessionCount = ctx.counters().sessions();
+        this.maxInFlight = ctx.get(MAX_IN_FLIGHT);
+        this.clock = ctx.nanoClock();
+        this.tracer = ctx.tracer();
+        this.traceInterval = ctx.get(BrokerContext.TRACE_INTERVAL);
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        nextTickNs = nowNs + TICK_NS;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        servedNs += Math.min(nowNs - nowNs(), MAX_CYCLE_NS);
+        // Before the frames, which could take every place that becomes free.
+        int workCount = 0;
+        while (!closing.isEmpty() && ring.hasRoom())
+        {
+            final ClientSession closed = closing.poll();
+            final BrokerEvent event = claim(closed);
+            closed.leaseEndNs = closed.leaseEndNs(nowNs);
+            event.kind = EventKind.CLOSE;
+            event.request = requests.take(CloseSessionDecoder.TEMPLATE_ID);
+            event.request.kind = event.request.decode(null, 0, header);
+            event.request.session = closed;
+            ring.publish();
+            workCount++;
+        }
+        try
+        {
+            workCount += poll(nowNs);
+        }
+        finally
+        {
+            endRun();
+        }
+        sessionCount.setRelease(sessions().size());
+        if (nowNs - nextTickNs >= 0)
+        {
+            nextTickNs = nowNs + TICK_NS;
+            ClientSession overdue;
+            while (null != (overdue = sendAdapter.overdue(servedNs)))
+            {
+                end(overdue, ErrorCode.MESSAGE_UNFINISHED);
+            }
+            checkSessions();
+        }
+
+        return workCount;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "ingress";
+    }
+
+    @Override
+    public ClientSession newSession(final Link link)
+    {
+        return new ClientSession(link);
+    }
+
+    @Override
+    public FrameAction onFrame(final Link link, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final ClientSession session = runs.session();
+        if (null != session && link == session.link() && session.inFlight() < session.maxInFlight && !isNextSampled() &&
+            runs.join(buffer, offset, length))
+        {
+            session.nextReceiveSequence++;
+            session.claimed++;
+            return FrameAction.CONTINUE;
+        }
+
+        endRun();
+        return super.onFrame(link, buffer, offset, length);
+    }
+
+    @Override
+    public boolean onConnect(final ClientSession session, final ConnectDecoder connect, final ErrorCode status)
+    {
+        if (isRingFull())
+        {
+            return false;
+        }
+        session.maxInFlight = Math.max(1, Math.min(connect.maxInFlight(), maxInFlight));
+        session.clientId = connect.clientId();
+        session.isStandby = connect.standby() > 0;
+        final BrokerEvent event = claim(session);
+        event.kind = EventKind.CONNECT;
+        event.status = status.status();
+        ring.publish();
+        return true;
+    }
+
+    @Override
+    public FrameAction onRequest(
+        final ClientSession session, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (session.inFlight() >= session.maxInFlight || isRingFull())
+        {
+            return FrameAction.ABORT;
+        }
+        if (TraceDecoder.TEMPLATE_ID == templateId)
+        {
+            // It has waited for room as long as the message after it.
+            if (session.isTraced)
+            {
+                tracer.onReceived(trace.wrapAndApplyHeader(buffer, offset, header).sentNs());
+            }
+            return FrameAction.CONTINUE;
+        }
+
+        final BrokerEvent event = claim(session);
+        event.requestSequence = session.nextReceiveSequence;
+        final ErrorCode status = SendAdapter.isSend(templateId) ?
+            sendAdapter.read(event, templateId, buffer, offset, servedNs) :
+            readRequest(event, templateId, buffer, offset);
+        if (null == status)
+        {
+            final ClientSession blocker = sendAdapter.blocker(servedNs);
+            if (null != blocker)
+            {
+                end(blocker, ErrorCode.MESSAGE_UNFINISHED);
+            }
+            return FrameAction.ABORT;
+        }
+        if (ErrorCode.OK != status)
+        {
+            end(session, status);
+        }
+        else if (null != event.kind)
+        {
+            if (event.isSend() && !event.isRepeated)
+            {
+                event.isSampled = isNextSampled();
+                event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
+                isSampleDue = false;
+            }
+            session.claimed++;
+            if (null == runs.session())
+            {
+                ring.publish();
+            }
+        }
+        return FrameAction.CONTINUE;
+    }
+
+    /** What is in the ring is still answered. */
+    @Override
+    public void onEnd(final ClientSession session, final ErrorCode status)
+    {
+        session.closeStatus = status;
+        sendAdapter.abandon(session);
+        closing.add(session);
+    }
+
+    /** Returns OK, or why the session must end. The event has no kind afterwards if there is nothing to answer. */
+    private ErrorCode readRequest(
+        final BrokerEvent event, final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (AuthorizeDecoder.TEMPLATE_ID == templateId)
+        {
+            authorization.onToken(
+                event.session, new AuthorizeDecoder().wrapAndApplyHeader(buffer, offset, header).token());
+            return ErrorCode.OK;
+        }
+        final Request request = requests.take(templateId);
+        if (null == request)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        request.session = event.session;
+        request.sequence = event.requestSequence;
+        request.kind = request.decode(buffer, offset, header);
+        if (RequestKind.Right.OPERATOR == request.kind.right() && !authorization.isGranted(event.session))
+        {
+            request.finish(ErrorCode.NOT_AUTHORIZED);
+        }
+        event.kind = EventKind.REQUEST;
+        event.request = request;
+
+        return ErrorCode.OK;
+    }
+
+    private boolean isNextSampled()
+    {
+        isSampleDue = isSampleDue || sampler.isSampled(traceInterval, nowNs());
+        return isSampleDue;
+    }
+
+    private void endRun()
+    {
+        if (null != runs.session())
+        {
+            runs.end();
+            ring.publish();
+        }
+    }
+
+    private BrokerEvent claim(final ClientSession session)
+    {
+        final BrokerEvent event = ring.claim();
+        event.begin(session);
+        return event;
+    }
+
+    private boolean isRingFull()
+    {
+        final boolean isFull = !ring.hasRoom();
+        if (isFull)
+        {
+            ringFull.increment();
+        }
+        return isFull;
+    }
+}

@@ -1,0 +1,207 @@
+package io.perigee.broker.ingress;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.EventKind;
+import io.perigee.journal.record.BatchLayout;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.Words;
+import io.perigee.pipeline.PayloadSlab;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.SendDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
+import static io.perigee.broker.config.BrokerContext.MAX_MESSAGE_LENGTH;
+import static io.perigee.journal.record.Words.getInt;
+import static io.perigee.journal.record.Words.getLong;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * Collects consecutive Send frames of a session into one ring event, a run. Their messages lie in the slab as the
+ * entries of a batch record, except for the queue offsets. A run that no second message joins stays an ordinary send.
+ * Part of ingress.
+ */
+final class RunAdapter
+{
+    private static final int BLOCK = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int PAYLOAD_OFFSET = BLOCK + SendDecoder.BLOCK_LENGTH + Integer.BYTES;
+
+    private final PayloadSlab slab;
+    private final UnsafeBuffer entries;
+    private final int maxLength;
+    private final int maxMessageLength;
+    private final int maxAttributesLength;
+
+    /** Of the open run, with the fields of its first message; null if there is none. */
+    private BrokerEvent event;
+    /** Message header of the first frame, which has passed the frame guard. */
+    private long frameHeader;
+    private long startPosition;
+    private int length;
+    private int count;
+    /** Length of each entry while all are short and equally long, otherwise 0. */
+    private int stride;
+    private boolean isOneQueue;
+
+    RunAdapter(final BrokerContext ctx, final PayloadSlab slab)
+    {
+        this.slab = slab;
+        entries = slab.buffer();
+        maxLength = Math.min(BatchLayout.MAX_LENGTH - BatchLayout.FIRST_ENTRY_OFFSET, ctx.maxPayloadLength());
+        maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
+        maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
+    }
+
+    /** Whether other messages could join a valid send that has come in one frame. */
+    boolean canBegin(final BrokerEvent send)
+    {
+        return EventKind.SEND == send.kind && !send.isRepeated && send.queueId == (char)send.queueId &&
+            (0 != send.producerId || 0 == send.producerSequence && 0 == send.producerEpoch) &&
+            BatchLayout.entryLength(true, send.payloadLength) < maxLength;
+    }
+
+    /**
+     * Open a run with such a send.
+     *
+     * @param offset        of its frame.
+     * @param payloadOffset in the same buffer.
+     * @return false if the slab has no room.
+     */
+    boolean begin(final BrokerEvent send, final DirectBuffer buffer, final int offset, final int payloadOffset)
+    {
+        final boolean isFull = send.keysLength + send.propertiesLength > 0;
+        length = BatchLayout.entryLength(isFull, send.payloadLength);
+        startPosition = slab.claim(length);
+        if (PayloadSlab.NO_ROOM == startPosition)
+        {
+            return false;
+        }
+
+        final int entry = slab.offset(startPosition);
+        final int payload = BatchLayout.putEntry(
+            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET, 0, isFull, send.payloadLength, 0);
+        if (isFull)
+        {
+            BatchLayout.putQueue(entries, entry, send.queueId, 0);
+            BatchLayout.putFields(
+                entries, entry, send.topicId, (int)send.tagHash, send.userFlag, send.keysLength, send.propertiesLength);
+        }
+        entries.putBytes(payload, buffer, payloadOffset, send.payloadLength);
+        send.slabPosition = startPosition + payload - entry;
+
+        event = send;
+        frameHeader = buffer.getLong(offset, LITTLE_ENDIAN);
+        count = 1;
+        stride = isFull ? 0 : length;
+        isOneQueue = true;
+        return true;
+    }
+
+    /** The session of the open run; null if there is none. */
+    ClientSession session()
+    {
+        return null == event ? null : event.session;
+    }
+
+    /**
+     * Add the next frame of that session to the run. Safe for arbitrary bytes, which the sender can still change: each
+     * field is read once.
+     *
+     * @return false if the frame is not a valid send that continues the run, or there is no room.
+     */
+    boolean join(final DirectBuffer buffer, final int offset, final int frameLength)
+    {
+        if (frameLength < PAYLOAD_OFFSET)
+        {
+            return false;
+        }
+
+        final byte[] base = buffer.byteArray();
+        final long block = Words.address(buffer, offset, PAYLOAD_OFFSET) + BLOCK;
+        final int payloadLength = getInt(base, block + SendDecoder.payloadLengthBytesEncodingOffset());
+        final int keysLength = getInt(base, block + SendDecoder.keysLengthBytesEncodingOffset());
+        final int propertiesLength = getInt(base, block + SendDecoder.propertiesLengthBytesEncodingOffset());
+        final int queueId = getInt(base, block + SendDecoder.queueIdEncodingOffset());
+        final long bornOffsetMs =
+            getLong(base, block + SendDecoder.bornTimestampMsEncodingOffset()) - event.bornTimestampMs;
+        if (!isNextSend(base, block) || payloadLength != getInt(base, block + SendDecoder.BLOCK_LENGTH) ||
+            payloadLength > frameLength - PAYLOAD_OFFSET || bornOffsetMs != (short)bornOffsetMs ||
+            !areValid(queueId, payloadLength, keysLength, propertiesLength))
+        {
+            return false;
+        }
+
+        final int topicId = getInt(base, block + SendDecoder.topicIdEncodingOffset());
+        final int tagHash = (int)getLong(base, block + SendDecoder.tagHashEncodingOffset());
+        final int userFlag = getInt(base, block + SendDecoder.userFlagEncodingOffset());
+        final boolean isSameQueue = isOneQueue && topicId == event.topicId && queueId == event.queueId;
+        final boolean isFull = !isSameQueue ||
+            0 != (keysLength | propertiesLength | tagHash ^ (int)event.tagHash | userFlag ^ event.userFlag);
+        final int entryLength = BatchLayout.entryLength(isFull, payloadLength);
+        if (entryLength > maxLength - length || !slab.extend(entryLength))
+        {
+            return false;
+        }
+
+        final int entry = slab.offset(startPosition) + length;
+        final int payload = BatchLayout.putEntry(
+            entries, entry, BatchLayout.FIRST_ENTRY_OFFSET + length, count, isFull, payloadLength, (int)bornOffsetMs);
+        if (isFull)
+        {
+            BatchLayout.putQueue(entries, entry, queueId, 0);
+            BatchLayout.putFields(entries, entry, topicId, tagHash, userFlag, keysLength, propertiesLength);
+        }
+        entries.putBytes(payload, buffer, offset + PAYLOAD_OFFSET, payloadLength);
+
+        length += entryLength;
+        count++;
+        stride = isFull || entryLength != stride ? 0 : stride;
+        isOneQueue = isSameQueue;
+        return true;
+    }
+
+    /** Complete the event of the open run. */
+    void end()
+    {
+        if (count > 1)
+        {
+            event.kind = EventKind.SEND_RUN;
+            event.messageCount = count;
+            event.slabPosition = startPosition;
+            event.payloadLength = length;
+            event.stride = stride;
+            event.doneCount = 0;
+            event.doneLength = 0;
+            event.resultCount = 0;
+        }
+        event = null;
+    }
+
+    private boolean isNextSend(final byte[] base, final long block)
+    {
+        final long producerId = event.producerId;
+
+        // A first frame with a longer block, of a newer client, has its payload elsewhere.
+        return frameHeader == getLong(base, block - BLOCK) && SendDecoder.BLOCK_LENGTH == (char)frameHeader &&
+            event.session.id == getLong(base, block + SendDecoder.sessionIdEncodingOffset()) &&
+            event.requestSequence + count == getLong(base, block + SendDecoder.sequenceEncodingOffset()) &&
+            producerId == getLong(base, block + SendDecoder.producerIdEncodingOffset()) &&
+            event.producerEpoch == getInt(base, block + SendDecoder.producerEpochEncodingOffset()) &&
+            event.producerSequence < Long.MAX_VALUE - count &&
+            event.producerSequence + (0 == producerId ? 0 : count) ==
+            getLong(base, block + SendDecoder.producerSequenceEncodingOffset());
+    }
+
+    private boolean areValid(
+        final int queueId, final int payloadLength, final int keysLength, final int propertiesLength)
+    {
+        final int attributesLength = keysLength + propertiesLength;
+
+        return 0 == ((queueId | payloadLength | keysLength | propertiesLength) & ~RecordLayout.U16_MAX) &&
+            attributesLength <= Math.min(payloadLength, maxAttributesLength) &&
+            payloadLength - attributesLength <= maxMessageLength;
+    }
+}

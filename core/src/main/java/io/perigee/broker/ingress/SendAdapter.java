@@ -1,0 +1,311 @@
+package io.perigee.broker.ingress;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.ClientSession;
+import io.perigee.broker.request.EventKind;
+import io.perigee.broker.request.LargePayload;
+import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.pipeline.PayloadSlab;
+import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.SendBatchDecoder;
+import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.SendPartDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import java.util.ArrayList;
+
+import static io.perigee.broker.config.BrokerContext.LARGE_MESSAGES;
+import static io.perigee.broker.config.BrokerContext.MAX_ATTRIBUTES_LENGTH;
+import static io.perigee.broker.config.BrokerContext.MAX_MESSAGE_LENGTH;
+import static io.perigee.broker.config.BrokerContext.REASSEMBLY_TIMEOUT;
+
+/**
+ * Reads messages into ring events: a payload that fits one frame is copied into the slab, one that comes in parts is
+ * assembled in a large buffer. Part of ingress.
+ */
+public final class SendAdapter
+{
+    private static final int DATA_LENGTH_FIELD = Integer.BYTES;
+
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final SendDecoder sendDecoder = new SendDecoder();
+    private final SendPartDecoder partDecoder = new SendPartDecoder();
+    private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
+    private final PayloadSlab slab;
+    private final RunAdapter runs;
+    private final AtomicCounter slabFull;
+    private final LargePayloadPool largePayloads;
+    private final ArrayList<ClientSession> unfinished;
+    private final int maxAttributesLength;
+    private final int maxMessageLength;
+    private final int maxPayloadLength;
+    private final long assemblyTimeoutNs;
+    private boolean isBufferWanted;
+
+    public SendAdapter(final BrokerContext ctx, final PayloadSlab slab, final LargePayloadPool largePayloads)
+    {
+        this.slab = slab;
+        this.runs = new RunAdapter(ctx, slab);
+        this.slabFull = ctx.counters().slabFull();
+        this.largePayloads = largePayloads;
+        this.unfinished = new ArrayList<>(ctx.get(LARGE_MESSAGES));
+        this.maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
+        this.maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
+        this.maxPayloadLength = ctx.maxPayloadLength();
+        this.assemblyTimeoutNs = ctx.get(REASSEMBLY_TIMEOUT);
+    }
+
+    /** Has the run that a send has opened. */
+    RunAdapter runs()
+    {
+        return runs;
+    }
+
+    static boolean isSend(final int templateId)
+    {
+        return SendDecoder.TEMPLATE_ID == templateId || SendBatchDecoder.TEMPLATE_ID == templateId ||
+            SendPartDecoder.TEMPLATE_ID == templateId;
+    }
+
+    /**
+     * Read a frame.
+     *
+     * @param event      to fill; it has no kind afterwards if more parts of the message follow.
+     * @param templateId of one of the frames that {@link #isSend(int)} accepts.
+     * @param buffer     that holds the frame.
+     * @param offset     where it starts.
+     * @param nowNs      served time.
+     * @return OK, null if there is no room for the payload now, or why the session must end.
+     */
+    ErrorCode read(
+        final BrokerEvent event, final int templateId, final DirectBuffer buffer, final int offset, final long nowNs)
+    {
+        if (SendPartDecoder.TEMPLATE_ID == templateId)
+        {
+            partDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+            return readPart(event, buffer, partDecoder.limit() + DATA_LENGTH_FIELD, nowNs);
+        }
+        if (SendDecoder.TEMPLATE_ID == templateId)
+        {
+            readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            return readFirst(
+                event, buffer, offset, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
+        }
+        readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+        return readFirst(
+            event, buffer, offset, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
+    }
+
+    /** Forget the large message that a session has begun and will not finish. */
+    void abandon(final ClientSession session)
+    {
+        if (null != session.largePayload)
+        {
+            largePayloads.putBack(session.largePayload);
+            forget(session);
+        }
+    }
+
+    /** A session whose large message was begun too long ago; null if there is none. */
+    ClientSession overdue(final long nowNs)
+    {
+        for (int i = 0; i < unfinished.size(); i++)
+        {
+            final ClientSession session = unfinished.get(i);
+            if (session.largePayload.ageNs(nowNs) > assemblyTimeoutNs && !session.link().hasUnread())
+            {
+                return session;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * A session whose unfinished large message keeps another one waiting for a buffer for too long; null if there is
+     * none. A client whose parts wait to be read has not paused, but frames that are no parts must not keep the buffer
+     * either.
+     */
+    ClientSession blocker(final long nowNs)
+    {
+        for (int i = 0; isBufferWanted && i < unfinished.size(); i++)
+        {
+            final ClientSession session = unfinished.get(i);
+            final LargePayload payload = session.largePayload;
+            if (payload.ageNs(nowNs) > LargePayload.MAX_SHARED_TIME_NS ||
+                payload.pauseNs(nowNs) > LargePayload.MAX_PAUSE_NS && !session.link().hasUnread())
+            {
+                return session;
+            }
+        }
+        return null;
+    }
+
+    /** Read a message or batch that comes in one frame, or the first part of a longer one. */
+    private ErrorCode readFirst(
+        final BrokerEvent event,
+        final DirectBuffer buffer,
+        final int offset,
+        final int sliceOffset,
+        final int slice,
+        final long nowNs)
+    {
+        final ErrorCode fault = null == event.session.largePayload ? fault(event, slice) : ErrorCode.REQUEST_INVALID;
+        if (ErrorCode.OK != fault)
+        {
+            return fault;
+        }
+        if (slice < event.payloadLength)
+        {
+            return beginLarge(event, buffer, sliceOffset, slice, nowNs);
+        }
+
+        if (runs.canBegin(event))
+        {
+            return runs.begin(event, buffer, offset, sliceOffset) ? ErrorCode.OK : noRoom();
+        }
+
+        final long slabPosition = slab.claim(slice);
+        if (PayloadSlab.NO_ROOM == slabPosition)
+        {
+            return noRoom();
+        }
+        final int slabOffset = slab.offset(slabPosition);
+        slab.buffer().putBytes(slabOffset, buffer, sliceOffset, slice);
+        event.slabPosition = slabPosition;
+        final ErrorCode entryFault = entryFault(event, slab.buffer(), slabOffset);
+        if (ErrorCode.OK != entryFault)
+        {
+            slab.unclaim(slabPosition);
+        }
+        return entryFault;
+    }
+
+    private ErrorCode noRoom()
+    {
+        slabFull.increment();
+        return null;
+    }
+
+    private ErrorCode beginLarge(
+        final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final int slice, final long nowNs)
+    {
+        final LargePayload payload = largePayloads.take();
+        isBufferWanted = null == payload;
+        if (isBufferWanted)
+        {
+            return null;
+        }
+        payload.begin(event, nowNs);
+        payload.append(buffer, sliceOffset, slice, nowNs);
+        event.session.largePayload = payload;
+        unfinished.add(event.session);
+        event.kind = null;
+        return ErrorCode.OK;
+    }
+
+    private ErrorCode readPart(
+        final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final long nowNs)
+    {
+        final LargePayload payload = event.session.largePayload;
+        final int slice = partDecoder.payloadLength();
+        if (null == payload || !payload.accepts(partDecoder.payloadOffset(), slice))
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+        payload.append(buffer, sliceOffset, slice, nowNs);
+        if (!payload.isComplete())
+        {
+            return ErrorCode.OK;
+        }
+
+        event.copyMessage(payload.firstFrame());
+        final ErrorCode entryFault = entryFault(event, payload.buffer(), 0);
+        if (ErrorCode.OK == entryFault)
+        {
+            event.largePayload = payload;
+            forget(event.session);
+        }
+        return entryFault;
+    }
+
+    private void forget(final ClientSession session)
+    {
+        session.largePayload = null;
+        unfinished.remove(session);
+    }
+
+    private ErrorCode fault(final BrokerEvent event, final int slice)
+    {
+        final int total = event.payloadLength;
+        final long attributesLength = (long)event.keysLength + event.propertiesLength;
+        if (event.keysLength < 0 || event.propertiesLength < 0 || event.messageCount < 1 ||
+            DelayedMessages.PRODUCER_ID == event.producerId)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+        if (total < 0 || slice > total || attributesLength > total || 0 == slice && total > 0)
+        {
+            return ErrorCode.FRAME_INVALID;
+        }
+
+        // The attributes of a batch's messages lie in its body.
+        final int maxBodyLength = EventKind.SEND_BATCH == event.kind ? maxPayloadLength : maxMessageLength;
+        return total - attributesLength > maxBodyLength || attributesLength > maxAttributesLength ?
+            ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.OK;
+    }
+
+    /** Check the copy of a batch, which its sender cannot change any more. */
+    private ErrorCode entryFault(final BrokerEvent event, final DirectBuffer payload, final int offset)
+    {
+        return EventKind.SEND_BATCH != event.kind ? ErrorCode.OK : BatchEntry.checkAll(
+            payload, offset, event.payloadLength, event.messageCount, maxMessageLength, maxAttributesLength);
+    }
+
+    /** Read each field once: the frame may lie where its sender can write. */
+    private static void readFields(final BrokerEvent event, final SendDecoder send)
+    {
+        event.kind = EventKind.SEND;
+        event.payloadLength = send.payloadLengthBytes();
+        event.keysLength = send.keysLengthBytes();
+        event.propertiesLength = send.propertiesLengthBytes();
+        event.messageCount = 1;
+        event.tagHash = send.tagHash();
+        event.bornTimestampMs = send.bornTimestampMs();
+        event.producerId = send.producerId();
+        readSequence(event, send.producerSequence());
+        event.producerEpoch = send.producerEpoch();
+        event.topicId = send.topicId();
+        event.queueId = send.queueId();
+        event.userFlag = send.userFlag();
+    }
+
+    /** The same for a batch, whose payload holds what differs from message to message. */
+    private static void readFields(final BrokerEvent event, final SendBatchDecoder batch)
+    {
+        event.kind = EventKind.SEND_BATCH;
+        event.payloadLength = batch.payloadLengthBytes();
+        event.keysLength = 0;
+        event.propertiesLength = 0;
+        event.messageCount = batch.messageCount();
+        event.tagHash = 0;
+        event.bornTimestampMs = batch.bornTimestampMs();
+        event.producerId = batch.producerId();
+        readSequence(event, batch.producerSequence());
+        event.producerEpoch = batch.producerEpoch();
+        event.topicId = batch.topicId();
+        event.queueId = batch.queueId();
+        event.userFlag = 0;
+    }
+
+    private static void readSequence(final BrokerEvent event, final long producerSequence)
+    {
+        event.isRepeated = ProducerSequence.isRepeated(producerSequence);
+        event.producerSequence = ProducerSequence.of(producerSequence);
+    }
+}

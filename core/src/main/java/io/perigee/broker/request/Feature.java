@@ -1,0 +1,35 @@
+package io.perigee.broker.request;
+
+/** A feature's part of the sequencer: it adds its requests, and keeps what they share. */
+public interface Feature
+{
+    void addRequests(RequestTable requests);
+
+    /** The broker begins to lead, or to stand in for its master. Called until all features return true. */
+    default boolean beginTerm(final long nowNs)
+    {
+        return true;
+    }
+
+    /** Append what only the memory holds, as far as the log takes it: the broker stops or hands over. */
+    default void flush()
+    {
+    }
+
+    /** Forget what no committed record says. */
+    default void endTerm()
+    {
+    }
+
+    /** A feature that also appends without a request, while the broker leads. */
+    interface Timed extends Feature
+    {
+        void onStart(long nowNs);
+
+        /** Called in every duty cycle. */
+        boolean isDue(long nowNs);
+
+        /** Do a bounded amount of the work that is due, if any, and return how much. */
+        int perform(long nowNs);
+    }
+}

@@ -1,0 +1,79 @@
+package io.perigee.broker.state;
+
+import io.perigee.protocol.ReplicaRole;
+
+/**
+ * What the agents of a master or slave share about replication. Each field names its writer.
+ */
+public final class ReplicaState
+{
+    private final ReplicaRole role;
+    private final int brokerId;
+
+    /**
+     * Messages after this position are neither acknowledged nor delivered, because too few slaves have them. Metadata
+     * does not wait for it: the log of a master is never cut. The shipper; on a slave the fetcher.
+     */
+    public volatile long visiblePosition;
+    /** How many slaves must have a message. The sequencer. */
+    public volatile int requiredSlaves;
+    /** Whether they are missing or too slow, so that no request waits for them. The shipper. */
+    public volatile boolean lacksSlaves;
+    /** Slaves that count; on a slave 1 while it follows its master. The shipper or the fetcher. */
+    public volatile int peerCount;
+    /** Whether the last attempt of a slave to connect to its master has failed. The slave's conductor. */
+    public volatile boolean isMasterLost;
+    /** Store time of the last record of a slave. The fetcher. */
+    public volatile long lastStoreTimestampMs;
+    /** Whether an operator has promoted this slave. The sequencer. */
+    public volatile boolean isPromoted;
+
+    /** Members of the Raft group. The sequencer. */
+    public volatile String members = "";
+    public volatile int memberCount;
+    /** Its leader; 0 if none is known. The sequencer. */
+    public volatile int leaderId;
+    /** The last term in which this member has served as the leader. The sequencer. */
+    public volatile long leaderTerm;
+    /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
+    public volatile int obstacles;
+
+    /** Of a member of a Raft group, whose {@link Term} has its current role. */
+    public ReplicaState(final int memberId)
+    {
+        role = ReplicaRole.MASTER;
+        brokerId = memberId;
+        visiblePosition = Long.MAX_VALUE;
+    }
+
+    public ReplicaState(final ReplicaRole role, final int brokerId, final int requiredSlaves)
+    {
+        this.role = role;
+        this.brokerId = isSlave() ? brokerId : 0;
+        this.requiredSlaves = isSlave() ? 0 : requiredSlaves;
+        this.visiblePosition = isSlave() || requiredSlaves > 0 ? 0 : Long.MAX_VALUE;
+    }
+
+    public ReplicaRole role()
+    {
+        return role;
+    }
+
+    /** Whether the broker copies the log of a master, as a mirror does, too. */
+    public boolean isSlave()
+    {
+        return ReplicaRole.MASTER != role;
+    }
+
+    /** Whether the broker belongs to a Raft group. */
+    public boolean isMember()
+    {
+        return !isSlave() && 0 != brokerId;
+    }
+
+    /** Number among the brokers of its name; 0 for a master. */
+    public int brokerId()
+    {
+        return brokerId;
+    }
+}

@@ -1,0 +1,90 @@
+package io.perigee.broker.status;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.Request;
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.broker.state.ReplicaState;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.ReplicaReplyEncoder;
+import io.perigee.protocol.ReplicaRequestDecoder;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.util.concurrent.TimeUnit;
+
+/** Reports the role and the positions of the broker, after it has promoted a slave or set the required slaves. */
+public final class ReplicaRequest extends Request
+{
+    private final ReplicaRequestDecoder frame = new ReplicaRequestDecoder();
+    private final BrokerContext ctx;
+    private final CommitLog log;
+    private final ReplicaReplyEncoder reply = new ReplicaReplyEncoder();
+    private int action;
+    private int requiredSlaves;
+
+    public ReplicaRequest(final BrokerContext ctx, final CommitLog log)
+    {
+        super(ReplicaRequestDecoder.TEMPLATE_ID);
+        this.ctx = ctx;
+        this.log = log;
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        action = frame.action();
+        requiredSlaves = frame.requiredSlaves();
+
+        return ReplicaAction.QUERY == action ? RequestKind.REPLICA_QUERY : RequestKind.REPLICA_CHANGE;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final ReplicaState replica = ctx.replica();
+        if (ReplicaAction.PROMOTE == action)
+        {
+            replica.isPromoted |= replica.isMasterLost && 0 == replica.peerCount;
+            return finish(replica.isPromoted ? ErrorCode.OK : ErrorCode.MASTER_ALIVE);
+        }
+        if (ReplicaAction.REQUIRE_SLAVES == action && Server.MASTER == server &&
+            requiredSlaves >= 0 && requiredSlaves <= BrokerContext.MAX_SLAVES)
+        {
+            replica.requiredSlaves = requiredSlaves;
+            return true;
+        }
+
+        return ReplicaAction.QUERY == action ||
+            finish(server.hasMaster() ? ErrorCode.NOT_MASTER : ErrorCode.REQUEST_INVALID);
+    }
+
+    @Override
+    public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
+    {
+        return reply.wrapAndApplyHeader(buffer, 0, header)
+            .appendPosition(ctx.positions().append().get())
+            .durablePosition(ctx.positions().durable().get())
+            .dispatchPosition(ctx.positions().dispatch().get())
+            .lastStoreTimestampMs(ctx.replica().lastStoreTimestampMs)
+            .status(status)
+            .role(ctx.replica().role().ordinal())
+            .requiredSlaves(ctx.replica().requiredSlaves)
+            .peerCount(ctx.replica().peerCount)
+            .logLengthBytes(ctx.positions().append().get() - log.minPosition())
+            .diskUsedBytes(log.retention().diskUsedBytes())
+            .diskFreeBytes(log.retention().diskFreeBytes())
+            .retentionTimeMs(TimeUnit.NANOSECONDS.toMillis(ctx.journal().get(JournalContext.RETENTION_TIME)))
+            .retentionLengthBytes(ctx.journal().get(JournalContext.RETENTION_LENGTH))
+            .obstacles(ctx.replica().obstacles)
+            .formatVersion(ctx.versions().committed())
+            .supportedVersion(ctx.versions().format().version())
+            .encodedLength();
+    }
+}

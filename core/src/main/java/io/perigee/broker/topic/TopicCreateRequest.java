@@ -1,0 +1,64 @@
+package io.perigee.broker.topic;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.journal.Names;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TopicCreateDecoder;
+import org.agrona.DirectBuffer;
+
+import static io.perigee.broker.config.BrokerContext.AUTO_CREATE_QUEUES;
+
+/** Creates a topic. Without a number of queues it is the first use of the topic, which may create it. */
+final class TopicCreateRequest extends TopicRequest
+{
+    private final TopicCreateDecoder frame = new TopicCreateDecoder();
+    private int requestedCount;
+
+    TopicCreateRequest(final TopicCoordinator coordinator)
+    {
+        super(TopicCreateDecoder.TEMPLATE_ID, coordinator);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        requestedCount = frame.queueCount();
+        name = frame.topicName();
+
+        return 0 == requestedCount ? RequestKind.TOPIC_USE : RequestKind.TOPIC_CREATE;
+    }
+
+    @Override
+    boolean serve()
+    {
+        final boolean isAutomatic = RequestKind.TOPIC_USE == kind;
+        final int queueCount = isAutomatic ? coordinator.ctx.get(AUTO_CREATE_QUEUES) : requestedCount;
+        if (!Names.isTopic(name))
+        {
+            return finish(ErrorCode.TOPIC_NAME_INVALID);
+        }
+        if (0 == queueCount)
+        {
+            return 0 != find() || finish(ErrorCode.TOPIC_NOT_FOUND);
+        }
+        if (!coordinator.isQueueCount(this, queueCount))
+        {
+            return true;
+        }
+        if (0 != find())
+        {
+            return isAutomatic || queueCount == find() || finish(ErrorCode.TOPIC_EXISTS);
+        }
+        if (!coordinator.hasRoomForTopic(this, queueCount))
+        {
+            return true;
+        }
+
+        final long end = coordinator.create(name, queueCount);
+        find();
+
+        return end >= 0 || refuseAppend(end);
+    }
+}

@@ -1,0 +1,37 @@
+package io.perigee.broker.topic;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TopicDescribeDecoder;
+import org.agrona.DirectBuffer;
+
+/** Finds a topic by its name, or without one by its id. */
+final class TopicDescribeRequest extends TopicRequest
+{
+    private final TopicDescribeDecoder frame = new TopicDescribeDecoder();
+
+    TopicDescribeRequest(final TopicCoordinator coordinator)
+    {
+        super(TopicDescribeDecoder.TEMPLATE_ID, coordinator);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        frame.wrapAndApplyHeader(buffer, offset, header);
+        topicId = frame.topicId();
+        name = frame.topicName();
+
+        return RequestKind.TOPIC_DESCRIBE;
+    }
+
+    @Override
+    boolean serve()
+    {
+        final boolean isFound = name.isEmpty() ? null != topics.byId(topicId) : 0 != find();
+        topicId = isFound ? topicId : 0;
+
+        return isFound || finish(ErrorCode.TOPIC_NOT_FOUND);
+    }
+}
