@@ -122,7 +122,7 @@ public final class Fetch implements AutoCloseable
                 .logId(logId).position(records.position()).lastTerm(lastTerm).limitPosition(limitPosition)
                 .lastCrc(lastCrc).brokerId(brokerId).fetchId(id).term(term).damagedPosition(damagedPosition)
                 .formatVersion(ctx.versions().format().version())
-                .replicaId(ctx.replica().isMember() ? KnownSlaves.MEMBER : ctx.replica().brokerId()).limit();
+                .replicaId(session.hasAlternatives() ? KnownSlaves.MEMBER : ctx.replica().brokerId()).limit();
             FrameChecksum.seal(session.request(), 0, LogFetchEncoder.checksumEncodingOffset());
             damagedPosition = damagedPosition < records.position() ? -1 : damagedPosition;
 
@@ -226,7 +226,7 @@ public final class Fetch implements AutoCloseable
                 ctx.versions().format().version() : "runs a version of Perigee that cannot serve this slave";
             default -> null;
         };
-        if (null != refusal && !ctx.replica().isMember())
+        if (null != refusal && !session.hasAlternatives())
         {
             throw refusal(code, refusal);
         }

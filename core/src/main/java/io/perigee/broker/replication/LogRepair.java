@@ -58,7 +58,7 @@ public final class LogRepair implements AutoCloseable
             fetch.requestLog(logId, position, 0, 0, 0);
         }
         // A follower may only be behind: the other members are tried, too.
-        isDone = (session.isMaster() || !ctx.replica().isMember()) && switch (session.endCode())
+        isDone = (session.isMaster() || !session.hasAlternatives()) && switch (session.endCode())
         {
             case LOG_CHANGED, LOG_BRANCHED, LOG_DIVERGED, OFFSET_TOO_SMALL, CORRUPT, NOT_AUTHORIZED -> true;
             default -> false;

@@ -2,9 +2,11 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.MasterAccess;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.session.NameServerQuery;
+import io.perigee.transport.session.SessionHandshake;
 
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -59,6 +61,25 @@ final class MasterLookup implements SourceLookup
             .map(Map.Entry::getValue).findFirst().orElse(address);
         close();
         return true;
+    }
+
+    @Override
+    public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
+    {
+        return hasName && (0 == handshake.sessionId() || 0 == handshake.brokerId()) ?
+            ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
+    }
+
+    @Override
+    public boolean hasAlternatives()
+    {
+        return false;
+    }
+
+    @Override
+    public String noun()
+    {
+        return "master";
     }
 
     @Override

@@ -149,6 +149,12 @@ public final class MasterSession implements AutoCloseable
         return isMaster;
     }
 
+    /** Whether the next session may reach another source, which serves what this one has refused. */
+    boolean hasAlternatives()
+    {
+        return lookup.hasAlternatives();
+    }
+
     /** The address of the master, as it is stored. */
     public String addressText()
     {
@@ -173,7 +179,7 @@ public final class MasterSession implements AutoCloseable
     public String toString()
     {
         final BrokerAddress address = lookup.address();
-        return (ctx.replica().isMember() ? "the member of " : "the master of ") + ctx.get(BrokerContext.NAME) +
+        return "the " + lookup.noun() + " of " + ctx.get(BrokerContext.NAME) +
             (null == address ? "" : " at " + address.host() + ':' + address.requestPort());
     }
 
@@ -209,13 +215,12 @@ public final class MasterSession implements AutoCloseable
     /** The broker has granted or refused the session. */
     private void onAnswer(final SessionHandshake handshake)
     {
-        final boolean isMember = ctx.replica().isMember();
         final boolean isGranted = 0 != handshake.sessionId();
         isMaster = isGranted && 0 == handshake.brokerId();
-        final boolean isSource = isMember ? handshake.memberCount() > 0 : isMaster;
-        if (!ctx.get(BrokerContext.NAME).equals(handshake.brokerName()) || isGranted && !isSource)
+        final ErrorCode status = lookup.check(ctx.get(BrokerContext.NAME).equals(handshake.brokerName()), handshake);
+        if (ErrorCode.OK != status)
         {
-            end(isMember ? ErrorCode.MEMBERS_DISAGREE : ErrorCode.BROKER_UNREACHABLE);
+            end(status);
         }
         else if (isGranted && handshake.schemaVersion() < FIRST_SCHEMA_VERSION)
         {

@@ -1,8 +1,10 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.Member;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.session.SessionHandshake;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +41,25 @@ public final class MemberLookup implements SourceLookup
         }
 
         return true;
+    }
+
+    @Override
+    public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
+    {
+        return hasName && (0 == handshake.sessionId() || handshake.memberCount() > 0) ?
+            ErrorCode.OK : ErrorCode.MEMBERS_DISAGREE;
+    }
+
+    @Override
+    public boolean hasAlternatives()
+    {
+        return true;
+    }
+
+    @Override
+    public String noun()
+    {
+        return "member";
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class SlaveSetup implements AutoCloseable
     private final Path directory;
     private final Fetch fetch;
     private final LogCopy copy;
-    private final boolean isMember;
+    private final boolean hasAlternatives;
     /** The snapshot at which the copy ends; null before the copy starts. */
     private Snapshot snapshot;
     private long nextReportNs;
@@ -55,7 +55,7 @@ public final class SlaveSetup implements AutoCloseable
         directory = ctx.journal().get(JournalContext.DIRECTORY);
         fetch = new Fetch(ctx);
         copy = new LogCopy(ctx.journal());
-        isMember = ctx.replica().isMember();
+        hasAlternatives = fetch.session().hasAlternatives();
     }
 
     /**
@@ -69,11 +69,11 @@ public final class SlaveSetup implements AutoCloseable
         if (!session.isOpen())
         {
             // A member tries the next one instead.
-            if (!isMember && ErrorCode.LOG_DIVERGED == session.endCode())
+            if (!hasAlternatives && ErrorCode.LOG_DIVERGED == session.endCode())
             {
                 throw fetch.otherLog();
             }
-            if (!isMember && session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
+            if (!hasAlternatives && session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
             {
                 // The log is still complete: it can be read, and promoted.
                 ctx.storeRole(SLAVE);
@@ -118,7 +118,7 @@ public final class SlaveSetup implements AutoCloseable
             fetch.session().end(ErrorCode.MASTER_REPLACED);
             return;
         }
-        if (isMember && OUTDATED == state && null != own && own.logId() != master.logId())
+        if (hasAlternatives && OUTDATED == state && null != own && own.logId() != master.logId())
         {
             fetch.session().end(ErrorCode.LOG_CHANGED);
             return;
@@ -139,7 +139,7 @@ public final class SlaveSetup implements AutoCloseable
 
     private void checkFit(final LogIdentity own, final LogIdentity master)
     {
-        if (!isMember && copy.hasLog() &&
+        if (!hasAlternatives && copy.hasLog() &&
             (null == own || 0 == master.lastSharedTerm(own.logId()) && !master.replaces(own)))
         {
             throw fetch.otherLog();

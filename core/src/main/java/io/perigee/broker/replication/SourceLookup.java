@@ -1,15 +1,26 @@
 package io.perigee.broker.replication;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.session.SessionHandshake;
 
-/** Finds the broker that the next session fetches from. */
-interface SourceLookup extends AutoCloseable
+/** Finds the broker that the next session fetches from: the master of a slave, or any other member of a group. */
+public interface SourceLookup extends AutoCloseable
 {
     /** Start or continue to look; true when that is over. */
     boolean poll(long nowNs);
 
     /** Null while none is known. */
     BrokerAddress address();
+
+    /** OK if the broker that has answered is a source, and otherwise why its session ends. */
+    ErrorCode check(boolean hasName, SessionHandshake handshake);
+
+    /** Whether another source may serve what one has refused. */
+    boolean hasAlternatives();
+
+    /** What a source is called in a sentence. */
+    String noun();
 
     @Override
     default void close()
