@@ -118,9 +118,9 @@ public final class Broker implements AutoCloseable
         ctx.positions().term(new Term(Math.max(commitLog.lastTerm() + 1, secondsSince2026(ctx.epochClock()))));
         try
         {
-            if (StoredRole.State.PROMOTED == ctx.storedRole())
+            if (StoredRole.State.PROMOTED == ctx.roleFile().state())
             {
-                ctx.storeRole(StoredRole.State.MASTER);
+                ctx.roleFile().store(StoredRole.State.MASTER);
             }
             snapshots.deleteAbove(startPosition);
             trimQueues();
@@ -323,11 +323,11 @@ public final class Broker implements AutoCloseable
 
     private void onReplaced()
     {
-        if (role.canLead() && StoredRole.State.REPLACED != ctx.storedRole())
+        if (role.canLead() && StoredRole.State.REPLACED != ctx.roleFile().state())
         {
             try
             {
-                ctx.storeRole(StoredRole.State.REPLACED);
+                ctx.roleFile().store(StoredRole.State.REPLACED);
                 ctx.noticeHandler().accept(ErrorCode.MASTER_REPLACED.sentence() + ": this broker becomes its slave");
                 ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
             }

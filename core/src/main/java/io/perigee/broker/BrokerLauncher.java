@@ -43,7 +43,7 @@ public final class BrokerLauncher implements AutoCloseable
             upgrade = new JournalUpgrade(ctx.journal(), ctx.noticeHandler());
         }
         if (0 == ctx.replica().brokerId() && null != ctx.masterAccess() &&
-            StoredRole.State.PROMOTED != ctx.storedRole())
+            StoredRole.State.PROMOTED != ctx.roleFile().state())
         {
             nameCheck = new NameCheck(ctx);
         }
@@ -89,7 +89,7 @@ public final class BrokerLauncher implements AutoCloseable
                 throw damage;
             }
             // The leader has all committed records.
-            ctx.storeRole(StoredRole.State.OUTDATED);
+            ctx.roleFile().store(StoredRole.State.OUTDATED);
             close();
             return 1;
         }
@@ -174,7 +174,7 @@ public final class BrokerLauncher implements AutoCloseable
 
     private boolean needsSetup()
     {
-        return switch (ctx.storedRole())
+        return switch (ctx.roleFile().state())
         {
             case SLAVE, REFUSED -> false;
             case COPYING, OUTDATED -> true;

@@ -6,6 +6,7 @@ import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
+import io.perigee.broker.state.RoleFile;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordLayout;
@@ -203,7 +204,7 @@ public class BrokerContext extends Settings<BrokerContext>
     private LatencyTracer tracer;
     private ReplicaState replica;
     private RecordVersions versions;
-    private StoredRole storedRole;
+    private RoleFile roleFile;
     private MasterAccess masterAccess;
     private Consumer<String> noticeHandler = (notice) -> {};
 
@@ -253,7 +254,8 @@ public class BrokerContext extends Settings<BrokerContext>
 
     private void concludeRole()
     {
-        storedRole = StoredRole.read(journal);
+        roleFile = new RoleFile(journal, epochClock);
+        final StoredRole storedRole = roleFile.stored();
         final Path voteFile = journal.get(JournalContext.DIRECTORY).resolve(DirectoryLayout.VOTE_FILE);
         if (!get(MEMBERS).isEmpty() || 0 != get(MEMBER_ID))
         {
@@ -461,41 +463,9 @@ public class BrokerContext extends Settings<BrokerContext>
         return Obstacle.of(replica.obstacles);
     }
 
-    /** The state of the data directory. */
-    public StoredRole.State storedRole()
+    public RoleFile roleFile()
     {
-        return storedRole.state();
-    }
-
-    /** Change the state of the data directory. Waits for the disk; one thread at a time. */
-    public void storeRole(final StoredRole.State state)
-    {
-        storeRole(state, storedRole.master(), 0);
-    }
-
-    /** The same with the address of the member to copy from, and the end of the log that the copy replaces. */
-    public void storeRole(final StoredRole.State state, final String source, final long endPosition)
-    {
-        storedRole = new StoredRole(state, storedRole.brokerId(), endPosition, source).write(journal);
-    }
-
-    /** The same for a slave that follows a master; writes nothing if that is stored. */
-    public void storeMaster(final String address)
-    {
-        final StoredRole role = new StoredRole(StoredRole.State.SLAVE, storedRole.brokerId(), 0, address);
-        storedRole = role.equals(storedRole) ? role : role.write(journal);
-    }
-
-    public String storedMaster()
-    {
-        return storedRole.master();
-    }
-
-    /** Store a promotion. The time of day only orders two slaves that were promoted from the same log. */
-    public void storePromotion(final long lastEpoch)
-    {
-        final long epoch = Math.max(lastEpoch + 1, epochClock.time());
-        storedRole = new StoredRole(StoredRole.State.PROMOTED, storedRole.brokerId(), epoch, "").write(journal);
+        return roleFile;
     }
 
     /** Needed by a broker that is a slave, or may become one. */

@@ -109,7 +109,7 @@ final class RaftConductor implements Duty
         if (isRestarting() && !isOver)
         {
             isOver = true;
-            ctx.storeRole(copy.state, copy.source.toString(), ctx.positions().append().get());
+            ctx.roleFile().store(copy.state, copy.source.toString(), ctx.positions().append().get());
             ctx.noticeHandler().accept("member " + copy.source + " " + copy.reason);
             ctx.terminationHook().accept(ErrorCode.ROLE_CHANGED);
         }

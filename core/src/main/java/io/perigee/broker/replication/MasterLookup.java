@@ -35,7 +35,7 @@ final class MasterLookup implements SourceLookup
         brokerName = ctx.get(BrokerContext.NAME);
         timeoutNs = ctx.get(BrokerContext.KEEP_ALIVE_INTERVAL);
         // A restarted NameServer lacks a live master until its next heartbeat.
-        final Matcher stored = ADDRESS.matcher(ctx.storedMaster());
+        final Matcher stored = ADDRESS.matcher(ctx.roleFile().stored().master());
         address = !stored.matches() ? null : new BrokerAddress(
             0, 0, "", stored.group(1), Integer.parseInt(stored.group(2)), Integer.parseInt(stored.group(3)));
     }

@@ -73,10 +73,10 @@ public final class SlaveSetup implements AutoCloseable
             {
                 throw fetch.otherLog();
             }
-            if (!hasAlternatives && session.isUnreachable() && (BRANCHED == ctx.storedRole() || OUTDATED == ctx.storedRole()))
+            if (!hasAlternatives && session.isUnreachable() && (BRANCHED == ctx.roleFile().state() || OUTDATED == ctx.roleFile().state()))
             {
                 // The log is still complete: it can be read, and promoted.
-                ctx.storeRole(SLAVE);
+                ctx.roleFile().store(SLAVE);
                 return 1;
             }
             fetch.reportEnd();
@@ -112,7 +112,7 @@ public final class SlaveSetup implements AutoCloseable
     {
         final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(origin.identity()));
         final LogIdentity own = LogIdentity.read(storageIo, directory);
-        final StoredRole.State state = ctx.storedRole();
+        final StoredRole.State state = ctx.roleFile().state();
         if (null != own && (own.replaces(master) || REPLACED == state && own.logId() == master.logId()))
         {
             fetch.session().end(ErrorCode.MASTER_REPLACED);
@@ -128,7 +128,7 @@ public final class SlaveSetup implements AutoCloseable
         if (BRANCHED == state || NONE == state && null != own && !master.replaces(own))
         {
             (BRANCHED == state ? master : own.following()).write(storageIo, directory);
-            ctx.storeRole(SLAVE);
+            ctx.roleFile().store(SLAVE);
         }
         else
         {
@@ -154,18 +154,18 @@ public final class SlaveSetup implements AutoCloseable
     private void prepareCopy(final LogIdentity own, final LogIdentity master)
     {
         // The log of a slave may also have records that another branch lacks.
-        if (null != own && COPYING != ctx.storedRole() && own.logId() != master.logId())
+        if (null != own && COPYING != ctx.roleFile().state() && own.logId() != master.logId())
         {
-            ctx.storeRole(REPLACED);
+            ctx.roleFile().store(REPLACED);
             final Path aside = copy.setAside(own);
             final long position = master.promotedAt(own);
             fetch.report("the old log is kept in " + aside + (position < 0 ? "" :
                 "; 'journal dump " + aside + " --from " + position + "' lists the records that only it has"));
         }
 
-        if (COPYING != ctx.storedRole() || null == own || own.logId() != master.logId())
+        if (COPYING != ctx.roleFile().state() || null == own || own.logId() != master.logId())
         {
-            ctx.storeRole(COPYING);
+            ctx.roleFile().store(COPYING);
             copy.delete();
             master.write(storageIo, directory);
         }
@@ -186,7 +186,7 @@ public final class SlaveSetup implements AutoCloseable
         final Checkpoint start = copy.begin(minPosition, endPosition);
         if (null == snapshot)
         {
-            ctx.storeRole(SLAVE);
+            ctx.roleFile().store(SLAVE);
         }
         else
         {
@@ -209,7 +209,7 @@ public final class SlaveSetup implements AutoCloseable
         if (fetch.isAccepted() && records.position() >= snapshot.position())
         {
             copy.complete(snapshot);
-            ctx.storeRole(SLAVE);
+            ctx.roleFile().store(SLAVE);
             fetch.report("copied the log: building its consume queues");
         }
         else if (nowNs - nextReportNs >= 0)

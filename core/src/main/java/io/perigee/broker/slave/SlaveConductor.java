@@ -47,7 +47,7 @@ public final class SlaveConductor implements Duty
         }
         if (replica.isPromoted)
         {
-            ctx.storePromotion(log.identity().epoch());
+            ctx.roleFile().storePromotion(log.identity().epoch());
             return relaunch("promoted to master");
         }
 
@@ -84,22 +84,22 @@ public final class SlaveConductor implements Duty
         isFollowing = false;
         replica.isMasterLost |= session.isUnreachable() || isOldMaster;
         final boolean isKept =
-            ErrorCode.OFFSET_TOO_SMALL == session.endCode() && StoredRole.State.REFUSED == ctx.storedRole();
+            ErrorCode.OFFSET_TOO_SMALL == session.endCode() && StoredRole.State.REFUSED == ctx.roleFile().state();
         switch (isOldMaster ? ErrorCode.OK : isKept ? ErrorCode.LOG_DIVERGED : session.endCode())
         {
             case LOG_BRANCHED:
-                ctx.storeRole(StoredRole.State.BRANCHED);
+                ctx.roleFile().store(StoredRole.State.BRANCHED);
                 return relaunch(session + " continues this log under a new identity");
 
             case OFFSET_TOO_SMALL:
-                ctx.storeRole(StoredRole.State.OUTDATED);
+                ctx.roleFile().store(StoredRole.State.OUTDATED);
                 return relaunch(session + " has deleted the records that this slave needs");
 
             case LOG_CHANGED:
                 throw fetch.otherLog();
 
             case LOG_DIVERGED:
-                ctx.storeRole(StoredRole.State.REFUSED);
+                ctx.roleFile().store(StoredRole.State.REFUSED);
                 throw fetch.refusal(ErrorCode.LOG_DIVERGED, fetch.records().position() > fetch.masterPosition() ?
                     "has its log up to position " + fetch.masterPosition() + ", and this slave is ahead at " +
                         log.appendPosition() :
@@ -134,7 +134,7 @@ public final class SlaveConductor implements Duty
     {
         try
         {
-            ctx.storeMaster(fetch.session().addressText());
+            ctx.roleFile().storeMaster(fetch.session().addressText());
         }
         catch (final JournalException ex)
         {

@@ -54,7 +54,7 @@ class PromotionTest extends ReplicationFixture
         stop(master);
         for (final StoredRole.State state : List.of(StoredRole.State.BRANCHED, StoredRole.State.OUTDATED))
         {
-            slave.context().storeRole(state);
+            slave.context().roleFile().store(state);
             slave.close();
             set.await(slave::isReady, "the slave waits for its master");
         }

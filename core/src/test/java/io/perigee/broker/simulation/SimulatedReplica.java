@@ -227,7 +227,7 @@ final class SimulatedReplica extends SimulatedServer
     public String toString()
     {
         return null == context() || null == context().positions() ? address() :
-            address() + (isReady() ? " ready " : " down ") + context().storedRole() + " append " + endPosition() +
+            address() + (isReady() ? " ready " : " down ") + context().roleFile().state() + " append " + endPosition() +
             " dispatch " + context().positions().dispatch().get() + " peers " + context().replica().peerCount +
             (null != view() && view.node().isRecovering() ? " recovering " : " ") +
             notices.subList(Math.max(0, notices.size() - 3), notices.size());
