@@ -51,8 +51,19 @@ public final class Position extends PositionRightPadding
      * Publish a new position with release semantics. Called by the owning agent only.
      *
      * @param position absolute log position in bytes.
+     * @throws IllegalStateException if it is before the last one.
      */
     public void set(final long position)
+    {
+        if (position < value)
+        {
+            throw new IllegalStateException("a position cannot go back from " + value + " to " + position);
+        }
+        reset(position);
+    }
+
+    /** The same at a start or at a cut of the log, where it may go back. */
+    public void reset(final long position)
     {
         VALUE.setRelease(this, position);
         counter.setRelease(position);

@@ -372,6 +372,10 @@ public final class RaftNode
 
     private void transition(final RaftRole newRole, final int newLeaderId, final String reason)
     {
+        if (!role.mayBecome(newRole))
+        {
+            throw new IllegalStateException("a " + role + " cannot become a " + newRole + ": " + reason);
+        }
         failedCampaigns = 0 != newLeaderId ? 0 : failedCampaigns + (RaftRole.CANDIDATE == role ? 1 : 0);
         role = newRole;
         leaderId = newLeaderId;

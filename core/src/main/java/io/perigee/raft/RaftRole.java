@@ -10,5 +10,16 @@ public enum RaftRole
     /** Has raised its term, and collects votes. */
     CANDIDATE,
     /** Appends records. */
-    LEADER
+    LEADER;
+
+    /** Whether a member in this role may take another one, or this one again. */
+    boolean mayBecome(final RaftRole next)
+    {
+        return switch (next)
+        {
+            case FOLLOWER -> true;
+            case PRE_CANDIDATE, CANDIDATE -> LEADER != this;
+            case LEADER -> CANDIDATE == this;
+        };
+    }
 }

@@ -51,7 +51,7 @@ public final class Flusher implements Duty
         this.isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         this.intervalNs = ctx.get(FLUSH_INTERVAL);
         this.urgentLength = ctx.journal().get(SEGMENT_LENGTH) / URGENT_DIVISOR;
-        durable.set(logFlusher.forcedPosition());
+        durable.reset(logFlusher.forcedPosition());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.perigee.broker.append;
 
+import io.perigee.transport.Transitions;
+
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,6 +31,11 @@ public final class GroupCommit
         /** The flusher waits for sends. */
         GATHERING
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.FREE, State.FORCING)
+        .from(State.FORCING, State.GATHERING, State.FREE)
+        .from(State.GATHERING, State.FORCING, State.FREE);
 
     private final FlushGate gate;
     private State state = State.FREE;
@@ -86,7 +93,7 @@ public final class GroupCommit
     {
         if (State.FREE != state)
         {
-            state = State.FREE;
+            transition(State.FREE);
             gate.holdAfter(Long.MAX_VALUE);
         }
     }
@@ -112,7 +119,7 @@ public final class GroupCommit
         durableCount = newDurableCount;
         sinceNs = nowNs;
         hasWaited = false;
-        state = State.GATHERING;
+        transition(State.GATHERING);
     }
 
     private void gather(final long appendPosition, final long nowNs)
@@ -143,7 +150,12 @@ public final class GroupCommit
         forcingCount = sendCount;
         position = appendPosition;
         sinceNs = nowNs;
-        state = State.FORCING;
+        transition(State.FORCING);
         gate.holdAfter(appendPosition);
+    }
+
+    private void transition(final State next)
+    {
+        state = TRANSITIONS.check(state, next);
     }
 }

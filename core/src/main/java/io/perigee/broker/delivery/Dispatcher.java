@@ -59,7 +59,7 @@ public final class Dispatcher implements Duty
         plainPosition = startPosition;
         plainMessages.set(plainPosition, lastPosition);
         reader.seek(startPosition);
-        dispatch.set(startPosition);
+        dispatch.reset(startPosition);
     }
 
     @Override

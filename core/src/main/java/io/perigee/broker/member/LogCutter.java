@@ -46,8 +46,8 @@ public final class LogCutter implements Duty
         }
 
         log.cut(position);
-        positions.durable().set(position);
-        positions.append().set(position);
+        positions.durable().reset(position);
+        positions.append().reset(position);
         gate.open();
         position = NONE;
 

@@ -11,6 +11,7 @@ import io.perigee.pipeline.Duty;
 import io.perigee.raft.Leadership;
 import io.perigee.raft.RaftLog;
 import io.perigee.raft.RaftNode;
+import io.perigee.transport.Transitions;
 
 /**
  * The single writer of a member's log. It steps the Raft node, and does what the role requires. A follower applies
@@ -33,6 +34,13 @@ public final class RaftSequencer implements Duty
         /** Serves clients. */
         LEADING
     }
+
+    /** A leadership can end and the next one start between two cycles. */
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.FOLLOWING, State.ELECTED)
+        .from(State.ELECTED, State.COMMITTING, State.FOLLOWING, State.ELECTED)
+        .from(State.COMMITTING, State.LEADING, State.FOLLOWING, State.ELECTED)
+        .from(State.LEADING, State.FOLLOWING, State.ELECTED);
 
     private final RaftReplica raft;
     private final RaftNode node;
@@ -153,7 +161,7 @@ public final class RaftSequencer implements Duty
 
     private void transition(final State newState, final long nowNs)
     {
-        state = newState;
+        state = TRANSITIONS.check(state, newState);
         progressNs = nowNs;
     }
 

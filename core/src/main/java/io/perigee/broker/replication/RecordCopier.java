@@ -55,7 +55,6 @@ public final class RecordCopier
         durable = ctx.positions().durable();
         segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         lastTerm = log.lastTerm();
-        append.set(appender.appendPosition());
         replica.lastStoreTimestampMs = log.lastStoreTimestampMs();
     }
 

@@ -205,7 +205,7 @@ public final class SlaveSetup implements AutoCloseable
         }
 
         fetch.acknowledge(0);
-        ctx.positions().append().set(records.position());
+        ctx.positions().append().reset(records.position());
         if (fetch.isAccepted() && records.position() >= snapshot.position())
         {
             copy.complete(snapshot);

@@ -2,6 +2,7 @@ package io.perigee.broker.search;
 
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.index.MessageKeys;
+import io.perigee.transport.Transitions;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,11 +28,16 @@ public final class SearchRequest
     /** As many messages as are wanted if nothing is said. */
     public static final int COUNT_DEFAULT = 32;
 
-    /** In the order in which they follow each other. */
     enum State
     {
         FREE, CLAIMED, SUBMITTED, ANSWERED
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.FREE, State.CLAIMED)
+        .from(State.CLAIMED, State.SUBMITTED)
+        .from(State.SUBMITTED, State.ANSWERED)
+        .from(State.ANSWERED, State.FREE);
 
     /** The text that is searched for. */
     public final UnsafeBuffer key = new UnsafeBuffer(new byte[MessageKeys.MAX_KEY_LENGTH]);
@@ -68,11 +74,7 @@ public final class SearchRequest
     /** Pass it to the next owner. */
     void transition(final State newState)
 {
-        if (State.FREE == newState ? State.ANSWERED != state : newState.ordinal() != state.ordinal() + 1)
-        {
-            throw new IllegalStateException("a search is " + state + " and cannot be " + newState);
-        }
-        state = newState;
+        state = TRANSITIONS.check(state, newState);
     }
 
     void clearAnswer()

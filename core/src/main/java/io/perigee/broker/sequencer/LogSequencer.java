@@ -91,8 +91,8 @@ public final class LogSequencer
         termBody = new UnsafeBuffer(new byte[Long.BYTES + name.length]);
         termBody.putLong(0, ctx.get(INCARNATION), LITTLE_ENDIAN);
         termBody.putBytes(Long.BYTES, name);
-        append.set(writer.appendPosition());
-        commit.set(uncommitted.replayPosition());
+        append.reset(writer.appendPosition());
+        commit.reset(uncommitted.replayPosition());
     }
 
     public RecordWriter writer()

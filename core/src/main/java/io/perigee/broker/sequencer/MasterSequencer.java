@@ -9,6 +9,7 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
 import io.perigee.pipeline.Duty;
+import io.perigee.transport.Transitions;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
 
@@ -28,6 +29,12 @@ public final class MasterSequencer implements Duty
         /** The term is over; the log is cut as soon as the flusher is idle. */
         ENDING
     }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.REPLAYING, State.BEGINNING)
+        .from(State.BEGINNING, State.LEADING)
+        .from(State.LEADING, State.ENDING)
+        .from(State.ENDING, State.BEGINNING);
 
     private final LogSequencer sequencer;
     private final RecordWriter writer;
@@ -168,7 +175,7 @@ public final class MasterSequencer implements Duty
         final long endPosition = Math.max(positions.commit().get(), positions.durable().get());
         sequencer.revert(endPosition);
         writer.appender().cut(endPosition);
-        positions.append().set(writer.appendPosition());
+        positions.append().reset(writer.appendPosition());
         flushGate.open();
         positions.term(new Term(positions.term().number() + 1));
         sequencer.begin(null);
@@ -179,6 +186,6 @@ public final class MasterSequencer implements Duty
 
     private void transition(final State newState)
     {
-        state = newState;
+        state = TRANSITIONS.check(state, newState);
     }
 }
