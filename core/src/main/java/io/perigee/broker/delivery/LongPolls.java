@@ -1,61 +1,74 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.topic.TopicQueue;
-import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.IntArrayList;
 
 import java.util.ArrayList;
+import java.util.Collections;
 
 /**
- * The pulls that wait for a message of one queue. Owned by the delivery agent.
+ * The pulls that wait for a message, in a list for each queue that has any. The lists link the pulls themselves, and
+ * the queue holds the number of its list. Owned by the delivery agent.
  */
 final class LongPolls
 {
-    private final TopicQueue queue;
-    private final ArrayList<PullSession> pulls = new ArrayList<>(1);
-
-    private LongPolls(final TopicQueue queue)
-    {
-        this.queue = queue;
-    }
-
-    static LongPolls of(final TopicQueue queue)
-    {
-        if (null == queue.longPolls)
-        {
-            queue.longPolls = new LongPolls(queue);
-        }
-        return (LongPolls)queue.longPolls;
-    }
+    private final IntArrayList freeLists = new IntArrayList();
+    /** The newest pull of each list; number 0 stands for none. */
+    private final ArrayList<PullSession> heads = new ArrayList<>(Collections.singleton(null));
 
     void add(final PullSession pull)
     {
-        pull.longPollIndex = pulls.size();
-        pulls.add(pull);
+        final TopicQueue queue = pull.queue();
+        if (0 == queue.longPollList)
+        {
+            if (freeLists.isEmpty())
+            {
+                freeLists.addInt(heads.size());
+                heads.add(null);
+            }
+            queue.longPollList = freeLists.popInt();
+        }
+        pull.olderPoll = heads.set(queue.longPollList, pull);
+        if (null != pull.olderPoll)
+        {
+            pull.olderPoll.newerPoll = pull;
+        }
     }
 
     void remove(final PullSession pull)
     {
-        final int index = pull.longPollIndex;
-        ArrayListUtil.fastUnorderedRemove(pulls, index);
-        if (index < pulls.size())
+        final TopicQueue queue = pull.queue();
+        if (null != pull.olderPoll)
         {
-            pulls.get(index).longPollIndex = index;
+            pull.olderPoll.newerPoll = pull.newerPoll;
         }
-        if (pulls.isEmpty())
+        if (null != pull.newerPoll)
         {
+            pull.newerPoll.olderPoll = pull.olderPoll;
+        }
+        else
+        {
+            heads.set(queue.longPollList, pull.olderPoll);
+        }
+        pull.olderPoll = null;
+        pull.newerPoll = null;
+
+        if (null == heads.get(queue.longPollList))
+        {
+            freeLists.addInt(queue.longPollList);
+            queue.longPollList = 0;
             queue.hasWaiters(false);
         }
     }
 
-    /** Remove one of the pulls; null if there is none. */
-    PullSession poll()
+    /** Remove one of the pulls of a queue; null if there is none. */
+    PullSession poll(final TopicQueue queue)
     {
-        if (pulls.isEmpty())
+        final PullSession pull = heads.get(queue.longPollList);
+        if (null != pull)
         {
-            return null;
+            remove(pull);
         }
-        final PullSession pull = pulls.get(pulls.size() - 1);
-        remove(pull);
         return pull;
     }
 }

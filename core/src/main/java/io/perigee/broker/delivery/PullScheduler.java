@@ -35,6 +35,7 @@ final class PullScheduler
     private final RecordPublisher publisher;
     private final WindowPublisher direct;
     private final WakeQueue wakeQueue;
+    private final LongPolls longPolls = new LongPolls();
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue singlePrefetches = new PrefetchQueue();
     private final PrefetchQueue prefetches = new PrefetchQueue();
@@ -261,21 +262,21 @@ final class PullScheduler
     private void awaitMessage(final PullSession pull)
     {
         final TopicQueue queue = pull.queue();
-        LongPolls.of(queue).add(pull);
+        longPolls.add(pull);
         wakeQueue.announceWaiter(queue);
         if (pull.nextOffset < queue.consumeQueue().maxOffset())
         {
-            LongPolls.of(queue).remove(pull);
+            longPolls.remove(pull);
             pull.transition(PullSession.State.READY, "a message came before the announcement");
             tail.addLast(pull);
         }
     }
 
-    private static void leaveLongPolls(final PullSession pull)
+    private void leaveLongPolls(final PullSession pull)
     {
         if (PullSession.State.LONG_POLL == pull.state())
         {
-            LongPolls.of(pull.queue()).remove(pull);
+            longPolls.remove(pull);
         }
     }
 
@@ -286,7 +287,7 @@ final class PullScheduler
         while (null != (queue = wakeQueue.poll()))
         {
             PullSession pull;
-            while (null != (pull = LongPolls.of(queue).poll()))
+            while (null != (pull = longPolls.poll(queue)))
             {
                 pull.transition(PullSession.State.READY, "a message came");
                 tail.addLast(pull);

@@ -60,8 +60,9 @@ final class PullSession
     long lastActivityNs;
     /** Position of the damaged record that ends it. */
     long damagedPosition = NULL_POSITION;
-    /** Place in the {@link LongPolls} of its queue. */
-    int longPollIndex;
+    /** Neighbours among the {@link LongPolls} of its queue. */
+    PullSession olderPoll;
+    PullSession newerPoll;
     /** Number of the first latency sample that counts for it: older ones have not waited for delivery. */
     long nextSample;
 

@@ -20,8 +20,8 @@ public final class TopicQueue
     public long nextAppendOffset;
     /** Last batch of records in which the dispatcher passed this queue. The dispatcher only. */
     public long dispatchBatch;
-    /** The pulls that wait for a message. The delivery agent only. */
-    public Object longPolls;
+    /** Number of the list of pulls that wait for a message; 0 if none does. The delivery agent only. */
+    public int longPollList;
     /** Messages that were sent to consumers since the start. Written by delivery; others may read an older value. */
     public long sentMessages;
 
