@@ -1,5 +1,6 @@
 package io.perigee;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
@@ -8,12 +9,15 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.perigee.client.annotation.Internal;
 import org.junit.jupiter.api.Test;
 
+import java.util.stream.Stream;
+
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 /**
@@ -173,32 +177,47 @@ class ArchitectureTest
     @Test
     void shouldLayerTheBroker()
     {
-        check(layeredArchitecture().consideringOnlyDependenciesInAnyPackage("io.perigee.broker..")
-            .layer("broker").definedBy("io.perigee.broker")
-            .layer("request").definedBy("io.perigee.broker.request")
-            .layer("append").definedBy("io.perigee.broker.append")
-            .layer("delivery").definedBy("io.perigee.broker.delivery")
-            .layer("replication").definedBy("io.perigee.broker.replication")
-            .layer("search").definedBy("io.perigee.broker.search")
-            .layer("checkpoint").definedBy("io.perigee.broker.checkpoint")
-            .layer("session").definedBy("io.perigee.broker.session")
-            .layer("metadata").definedBy("io.perigee.broker.metadata")
-            .layer("latency").definedBy("io.perigee.broker.latency")
-            .layer("delay").definedBy("io.perigee.broker.delay")
-            // Test code, which is imported because the experiments of faultlab refer to it.
-            .ignoreDependency(resideInAPackage("io.perigee.broker.samples"), resideInAPackage("io.perigee.broker"))
-            .whereLayer("broker").mayNotBeAccessedByAnyLayer()
-            .whereLayer("request").mayOnlyBeAccessedByLayers("broker")
-            .whereLayer("append").mayOnlyBeAccessedByLayers("broker", "request", "replication")
-            .whereLayer("replication").mayOnlyBeAccessedByLayers("broker", "request", "delivery")
-            .whereLayer("delivery").mayOnlyBeAccessedByLayers("broker")
-            .whereLayer("checkpoint").mayOnlyBeAccessedByLayers("broker")
-            .whereLayer("search").mayOnlyBeAccessedByLayers("broker", "request")
-            .whereLayer("session").mayOnlyBeAccessedByLayers("broker", "request", "delivery", "search", "replication")
-            .whereLayer("metadata").mayOnlyBeAccessedByLayers(
-                "broker", "request", "append", "delivery", "search", "checkpoint")
-            .whereLayer("latency").mayNotAccessAnyLayer()
-            .whereLayer("delay").mayOnlyBeAccessedByLayers("broker", "request", "checkpoint", "metadata"));
+        final String[] roles = brokerPackages("member", "slave");
+        final String[] stages = brokerPackages("ingress", "sequencer", "ack", "delivery", "checkpoint");
+        final String[] shared =
+            brokerPackages("request", "replication", "append", "session", "config", "state", "metadata", "latency");
+        // Any other package is a feature.
+        final DescribedPredicate<JavaClass> features = resideInAPackage("io.perigee.broker.*")
+            .and(not(resideInAnyPackage(roles))).and(not(resideInAnyPackage(stages)))
+            .and(not(resideInAnyPackage(shared))).and(not(resideInAnyPackage(brokerPackages("samples", "simulation"))));
+
+        check(layeredArchitecture().consideringOnlyDependenciesInLayers()
+            .layer("wiring").definedBy("io.perigee.broker")
+            .layer("roles").definedBy(roles)
+            .layer("stages").definedBy(stages)
+            .layer("features").definedBy(features)
+            .layer("shared").definedBy(shared)
+            .whereLayer("wiring").mayNotBeAccessedByAnyLayer()
+            .whereLayer("roles").mayOnlyBeAccessedByLayers("wiring")
+            .whereLayer("stages").mayOnlyBeAccessedByLayers("wiring", "roles")
+            .whereLayer("features").mayOnlyBeAccessedByLayers("wiring", "stages"));
+        check(SlicesRuleDefinition.slices().matching("io.perigee.broker.(ingress|sequencer|ack|delivery|checkpoint)")
+            .should().notDependOnEachOther());
+        check(noClasses().that().resideInAnyPackage(brokerPackages("checkpoint", "ack"))
+            .should().dependOnClassesThat(features)
+            .because("they handle all tables and all requests alike"));
+    }
+
+    @Test
+    void shouldChooseTheRoleWhereTheBrokerIsWired()
+    {
+        check(noClasses().that(not(name("io.perigee.broker.BrokerRole")))
+            .and(not(name("io.perigee.broker.BrokerLauncher")))
+            .and().resideOutsideOfPackages(brokerPackages("config", "state"))
+            .should().callMethod("io.perigee.broker.state.ReplicaState", "isMember")
+            .orShould().callMethod("io.perigee.broker.state.ReplicaState", "isSlave"));
+    }
+
+    @Test
+    void shouldNotHideDependenciesInUntypedFields()
+    {
+        check(noFields().that().areDeclaredInClassesThat().resideInAnyPackage(CORE)
+            .should().haveRawType(Object.class));
     }
 
     @Test
@@ -273,6 +292,11 @@ class ArchitectureTest
     void shouldHaveNoCyclesBetweenPackages()
     {
         check(SlicesRuleDefinition.slices().assignedFrom(new Packages()).should().beFreeOfCycles());
+    }
+
+    private static String[] brokerPackages(final String... names)
+    {
+        return Stream.of(names).map((name) -> "io.perigee.broker." + name).toArray(String[]::new);
     }
 
     private static void check(final ArchRule rule)

@@ -123,7 +123,7 @@ final class ProductionCode
 
     /** Types of the broker that other modules may use. */
     static final DescribedPredicate<JavaClass> BROKER_API = topLevelNames("io.perigee.broker.", Set.of(
-        "Broker", "BrokerTopics", "config.BrokerContext", "config.BrokerCounters", "config.FailureCode",
+        "Broker", "BrokerTopics", "config.BrokerContext", "state.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
         "latency.StageHistogram", "FlushMode"))
         .as("the API of the broker");

@@ -1,19 +1,16 @@
 /**
- * The broker. {@link io.perigee.broker.Broker} launches it and wires its parts:
+ * The broker. {@link io.perigee.broker.Broker} launches it and wires its parts, which depend downwards only:
  * <pre>
- *   checkpoint      request ──► search      delivery
- *   recovery,       ingress,    by key,     dispatcher,
- *   snapshots       log, ack    by time     pulls
- *        │             │           │           │
- *        └─────────────┴─────┬─────┴───────────┘
- *                            ▼
- *          metadata          session            config
- *          topics, groups    of a client        settings, positions, counters
+ *   roles      member   slave
+ *   stages     ingress ──► sequencer ──► ack          delivery          checkpoint
+ *   features   retry   group   producer   delay   topic   search   status
+ *   shared     request   replication   append   session   config   state   metadata   latency
  * </pre>
  * A message is received by {@link io.perigee.broker.ingress.Ingress}, appended by
  * {@link io.perigee.broker.sequencer.LogSequencer}, forced by {@link io.perigee.broker.append.Flusher} and
  * acknowledged by {@link io.perigee.broker.ack.AckStage}. When it is committed,
  * {@link io.perigee.broker.delivery.Dispatcher} enters it in its consume queue, and
- * {@link io.perigee.broker.delivery.Delivery} sends it to consumers.
+ * {@link io.perigee.broker.delivery.Delivery} sends it to consumers. Any other
+ * {@link io.perigee.broker.request.Request} passes the same three stages, as a class of its feature.
  */
 package io.perigee.broker;

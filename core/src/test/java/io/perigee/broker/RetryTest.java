@@ -243,7 +243,7 @@ class RetryTest extends RetryFixture
     {
         final int groupId = join();
         final long position = send("one");
-        fixture.positions().dispatch().set(position);
+        fixture.positions().dispatch().reset(position);
 
         assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, position, NEXT_LEVEL, RETRIES));
     }

@@ -103,7 +103,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             closed.leaseEndNs = closed.leaseEndNs(nowNs);
             event.kind = EventKind.CLOSE;
             event.request = requests.take(CloseSessionDecoder.TEMPLATE_ID);
-            event.request.kind = event.request.decode(null, 0, header);
+            event.request.kind = RequestKind.CLOSE;
             event.request.session = closed;
             ring.publish();
             workCount++;

@@ -1,6 +1,5 @@
 package io.perigee.broker.replication;
 
-import io.perigee.broker.member.FollowerPace;
 import io.perigee.broker.session.Session;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.RaftLog;
@@ -19,7 +18,7 @@ public final class FetchSession
     boolean isSuperseded;
     /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
     public boolean isLearner;
-    /** Of a follower, as {@link FollowerPace} decides: whether it gets each record at once, and whether none now. */
+    /** Of a follower, as the pace of the followers decides: whether it gets each record at once, and whether none now. */
     public boolean isEager = true;
     public boolean isHeld;
     public long releasedNs;

@@ -22,8 +22,8 @@ public enum CrashPoint
     AFTER_FORCE(100, in("log.LogFlusher", "force", Where.EXIT)),
     /** An answer is about to leave. */
     BEFORE_ACK(500,
-        broker("request.AckStage", "complete", Where.ANYWHERE),
-        broker("request.ResponsePublisher", "drain", Where.ANYWHERE)),
+        broker("ack.AckStage", "complete", Where.ANYWHERE),
+        broker("ack.ResponsePublisher", "drain", Where.ANYWHERE)),
     /** A segment is created or entered. */
     IN_ROLL(2,
         in("log.LogAppender", "roll", Where.ANYWHERE),
