@@ -208,6 +208,7 @@ class ArchitectureTest
     {
         check(noClasses().that(not(name("io.perigee.broker.BrokerRole")))
             .and(not(name("io.perigee.broker.BrokerLauncher")))
+            .and(not(name("io.perigee.broker.replication.SourceLookup")))
             .and().resideOutsideOfPackages(brokerPackages("config", "state"))
             .should().callMethod("io.perigee.broker.state.ReplicaState", "isMember")
             .orShould().callMethod("io.perigee.broker.state.ReplicaState", "isSlave"));

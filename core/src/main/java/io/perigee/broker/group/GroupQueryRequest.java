@@ -142,7 +142,7 @@ final class GroupQueryRequest extends GroupRequest
             null == owner ? "" : members.name(groupId, owner));
     }
 
-    /** A member with its name, a queue with the name of its owner, or a rebalance with its time and reason. */
+    // A member with its name, a queue with the name of its owner, or a rebalance with its time and reason.
     private record Row(
         int topicId, int queueId, long queueOffset, long maxOffset, long lag, int perSecond, String text)
     {

@@ -63,7 +63,7 @@ public final class Fetch implements AutoCloseable
 
     public Fetch(final BrokerContext ctx)
     {
-        this(ctx, ctx.replica().isMember() ? MemberLookup.ofOthers(ctx) : new MasterLookup(ctx), Lane.DELIVERY);
+        this(ctx, SourceLookup.of(ctx), Lane.DELIVERY);
     }
 
     public Fetch(final BrokerContext ctx, final SourceLookup lookup, final Lane lane)

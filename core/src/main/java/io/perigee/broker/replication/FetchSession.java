@@ -18,7 +18,7 @@ public final class FetchSession
     boolean isSuperseded;
     /** Whether its member does not vote. It may be at another site, so no reader is sent there. */
     public boolean isLearner;
-    /** Of a follower, as the pace of the followers decides: whether it gets each record at once, and whether none now. */
+    /** Of a follower, as the leader paces it: whether it gets each record at once, and whether none now. */
     public boolean isEager = true;
     public boolean isHeld;
     public long releasedNs;

@@ -24,7 +24,9 @@ public final class MemberLookup implements SourceLookup
     /** The other members that were known last, and those of the settings. */
     static MemberLookup ofOthers(final BrokerContext ctx)
     {
-        return new MemberLookup(Stream.of(ctx.replica().members, ctx.roleFile().stored().master(), ctx.get(BrokerContext.MEMBERS))
+        final String stored = ctx.roleFile().stored().master();
+
+        return new MemberLookup(Stream.of(ctx.replica().members, stored, ctx.get(BrokerContext.MEMBERS))
             .filter((text) -> text.contains("="))
             .flatMap((text) -> Stream.of(text.split(",")).map(Member::parse))
             .filter((member) -> ctx.replica().brokerId() != member.id()).distinct().toList());

@@ -73,7 +73,8 @@ public final class SlaveSetup implements AutoCloseable
             {
                 throw fetch.otherLog();
             }
-            if (!hasAlternatives && session.isUnreachable() && (BRANCHED == ctx.roleFile().state() || OUTDATED == ctx.roleFile().state()))
+            if (!hasAlternatives && session.isUnreachable() &&
+                (BRANCHED == ctx.roleFile().state() || OUTDATED == ctx.roleFile().state()))
             {
                 // The log is still complete: it can be read, and promoted.
                 ctx.roleFile().store(SLAVE);

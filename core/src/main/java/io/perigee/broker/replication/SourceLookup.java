@@ -1,5 +1,6 @@
 package io.perigee.broker.replication;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.session.SessionHandshake;
@@ -7,6 +8,12 @@ import io.perigee.transport.session.SessionHandshake;
 /** Finds the broker that the next session fetches from: the master of a slave, or any other member of a group. */
 public interface SourceLookup extends AutoCloseable
 {
+    /** The lookup of a broker's role. Its launcher needs that before the broker is wired. */
+    static SourceLookup of(final BrokerContext ctx)
+    {
+        return ctx.replica().isMember() ? MemberLookup.ofOthers(ctx) : new MasterLookup(ctx);
+    }
+
     /** Start or continue to look; true when that is over. */
     boolean poll(long nowNs);
 

@@ -73,7 +73,7 @@ public final class SearchRequest
 
     /** Pass it to the next owner. */
     void transition(final State newState)
-{
+    {
         state = TRANSITIONS.check(state, newState);
     }
 
