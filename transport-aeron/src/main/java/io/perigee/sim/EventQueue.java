@@ -30,6 +30,12 @@ public final class EventQueue
         return nowNs;
     }
 
+    /** Time of the next event; the largest number without one. */
+    public long nextNs()
+    {
+        return 0 == size ? Long.MAX_VALUE : timesNs[0];
+    }
+
     /** Time that was {@linkplain #skip(long) skipped}; it is no part of {@link #nowNs()}. */
     public long skippedNs()
     {

@@ -173,7 +173,6 @@ final class SimulatedDatagramPort implements DatagramPort
         host.wake();
     }
 
-    /** A datagram that waits to be read. */
     private record Datagram(InetSocketAddress sender, UnsafeBuffer buffer)
     {
     }

@@ -213,7 +213,7 @@ public final class SimulatedNetwork
         return probability > 0 && random.nextDouble() < probability;
     }
 
-    boolean isPartitioned(final String address, final String otherAddress)
+    public boolean isPartitioned(final String address, final String otherAddress)
     {
         for (final Partition partition : partitions)
         {
@@ -277,7 +277,6 @@ public final class SimulatedNetwork
         return links.isEmpty() ? null : links.get(random.nextInt(links.size()));
     }
 
-    /** Two hosts that do not reach each other until a time. */
     private record Partition(String address, String otherAddress, long endNs)
     {
         private boolean isBetween(final String one, final String other)
