@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.message.HostAddress;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.settings.Setting;
 
 import java.util.concurrent.TimeUnit;
@@ -51,7 +52,8 @@ public class ClientConfig
      */
     public String buildMQClientId()
     {
-        final String id = clientIP + "@" + instanceName;
+        final boolean isHostSimulated = null != SimulatorThread.current() && HostAddress.text().equals(clientIP);
+        final String id = (isHostSimulated ? "simulation" : clientIP) + "@" + instanceName;
         return null == unitName || unitName.isBlank() ? id : id + "@" + unitName;
     }
 
@@ -62,7 +64,9 @@ public class ClientConfig
     {
         if (DEFAULT_INSTANCE_NAME.equals(instanceName))
         {
-            instanceName = ProcessHandle.current().pid() + "#" + System.nanoTime();
+            final SimulatorThread simulator = SimulatorThread.current();
+            instanceName = null == simulator ?
+                ProcessHandle.current().pid() + "#" + System.nanoTime() : "1#" + simulator.random().nextLong(1L << 48);
         }
     }
 

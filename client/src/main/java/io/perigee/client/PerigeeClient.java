@@ -10,6 +10,9 @@ import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
+import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.DatagramTransport;
@@ -56,8 +59,18 @@ public final class PerigeeClient implements AutoCloseable
      */
     public static PerigeeClient connect(final ClientContext context)
     {
+        final SimulatorThread simulator = SimulatorThread.current();
         try
         {
+            if (null != simulator && null == context.transport() && !context.isConcluded())
+            {
+                simulator.connect(context);
+            }
+            else if (context.nameServers().contains(SimulatorThread.NAME_SERVER))
+            {
+                throw new IllegalArgumentException("The thread '" + Thread.currentThread().getName() + "' starts a " +
+                    "client of a simulated cluster: start it in the thread of the test (WRONG_THREAD)");
+            }
             context.conclude();
         }
         catch (final TransportException ex)
@@ -69,7 +82,14 @@ public final class PerigeeClient implements AutoCloseable
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, ex.getMessage(), ex);
         }
 
-        return new PerigeeClient(context);
+        final PerigeeClient client = new PerigeeClient(context);
+        if (context.nanoClock() instanceof SimulatedProcess process)
+        {
+            client.onClose(process::onClose);
+        }
+        ClientObserver.ALL.forEach((observer) -> observer.onStarted(client, context, () -> !client.isClosed));
+
+        return client;
     }
 
     /**

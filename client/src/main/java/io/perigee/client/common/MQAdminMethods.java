@@ -13,6 +13,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.message.MessageReader;
+import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.thread.SharedAdmins;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.message.MessageDecoder;
@@ -234,12 +235,21 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
                 context.set(ClientContext.ROUTE_INTERVAL, TimeUnit.MILLISECONDS.toNanos(
                     Math.max(MIN_ROUTE_INTERVAL_MS, Math.min(MAX_ROUTE_INTERVAL_MS, intervalMs))));
             }
-            return PerigeeClient.connect(context.nameServers(nameServers).clientId(buildMQClientId()));
+            final PerigeeClient client =
+                PerigeeClient.connect(context.nameServers(nameServers).clientId(buildMQClientId()));
+            onConnected(client);
+            return client;
         }
         catch (final PerigeeException ex)
         {
             throw failure(ex);
         }
+    }
+
+    /** This producer or consumer has started to use a client. */
+    protected final void onConnected(final PerigeeClient client)
+    {
+        ClientObserver.ALL.forEach((observer) -> observer.onStarted(this, client.context(), this::isRunning));
     }
 
     /**
@@ -301,6 +311,18 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         if (value < min || value > max)
         {
             throw new MQClientException(name + " is " + value + " but must be " + min + " to " + max, null);
+        }
+    }
+
+    private boolean isRunning()
+    {
+        try
+        {
+            return null != client();
+        }
+        catch (final MQClientException | IllegalStateException notRunning)
+        {
+            return false;
         }
     }
 

@@ -7,6 +7,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.agrona.concurrent.SystemEpochClock;
@@ -37,7 +38,8 @@ abstract class ConsumerSettings extends MQAdminMethods
     private String consumerGroup;
     private MessageModel messageModel = MessageModel.CLUSTERING;
     private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
-    private final long defaultTimestampMs = SystemEpochClock.INSTANCE.time() - DEFAULT_CONSUME_AGE_MS;
+    private final long defaultTimestampMs = (null == SimulatorThread.current() ?
+        SystemEpochClock.INSTANCE.time() : SimulatorThread.current().epochMs()) - DEFAULT_CONSUME_AGE_MS;
     private String consumeTimestamp;
     private volatile MessageQueueListener messageQueueListener;
     private AllocateMessageQueueStrategy allocateMessageQueueStrategy;

@@ -13,7 +13,7 @@ import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
-import org.agrona.concurrent.SystemNanoClock;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.HashSet;
 import java.util.List;
@@ -352,12 +352,13 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final MessageQueue queue, final long endOffset, final int maxCount, final long timeoutMs)
         throws MQClientException, InterruptedException
     {
-        final long startNs = SystemNanoClock.INSTANCE.nanoTime();
+        final NanoClock clock = client().context().nanoClock();
+        final long startNs = clock.nanoTime();
         List<MessageExt> found = List.of();
         while (found.isEmpty() && running().position(queue) < endOffset)
         {
             checkInterrupt();
-            if (SystemNanoClock.INSTANCE.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+            if (clock.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
             {
                 throw new MQClientException("no answer for " + queue + " within " + timeoutMs + " ms: its broker is " +
                     "not connected, or another member of group " + getConsumerGroup() + " reads it", null);

@@ -17,7 +17,6 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
 
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -98,7 +97,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         try
         {
             running = prepare(
-                client, new ConsumeThreads(this, SystemEpochClock.INSTANCE, client.context().nanoClock()));
+                client, new ConsumeThreads(this, client.context().epochClock(), client.context().nanoClock()));
             if (isListenerOnPollingThread())
             {
                 threads.pollWith(running.pollingTurn());

@@ -12,7 +12,6 @@ import io.perigee.common.message.MessageBatch;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.protocol.ResponseCode;
-import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.Collection;
 import java.util.List;
@@ -73,8 +72,9 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         }
         checkSettings();
         changeInstanceNameToPID();
-        final MessageSender newSender = new MessageSender(
-            this, ClientInstance.join(this, sharedSettings(), this::connect), SystemNanoClock.INSTANCE);
+        final ClientInstance instance = ClientInstance.join(this, sharedSettings(), this::connect);
+        final MessageSender newSender = new MessageSender(this, instance, instance.client().context().nanoClock());
+        onConnected(instance.client());
         newSender.callbackExecutor(callbackExecutor);
         sender = newSender;
     }

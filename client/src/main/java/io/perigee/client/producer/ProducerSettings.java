@@ -5,6 +5,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.producer.ClientInstance;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.compression.CompressionType;
 
 import java.util.Arrays;
@@ -356,7 +357,7 @@ abstract class ProducerSettings extends MQAdminMethods
     {
         if (DEFAULT_INSTANCE_NAME.equals(getInstanceName()))
         {
-            setInstanceName(Long.toString(ProcessHandle.current().pid()));
+            setInstanceName(Long.toString(null == SimulatorThread.current() ? ProcessHandle.current().pid() : 1));
         }
     }
 
@@ -368,7 +369,9 @@ abstract class ProducerSettings extends MQAdminMethods
     /** Producers for which these are equal share a {@link ClientInstance}. */
     final List<Object> sharedSettings()
     {
-        return Arrays.asList(getNamesrvAddr(), maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
+        // In a simulation each producer is a process, which can be killed alone.
+        final Object process = null == SimulatorThread.current() ? getNamesrvAddr() : new Object();
+        return Arrays.asList(process, maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
             Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval());
     }
 

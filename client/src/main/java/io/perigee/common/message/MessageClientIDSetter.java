@@ -2,6 +2,7 @@ package io.perigee.common.message;
 
 import io.perigee.client.internal.message.CommonProperty;
 import io.perigee.client.internal.message.HostAddress;
+import io.perigee.client.internal.testing.SimulatorThread;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,12 @@ public final class MessageClientIDSetter
      */
     public static String createUniqID()
     {
+        final SimulatorThread simulator = SimulatorThread.current();
+        if (null != simulator)
+        {
+            return HEX.toHexDigits(simulator.random().nextLong()) + HEX.toHexDigits(simulator.random().nextLong());
+        }
+
         final long nowMs = System.currentTimeMillis();
         long[] current = month;
         if (nowMs < current[0] || nowMs >= current[1])

@@ -3,6 +3,7 @@ package io.perigee.client.internal.consumer;
 import io.perigee.client.Subscriber;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
 import org.agrona.CloseHelper;
 
@@ -77,7 +78,8 @@ final class LocalOffsets implements AutoCloseable
      */
     static synchronized LocalOffsets open(final String clientId, final String group) throws MQClientException
     {
-        final String root = System.getProperty(
+        final SimulatorThread simulator = SimulatorThread.current();
+        final String root = null != simulator ? simulator.directory().toString() : System.getProperty(
             DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString());
         FileChannel lock = null;
         try

@@ -5,6 +5,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 /**
  * A message that the application sends back itself, and for whose answer it waits.
@@ -126,7 +129,10 @@ public final class MessageReturn implements SendBackRequest
         }
         try
         {
-            final Answer result = answer.poll(timeoutMs, TimeUnit.MILLISECONDS);
+            final SimulatorThread simulator = SimulatorThread.current();
+            final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+            final Answer result = answer.poll(
+                null == simulator ? timeoutNs : simulator.await(() -> !answer.isEmpty(), timeoutNs), NANOSECONDS);
             if (null == result)
             {
                 throw new RemotingTimeoutException(queue.getBrokerName(), timeoutMs);

@@ -9,6 +9,7 @@ import io.perigee.client.consumer.MessageQueueListener;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.client.internal.thread.TaskThreads;
@@ -114,6 +115,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public void start() throws MQClientException
     {
         runner.start();
+        SimulatorThread.runUntil(this::isStarted);
         try
         {
             started.get();
@@ -451,7 +453,9 @@ public final class RunningConsumer implements Agent, AutoCloseable
             return request.get();
         }
         runner.pollingTurn().leave();
-        return CompletableFuture.supplyAsync(request, this::execute).join();
+        final CompletableFuture<T> result = CompletableFuture.supplyAsync(request, this::execute);
+        SimulatorThread.runUntil(result::isDone);
+        return result.join();
     }
 
     private void execute(final Runnable task)

@@ -2,6 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
@@ -47,6 +48,8 @@ public final class ClientInstance
         this.agent = agent;
         this.offer = agent::offer;
         this.runner = new SharedAgent(agent, client, agent::isExpecting);
+        // A simulation stands still while its thread polls.
+        isPolled.set(null != SimulatorThread.current());
         runner.start();
     }
 
@@ -176,7 +179,7 @@ public final class ClientInstance
         LOGGER.log(System.Logger.Level.WARNING, "I/O of producers", failure);
     }
 
-    PerigeeClient client()
+    public PerigeeClient client()
     {
         return client;
     }

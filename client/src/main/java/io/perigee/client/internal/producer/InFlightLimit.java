@@ -1,5 +1,7 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.client.internal.testing.SimulatorThread;
+
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -59,7 +61,7 @@ final class InFlightLimit
                 {
                     return false;
                 }
-                remainingNs = released.awaitNanos(remainingNs);
+                remainingNs = SimulatorThread.awaitNanos(released, remainingNs);
             }
             return true;
         }
@@ -98,15 +100,15 @@ final class InFlightLimit
     boolean awaitEmpty(final long timeoutMs)
     {
         boolean isInterrupted = false;
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long remainingNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         lock.lock();
         try
         {
-            for (isAwaited = true; sends() > 0 && deadlineNs - System.nanoTime() > 0; isAwaited = true)
+            for (isAwaited = true; sends() > 0 && remainingNs > 0; isAwaited = true)
             {
                 try
                 {
-                    released.awaitNanos(deadlineNs - System.nanoTime());
+                    remainingNs = SimulatorThread.awaitNanos(released, remainingNs);
                 }
                 catch (final InterruptedException ex)
                 {

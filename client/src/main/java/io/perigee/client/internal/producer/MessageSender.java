@@ -5,6 +5,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.SendCallback;
@@ -38,7 +39,8 @@ public final class MessageSender implements AutoCloseable
     private static final long GRACE_MS = 500;
     /** Each thread takes the queues in turn. */
     private static final ThreadLocal<MutableInteger> NEXT_QUEUE =
-        ThreadLocal.withInitial(() -> new MutableInteger(System.identityHashCode(Thread.currentThread()) & 0xFFFF));
+        ThreadLocal.withInitial(() -> new MutableInteger(0xFFFF & (null == SimulatorThread.current() ?
+        System.identityHashCode(Thread.currentThread()) : SimulatorThread.current().random().nextInt())));
 
     private final DefaultMQProducer settings;
     private final ClientInstance instance;
@@ -138,7 +140,9 @@ public final class MessageSender implements AutoCloseable
         instance.sendAndPoll(releasing(send));
         try
         {
-            return send.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
+            final SimulatorThread simulator = SimulatorThread.current();
+            final long waitNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs + GRACE_MS);
+            return send.get(null == simulator ? waitNs : simulator.await(send::isDone, waitNs), TimeUnit.NANOSECONDS);
         }
         catch (final ExecutionException ex)
         {

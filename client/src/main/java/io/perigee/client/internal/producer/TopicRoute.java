@@ -1,6 +1,7 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
@@ -177,7 +178,7 @@ final class TopicRoute implements ProducerCommand
         {
             while (!isWarm && remainingNs > 0)
             {
-                remainingNs = changed.awaitNanos(remainingNs);
+                remainingNs = SimulatorThread.awaitNanos(changed, remainingNs);
             }
         }
         finally
@@ -260,7 +261,7 @@ final class TopicRoute implements ProducerCommand
         {
             while (!known.sufficeFor(destination) && remainingNs > 0 && !(endsWithFault && known.isHopeless()))
             {
-                remainingNs = changed.awaitNanos(remainingNs);
+                remainingNs = SimulatorThread.awaitNanos(changed, remainingNs);
             }
             return known;
         }

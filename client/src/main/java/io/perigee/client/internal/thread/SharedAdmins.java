@@ -3,9 +3,12 @@ package io.perigee.client.internal.thread;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,11 +38,13 @@ public final class SharedAdmins implements Agent
     private final Condition noCalls = lock.newCondition();
     private final Map<String, Broker> brokers = new HashMap<>();
     private final PerigeeClient client;
+    private final NanoClock clock;
     private boolean isClosed;
 
     private SharedAdmins(final PerigeeClient client)
     {
         this.client = client;
+        this.clock = client.context().nanoClock();
     }
 
     /** Those of a client, which close with it. */
@@ -59,8 +64,9 @@ public final class SharedAdmins implements Agent
         }
         final SharedAgent runner = new SharedAgent(admins, client, () -> false);
         client.onClose(() -> runner.close(() -> BY_CLIENT.remove(client)));
-        // The network of a simulation belongs to one thread.
-        if (client.context().transport() instanceof SharedTransport.Lease)
+        // Any other network belongs to one thread.
+        if (client.context().transport() instanceof SharedTransport.Lease ||
+            client.context().nanoClock() instanceof SimulatedProcess)
         {
             runner.start();
         }
@@ -75,7 +81,7 @@ public final class SharedAdmins implements Agent
      */
     public <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
     {
-        final long deadlineNs = System.nanoTime() + timeoutNs;
+        final long deadlineNs = clock.nanoTime() + timeoutNs;
         final Turn turn = awaitTurn(brokerName, deadlineNs);
         IoThreads.stir();
         try
@@ -85,7 +91,7 @@ public final class SharedAdmins implements Agent
                 CloseHelper.close(turn.admin);
                 turn.admin = client.admin(brokerName);
             }
-            return question.apply(turn.admin.timeout(Duration.ofNanos(Math.max(0, deadlineNs - System.nanoTime()))));
+            return question.apply(turn.admin.timeout(Duration.ofNanos(Math.max(0, deadlineNs - clock.nanoTime()))));
         }
         finally
         {
@@ -100,7 +106,7 @@ public final class SharedAdmins implements Agent
         {
             try
             {
-                final long nowNs = client.context().nanoClock().nanoTime();
+                final long nowNs = clock.nanoTime();
                 brokers.values().removeIf((broker) -> broker.pollUnused(nowNs));
             }
             finally
@@ -151,7 +157,7 @@ public final class SharedAdmins implements Agent
                 throw new InterruptedException();
             }
             broker.waiting.add(turn);
-            final long startNs = System.nanoTime();
+            final long startNs = clock.nanoTime();
             while (!turn.isGranted)
             {
                 await(turn, startNs, deadlineNs);
@@ -177,7 +183,7 @@ public final class SharedAdmins implements Agent
     private void await(final Turn turn, final long startNs, final long deadlineNs) throws InterruptedException
     {
         final Broker broker = turn.broker;
-        final long nowNs = System.nanoTime();
+        final long nowNs = clock.nanoTime();
         if (isClosed)
         {
             throw new PerigeeException(ErrorCode.BROKER_UNREACHABLE, "the client was shut down");
@@ -194,7 +200,7 @@ public final class SharedAdmins implements Agent
         }
         else
         {
-            turn.granted.awaitNanos(Math.min(PATIENCE_NS, deadlineNs - nowNs));
+            SimulatorThread.awaitNanos(turn.granted, Math.min(PATIENCE_NS, deadlineNs - nowNs));
         }
     }
 
@@ -205,7 +211,7 @@ public final class SharedAdmins implements Agent
         lock.lock();
         try
         {
-            broker.lastUsedNs = client.context().nanoClock().nanoTime();
+            broker.lastUsedNs = clock.nanoTime();
             if (!isClosed && !broker.waiting.isEmpty())
             {
                 broker.waiting.remove().grant(turn.admin);

@@ -2,6 +2,7 @@ package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.internal.testing.SimulatedProcess;
 import org.agrona.concurrent.Agent;
 
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,8 @@ public final class SharedAgent implements Agent
     private final BooleanSupplier isExpecting;
     private final SharedTransport.Lease transport;
     private final long quietRestNs;
+    /** Null outside a simulation. */
+    private final SimulatedProcess process;
     private volatile IoThreads threads;
     private volatile PacedIdleStrategy idleStrategy;
     private volatile boolean isWoken = true;
@@ -54,6 +57,7 @@ public final class SharedAgent implements Agent
         this.agent = agent;
         this.isExpecting = isExpecting;
         this.transport = client.context().transport() instanceof SharedTransport.Lease lease ? lease : null;
+        this.process = client.context().nanoClock() instanceof SimulatedProcess simulated ? simulated : null;
         this.quietRestNs = Math.max(REST_NS, Math.min(
             MAX_QUIET_REST_NS, client.context().get(ClientContext.SESSION_TIMEOUT) / RESTS_PER_SESSION_TIMEOUT));
     }
@@ -61,7 +65,11 @@ public final class SharedAgent implements Agent
     /** Start the cycles, unless the agent runs or is closed. */
     public synchronized void start()
     {
-        if (null == threads && !isClosing)
+        if (null != process)
+        {
+            process.add(this::doWork, () -> isWoken || isExpecting());
+        }
+        else if (null == threads && !isClosing)
         {
             if (null != transport)
             {

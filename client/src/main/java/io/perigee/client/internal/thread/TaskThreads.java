@@ -1,5 +1,6 @@
 package io.perigee.client.internal.thread;
 
+import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
@@ -158,6 +159,12 @@ public final class TaskThreads implements Executor
     /** If the system has no more threads, the next task tries again. */
     private void startThread()
     {
+        if (clock instanceof SimulatedProcess process)
+        {
+            process.execute(this::runSimulated);
+            return;
+        }
+
         try
         {
             final Thread thread = factory.newThread(this::run);
@@ -173,6 +180,20 @@ public final class TaskThreads implements Executor
             {
                 throw ex;
             }
+        }
+    }
+
+    /** One task. The search lasts until its end, so that a task that waits is not overtaken. */
+    private void runSimulated()
+    {
+        try
+        {
+            runNext();
+        }
+        finally
+        {
+            threadCount.decrementAndGet();
+            endSearch();
         }
     }
 

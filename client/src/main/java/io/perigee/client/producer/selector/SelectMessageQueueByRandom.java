@@ -1,5 +1,6 @@
 package io.perigee.client.producer.selector;
 
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -15,6 +16,7 @@ public class SelectMessageQueueByRandom implements MessageQueueSelector
     @Override
     public MessageQueue select(final List<MessageQueue> mqs, final Message msg, final Object arg)
     {
-        return mqs.get(ThreadLocalRandom.current().nextInt(mqs.size()));
+        final SimulatorThread simulator = SimulatorThread.current();
+        return mqs.get((null == simulator ? ThreadLocalRandom.current() : simulator.random()).nextInt(mqs.size()));
     }
 }

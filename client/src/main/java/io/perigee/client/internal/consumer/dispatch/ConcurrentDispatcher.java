@@ -4,6 +4,7 @@ import io.perigee.client.consumer.listener.ConsumeConcurrentlyContext;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.internal.message.CommonProperty;
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageExt;
 
 import java.util.ArrayList;
@@ -171,6 +172,7 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         }
         catch (final Throwable ex)
         {
+            SimulatorThread.onListenerFailure(ex);
             LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + window.queue() +
                 " will be consumed again", ex);
             return 0;

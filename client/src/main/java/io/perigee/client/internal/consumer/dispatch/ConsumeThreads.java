@@ -1,6 +1,7 @@
 package io.perigee.client.internal.consumer.dispatch;
 
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.TaskThreads;
 import org.agrona.concurrent.EpochClock;
@@ -136,6 +137,10 @@ public final class ConsumeThreads implements AutoCloseable
      */
     void executeLater(final Runnable task, final long delayMs)
     {
+        if (nanoClock instanceof SimulatedProcess process)
+        {
+            process.onTimer(TimeUnit.MILLISECONDS.toNanos(delayMs));
+        }
         added.add(new Delayed(task, nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
     }
 

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer.dispatch;
 
+import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 
@@ -286,7 +287,7 @@ public final class PollDispatcher implements MessageDispatcher
             final long waitNs = cached.isEmpty() ? leftNs : Math.min(leftNs, LEASE_DELAY_NS);
             try
             {
-                leftNs -= waitNs - Math.max(0, changed.awaitNanos(waitNs));
+                leftNs -= waitNs - Math.max(0, SimulatorThread.awaitNanos(changed, waitNs));
             }
             catch (final InterruptedException ex)
             {

@@ -1,0 +1,26 @@
+package io.perigee.client.internal.testing;
+
+import org.agrona.concurrent.NanoClock;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+
+/** The clock of a simulated client. A part with such a clock uses it in the place of threads. */
+public interface SimulatedProcess extends NanoClock
+{
+    /**
+     * Step an agent from now on.
+     *
+     * @param wantsCycle whether the agent was woken or expects an answer.
+     */
+    void add(IntSupplier agent, BooleanSupplier wantsCycle);
+
+    /** Run a task soon, outside the cycles of the agents. */
+    void execute(Runnable task);
+
+    /** The client has set a timer, which must not be skipped. */
+    void onTimer(long delayNs);
+
+    /** The client is closed. */
+    void onClose();
+}
