@@ -25,6 +25,7 @@
     <module>core</module>
     <module>client</module>
     <module>server</module>
+    <module>testkit</module>
     <module>examples</module>
     <module>faultlab</module>
     <module>perf</module>

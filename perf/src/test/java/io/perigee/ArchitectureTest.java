@@ -27,6 +27,7 @@ class ArchitectureTest
 {
     private static final String INTERNAL = "io.perigee.client.internal";
     private static final String[] CLIENT = {"io.perigee.client..", "io.perigee.common..", "io.perigee.remoting.."};
+    private static final String SIMULATED_STORAGE = "io.perigee.journal.storage.Simulated.*";
     private static final String[] CORE =
     {
         "io.perigee.pipeline..",
@@ -237,8 +238,19 @@ class ArchitectureTest
         check(noClasses().that().resideOutsideOfPackages("io.perigee.perf..", "io.perigee.faultlab..")
             .should().dependOnClassesThat().resideInAPackage("io.perigee.perf.."));
         check(noClasses().that()
-            .resideOutsideOfPackages("io.perigee.server..", "io.perigee.perf..", "io.perigee.faultlab..")
+            .resideOutsideOfPackages(
+                "io.perigee.server..", "io.perigee.testkit", "io.perigee.perf..", "io.perigee.faultlab..")
             .should().dependOnClassesThat().resideInAPackage("io.perigee.server.."));
+    }
+
+    @Test
+    void shouldKeepSimulatorAndKitOutOfProduction()
+    {
+        check(noClasses().that()
+            .resideOutsideOfPackages("io.perigee.sim..", "io.perigee.testkit", "io.perigee.faultlab..")
+            .and().haveNameNotMatching(SIMULATED_STORAGE)
+            .should().dependOnClassesThat().resideInAnyPackage("io.perigee.sim..", "io.perigee.testkit")
+            .orShould().dependOnClassesThat().haveNameMatching(SIMULATED_STORAGE));
     }
 
     @Test

@@ -44,7 +44,8 @@ final class ProductionCode
 
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
-        "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression"))
+        "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
+        "testing.SimulatedProcess", "testing.SimulatorThread"))
         .as("shared types of the client");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
@@ -72,6 +73,7 @@ final class ProductionCode
      */
     static final Set<String> THREADED_CLIENT = Set.of(
         "io.perigee.client.ClientConfig",
+        "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
         "io.perigee.client.internal.thread.PacedIdleStrategy",
@@ -161,6 +163,7 @@ final class ProductionCode
             "storage.ForceMode",
             "storage.JournalException",
             "storage.MappedRegion",
+            "storage.SimulatedStorageIo",
             "storage.StorageFile",
             "storage.StorageIo",
             "storage.StorageLock",

@@ -32,7 +32,9 @@ final class ApiTypes
         "journal.record.PropertiesCodec", "journal.record.RecordView",
         "protocol.AckLevel", "protocol.ErrorCode", "protocol.MemberState", "protocol.Obstacle", "protocol.Permission",
         "protocol.ReplicaRole", "server.PerigeeServer", "server.PerigeeServerContext", "settings.Setting",
-        "settings.Settings", "transport.BrokerAddress", "transport.aeron.AeronClientContext");
+        "settings.Settings", "transport.BrokerAddress", "transport.aeron.AeronClientContext",
+        "testkit.EmbeddedBroker", "testkit.Node", "testkit.PerigeeSimulation", "testkit.PerigeeTest",
+        "testkit.SimulatedCluster", "testkit.TestkitError");
 
     private final Set<String> marked = new HashSet<>();
     private final Set<Class<?>> contexts = new HashSet<>();

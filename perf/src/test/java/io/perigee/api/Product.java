@@ -36,7 +36,13 @@ final class Product
     {
         this.checkout = checkout;
         this.loader = loader;
-        for (final String name : ONE_CLASS_OF_EACH_MODULE)
+        final List<String> names = new ArrayList<>(ONE_CLASS_OF_EACH_MODULE);
+        if (Product.class.getClassLoader() == loader)
+        {
+            // It is no part of a distribution.
+            names.add("testkit.Node");
+        }
+        for (final String name : names)
         {
             final Path module = Path.of(type(name).getProtectionDomain().getCodeSource().getLocation().toURI());
             try (FileSystem jar = Files.isDirectory(module) ? null : FileSystems.newFileSystem(module))

@@ -1,0 +1,58 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.perigee</groupId>
+    <artifactId>perigee-parent</artifactId>
+    <version>0.3.0</version>
+  </parent>
+
+  <artifactId>perigee-testkit</artifactId>
+  <name>Perigee: test kit</name>
+  <description>An embedded broker and a simulated cluster for the JUnit tests of applications.</description>
+
+  <properties>
+    <test.compiler.level>1</test.compiler.level>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-server</artifactId>
+      <version>${project.version}</version>
+      <!-- Only the command line needs these. -->
+      <exclusions>
+        <exclusion>
+          <groupId>info.picocli</groupId>
+          <artifactId>picocli</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.typesafe</groupId>
+          <artifactId>config</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>uk.co.real-logic</groupId>
+          <artifactId>sbe-tool</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The application chooses the version. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

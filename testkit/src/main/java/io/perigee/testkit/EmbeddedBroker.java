@@ -1,0 +1,179 @@
+package io.perigee.testkit;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
+import io.perigee.journal.JournalContext;
+import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.transport.TransportException;
+import io.perigee.transport.aeron.AeronServerContext;
+import io.perigee.transport.aeron.driver.MediaDriverContext;
+import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import static io.perigee.protocol.ErrorCode.ADDRESS_IN_USE;
+import static io.perigee.testkit.TestkitError.Code.BROKER_FAILED;
+
+/**
+ * A real broker with its NameServer in this JVM, on free ports of the loopback interface. All its files, also those of
+ * Aeron, are in one temporary directory. Usually {@link PerigeeTest} starts and closes it. Thread-safe.
+ */
+public final class EmbeddedBroker implements AutoCloseable
+{
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
+    private static final int PORT_ATTEMPTS = 5;
+    private static final int TERM_LENGTH = 128 * 1024;
+    private static final int COUNTERS_LENGTH = 1024 * 1024;
+
+    private final Path directory;
+    private final PerigeeServer server;
+    private final OpenClients clients;
+    private boolean isClosed;
+
+    EmbeddedBroker(final Setup setup)
+    {
+        directory = newDirectory();
+        try
+        {
+            server = launch(setup);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            IoUtil.delete(directory.toFile(), true);
+            throw ex;
+        }
+        clients = new OpenClients((context) -> List.of(context.nameServers().split("[,; ]+")).contains(nameServer()));
+    }
+
+    /**
+     * Start a broker without the annotation, for instance one for all tests of a class.
+     *
+     * @param topics as in {@link PerigeeTest#topics()}.
+     * @return the broker, which is ready for clients.
+     */
+    public static EmbeddedBroker start(final String... topics)
+    {
+        return new EmbeddedBroker(new Setup(List.of(topics), List.of()));
+    }
+
+    /** The address to give to clients, as HOST:PORT. */
+    public String nameServer()
+    {
+        return server.nameServer();
+    }
+
+    /** The directory of its files; the server's log is {@code data/logs/server.log}. */
+    public Path directory()
+    {
+        return directory;
+    }
+
+    /**
+     * Stop the broker and delete its directory. Idempotent.
+     *
+     * @throws TestkitError if one of its clients was still running, or the broker had failed.
+     */
+    @Override
+    public synchronized void close()
+    {
+        if (isClosed)
+        {
+            return;
+        }
+
+        isClosed = true;
+        final TestkitError leak;
+        try (server)
+        {
+            leak = clients.close((context) -> false);
+        }
+        finally
+        {
+            IoUtil.delete(directory.toFile(), true);
+        }
+
+        if (null != server.fault() || null != leak)
+        {
+            throw null == server.fault() ? leak : failed(server.fault());
+        }
+    }
+
+    static Path newDirectory()
+    {
+        try
+        {
+            return Files.createTempDirectory("perigee-test-");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Another JVM may bind a free port before this one does. */
+    private PerigeeServer launch(final Setup setup)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return awaitReady(PerigeeServer.launch(context(setup)));
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw Setup.refused(ex);
+            }
+            catch (final TransportException ex)
+            {
+                if (ADDRESS_IN_USE != ex.code() || PORT_ATTEMPTS == attempt)
+                {
+                    throw failed(ex);
+                }
+            }
+        }
+    }
+
+    private static PerigeeServer awaitReady(final PerigeeServer launched)
+    {
+        if (!launched.awaitReady(START_TIMEOUT))
+        {
+            launched.close();
+            throw failed(launched.fault());
+        }
+
+        return launched;
+    }
+
+    private PerigeeServerContext context(final Setup setup)
+    {
+        final PerigeeServerContext context = new PerigeeServerContext().ignoreProperties()
+            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
+            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
+            .setAll(setup)
+            .set(PerigeeServerContext.PORT, 0)
+            .set(PerigeeServerContext.HTTP_ADDRESS, "off")
+            .set(JournalContext.DIRECTORY, directory.resolve("data"))
+            .set(JournalContext.IS_TRIAL, true)
+            .set(AeronServerContext.ACK_TERM_LENGTH, TERM_LENGTH)
+            .set(AeronServerContext.DELIVERY_TERM_LENGTH, TERM_LENGTH)
+            .set(MediaDriverContext.COUNTERS_LENGTH, COUNTERS_LENGTH)
+            .set(MediaDriverContext.DIRECTORY, directory.resolve("aeron").toString());
+        setup.topics.forEach(context::topic);
+
+        return context;
+    }
+
+    private static TestkitError failed(final Throwable cause)
+    {
+        return new TestkitError(BROKER_FAILED,
+            "The embedded broker " + (null == cause ? "did not get ready" : "has failed (" + cause.getMessage() + ")"),
+            "check the settings of the test, and the free space in java.io.tmpdir", cause);
+    }
+}

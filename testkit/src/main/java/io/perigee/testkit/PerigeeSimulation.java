@@ -1,0 +1,45 @@
+package io.perigee.testkit;
+
+import org.junit.jupiter.api.TestTemplate;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a test that runs on a simulated cluster, once for each seed. It takes the place of {@code @Test}. The test and
+ * its {@code @BeforeEach} and {@code @AfterEach} methods run in the thread of the simulation, and can have a parameter
+ * of the type {@link SimulatedCluster}.
+ * <p>
+ * A failure names its seed. {@code -Dperigee.sim.seed=N} runs only that one, and repeats its run exactly.
+ * {@code -Dperigee.sim.seeds=N} runs that many instead of {@link #seeds()}.
+ */
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@TestTemplate
+@ExtendWith(SimulationExtension.Seeding.class)
+public @interface PerigeeSimulation
+{
+    /**
+     * The topics that exist from the start.
+     *
+     * @return each as {@code NAME}, with four queues, or as {@code NAME:QUEUES}.
+     */
+    String[] topics() default {};
+
+    /**
+     * Settings of the broker and its journal, such as {@code perigee.broker.delay.levels=10ms}.
+     *
+     * @return each as {@code NAME=VALUE}.
+     */
+    String[] settings() default {};
+
+    /**
+     * The number of runs.
+     *
+     * @return N for the seeds from 1 to N.
+     */
+    int seeds() default 1;
+}

@@ -1,0 +1,87 @@
+package io.perigee.testkit;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.Names;
+import io.perigee.settings.Setting;
+import io.perigee.settings.Settings;
+import io.perigee.transport.ModuleFlags;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import static io.perigee.testkit.TestkitError.Code.JVM_FLAG_MISSING;
+import static io.perigee.testkit.TestkitError.Code.SETUP_INVALID;
+
+/** The topics and settings of a test's brokers: small ones, unless the test names others. */
+final class Setup extends Settings<Setup>
+{
+    private static final int DEFAULT_QUEUES = 4;
+    private static final int MIB = 1024 * 1024;
+
+    final Map<String, Integer> topics = new TreeMap<>();
+
+    /** Check the JVM, too: nothing before this may create a buffer. */
+    Setup(final List<String> topicTexts, final List<String> settingTexts)
+    {
+        super(BrokerContext.class, JournalContext.class);
+        if (!ModuleFlags.isOpen())
+        {
+            throw new TestkitError(JVM_FLAG_MISSING, "This JVM lacks a flag that Perigee needs",
+                "add " + ModuleFlags.ADD_OPENS + " to Surefire's argLine or Gradle's jvmArgs");
+        }
+
+        set(JournalContext.SEGMENT_LENGTH, MIB);
+        set(JournalContext.QUEUE_PAGE_POOL, 4L * MIB);
+        set(JournalContext.QUEUE_FILE_ENTRIES, 2_000);
+        set(JournalContext.KEY_INDEX_MEMORY, (long)MIB);
+        set(JournalContext.DISK_RESERVE, 0L);
+        set(BrokerContext.MAX_MESSAGE_LENGTH, MIB / 2);
+        settingTexts.forEach(this::addSetting);
+        topicTexts.forEach(this::addTopic);
+    }
+
+    /** For the message of a context that has refused these settings. */
+    static TestkitError refused(final IllegalArgumentException reason)
+    {
+        return new TestkitError(
+            SETUP_INVALID, reason.getMessage(), "correct the topics or settings of the test", reason);
+    }
+
+    private void addTopic(final String text)
+    {
+        final String[] parts = text.split(":", 2);
+        if (!Names.isTopic(parts[0]) || parts.length > 1 && !parts[1].matches("[1-9]\\d{0,4}"))
+        {
+            throw new TestkitError(SETUP_INVALID, "The topic '" + text + "' is not valid",
+                "write NAME or NAME:QUEUES, with a name of 1 to 127 letters, digits, '%', '|', '-' and '_'");
+        }
+        if (null != topics.put(parts[0], parts.length > 1 ? Integer.parseInt(parts[1]) : DEFAULT_QUEUES))
+        {
+            throw new TestkitError(SETUP_INVALID, "The topic '" + parts[0] + "' is named twice", "remove one");
+        }
+    }
+
+    private void addSetting(final String text)
+    {
+        final String[] parts = text.split("=", 2);
+        final Setting<?> setting = declaredBy(BrokerContext.class, JournalContext.class).stream()
+            .filter((known) -> parts.length > 1 && parts[0].strip().equals(known.name()))
+            .findFirst().orElseThrow(() -> new TestkitError(SETUP_INVALID, "The setting '" + text + "' is not known",
+            "write NAME=VALUE, with a name of the broker or the journal in docs/configuration.md"));
+        parse(setting, parts[1].strip());
+    }
+
+    private <T> void parse(final Setting<T> setting, final String value)
+    {
+        try
+        {
+            set(setting, setting.parse(value));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw refused(ex);
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.perigee.testkit;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.pipeline.ThreadingMode;
+import io.perigee.sim.SimulatedNetwork;
+import io.perigee.sim.server.SimulatedServer;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+
+import static io.perigee.testkit.TestkitError.Code.BROKER_FAILED;
+
+/** A member of the simulated Raft group. It has the timeouts of a real one, and reports its activity to the time. */
+final class SimulatedMember extends SimulatedServer
+{
+    static final int COUNT = 3;
+
+    private static final long IDLE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    final Node node;
+    final int id;
+
+    private final VirtualTime time;
+    private final Setup setup;
+    private final SimulatedStorageIo storage = new SimulatedStorageIo()
+    {
+        @Override
+        protected void rememberMapped()
+        {
+            // Only a power loss needs the former content of mapped pages, which is slow to keep.
+        }
+    };
+    private long activity;
+    private long topicsVersion;
+    private boolean wasLeading;
+
+    SimulatedMember(
+        final VirtualTime time,
+        final SimulatedNetwork network,
+        final int id,
+        final InetSocketAddress nameServer,
+        final Setup setup)
+    {
+        super(time.simulation, network, id, List.of(nameServer));
+        this.time = time;
+        this.id = id;
+        this.setup = setup;
+        node = new Node("member " + id, address(), actor().idleMaxNs(IDLE_MAX_NS), this::kill, () -> {});
+    }
+
+    boolean isLeading()
+    {
+        return isReady() && broker().monitor().isLeading();
+    }
+
+    /** The virtual time at which it delivers the next retry. */
+    long nextRetryNs()
+    {
+        final long dueMs = node.isRunning() && isLeading() ? broker().monitor().nextRetryMs() : Long.MAX_VALUE;
+        return Long.MAX_VALUE == dueMs ? Long.MAX_VALUE :
+            TimeUnit.MILLISECONDS.toNanos(dueMs) - context().nanoClock().nanoTime() + simulation.nowNs();
+    }
+
+    @Override
+    protected int step()
+    {
+        if (!isAlive() && !node.isKilled())
+        {
+            try
+            {
+                start();
+            }
+            catch (final IllegalArgumentException ex)
+            {
+                throw Setup.refused(ex);
+            }
+        }
+
+        final int workCount = doWork();
+        if (isEnding() && isAlive())
+        {
+            // As its supervisor would: a member restarts to adopt the log of its leader.
+            if (null != broker())
+            {
+                closeBroker();
+            }
+            kill();
+        }
+        else if (null != broker())
+        {
+            reportActivity();
+        }
+
+        return workCount;
+    }
+
+    @Override
+    protected void configure(final BrokerContext context)
+    {
+        final StringJoiner members = new StringJoiner(",");
+        for (int other = 1; other <= COUNT; other++)
+        {
+            members.add(other + "=" + address(other) + ":" + PORT);
+        }
+
+        context.journal().ignoreProperties().setAll(setup).storageIo(storage)
+            .set(JournalContext.DIRECTORY, DIRECTORY);
+        context.ignoreProperties().setAll(setup)
+            .errorHandler(this::onError)
+            .set(BrokerContext.THREADING, ThreadingMode.INVOKER)
+            .set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
+            .set(BrokerContext.MEMBER_ID, id)
+            .set(BrokerContext.MEMBERS, members.toString());
+        setup.topics.forEach(context::initialTopic);
+    }
+
+    private void kill()
+    {
+        if (isAlive())
+        {
+            crash(false);
+            storage.kill();
+            wasLeading = false;
+        }
+    }
+
+    private void reportActivity()
+    {
+        final long current = context().positions().append().get() + broker().dispatchPosition() +
+            broker().monitor().nextRetryMs();
+        if (current != activity)
+        {
+            activity = current;
+            final long version = broker().topics().version();
+            time.keepBusy(version == topicsVersion ? VirtualTime.QUIET_NS : VirtualTime.SETTLE_NS);
+            topicsVersion = version;
+        }
+        if (wasLeading != isLeading())
+        {
+            wasLeading = !wasLeading;
+            time.onChange(node + (wasLeading ? " leads" : " leads no longer"));
+        }
+    }
+
+    private void onError(final Throwable error)
+    {
+        time.fail(new TestkitError(BROKER_FAILED, "The simulated " + node + " has reported an error (" + error + ")",
+            "report this bug of Perigee, with the test and its seed", error));
+    }
+}

@@ -1,0 +1,167 @@
+package io.perigee.testkit;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.sim.NetworkSettings;
+import io.perigee.sim.SimulatedNetwork;
+import io.perigee.sim.server.SimulatedNameServer;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The processes of a simulated cluster, and the network between them. */
+final class Topology
+{
+    final List<SimulatedMember> members = new ArrayList<>();
+    final Node nameServerNode;
+
+    private final VirtualTime time;
+    private final SimulatedNetwork network;
+    private final List<SimulatedClient> clients = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> isolated = new ArrayList<>();
+    private final OpenClients started;
+    private final String nameServerAddress;
+
+    Topology(final VirtualTime time, final Setup setup)
+    {
+        this.time = time;
+        network = new SimulatedNetwork(time.simulation, NetworkSettings.calm());
+        network.makeHostsRemote();
+
+        final SimulatedNameServer nameServer = new SimulatedNameServer(time.simulation, network, 1);
+        nameServerAddress = nameServer.address() + ":" + nameServer.socketAddress().getPort();
+        nameServerNode = new Node(
+            "the NameServer", nameServer.address(), nameServer.actor(), nameServer::kill, nameServer::start);
+        nodes.add(nameServerNode);
+        for (int id = 1; id <= SimulatedMember.COUNT; id++)
+        {
+            members.add(new SimulatedMember(time, network, id, nameServer.socketAddress(), setup));
+            nodes.add(members.get(id - 1).node);
+        }
+
+        final Thread thread = Thread.currentThread();
+        started = new OpenClients((context) -> thread == Thread.currentThread());
+        time.follow(this::checkClients, this::nextRetryNs);
+    }
+
+    /** Run until every member has the log of a leader, and the NameServer's routes are complete. */
+    void start()
+    {
+        time.keepBusy(VirtualTime.SETTLE_NS);
+        time.await(() -> null != leader() && members.stream().allMatch(this::hasCaughtUp), VirtualTime.DEFAULT_LIMIT,
+            "The simulated cluster did not start", "check the settings of the test");
+        time.advance(VirtualTime.QUIET_NS, false);
+    }
+
+    /** The member that leads with a majority that it can reach; null if there is none. */
+    Node leader()
+    {
+        for (final SimulatedMember member : members)
+        {
+            if (member.node.isRunning() && member.isLeading() &&
+                members.stream().anyMatch((other) -> follows(other, member)))
+            {
+                return member.node;
+            }
+        }
+
+        return null;
+    }
+
+    void connect(final ClientContext context)
+    {
+        final SimulatedClient client = new SimulatedClient(time, network, clients.size() + 1);
+        client.configure(context, nameServerAddress);
+        clients.add(client);
+        nodes.add(client.node);
+        isolated.forEach((node) -> partition(node, client.node));
+        time.onChange(client.node + " starts");
+    }
+
+    SimulatedClient processOf(final Object client)
+    {
+        final ClientContext context = started.contextOf(client);
+        if (null == context || !(context.nanoClock() instanceof SimulatedClient process))
+        {
+            throw new IllegalArgumentException(
+                "this " + client.getClass().getSimpleName() + " was not started in this simulation: start it first");
+        }
+
+        return process;
+    }
+
+    Node checked(final Node node)
+    {
+        if (!nodes.contains(node))
+        {
+            throw new IllegalArgumentException(node + " is no node of this simulation");
+        }
+
+        return node;
+    }
+
+    void partition(final Node one, final Node other)
+    {
+        network.partition(one.address, other.address, VirtualTime.FOREVER_NS);
+    }
+
+    void isolate(final Node node)
+    {
+        nodes.stream().filter((other) -> node != other).forEach((other) -> partition(node, other));
+        isolated.add(node);
+    }
+
+    void heal()
+    {
+        isolated.clear();
+        network.heal();
+    }
+
+    /** Shut the remaining clients down, and throw if one of them was neither closed nor killed. */
+    void closeClients(final boolean areLeaksExcused)
+    {
+        final TestkitError leak = started.close((context) ->
+            areLeaksExcused || context.nanoClock() instanceof SimulatedClient client && client.node.isKilled());
+        if (null != leak)
+        {
+            throw leak;
+        }
+    }
+
+    /** Any thread. */
+    void stopObserving()
+    {
+        ClientObserver.ALL.remove(started);
+    }
+
+    private boolean hasCaughtUp(final SimulatedMember member)
+    {
+        return member.isReady() && 0 != member.broker().leaderId();
+    }
+
+    private boolean follows(final SimulatedMember follower, final SimulatedMember leader)
+    {
+        return follower != leader && follower.node.isRunning() && follower.isReady() &&
+            leader.id == follower.broker().leaderId() && !network.isPartitioned(follower.address(), leader.address());
+    }
+
+    private void checkClients()
+    {
+        for (int i = 0; i < clients.size(); i++)
+        {
+            clients.get(i).check();
+        }
+    }
+
+    private long nextRetryNs()
+    {
+        long nextNs = Long.MAX_VALUE;
+        for (final SimulatedMember member : members)
+        {
+            nextNs = Math.min(nextNs, member.nextRetryNs());
+        }
+
+        return nextNs;
+    }
+}
