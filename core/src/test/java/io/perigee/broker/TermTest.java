@@ -3,15 +3,38 @@ package io.perigee.broker;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.BrokerAlterDecoder;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FrameGuard;
+import io.perigee.protocol.GroupDeleteDecoder;
+import io.perigee.protocol.GroupDescribeDecoder;
+import io.perigee.protocol.GroupJoinDecoder;
+import io.perigee.protocol.GroupPollDecoder;
+import io.perigee.protocol.GroupQueryDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.GroupStartDecoder;
+import io.perigee.protocol.LatencyQueryDecoder;
+import io.perigee.protocol.LeaseRequestDecoder;
+import io.perigee.protocol.MemberRequestDecoder;
+import io.perigee.protocol.MessageQueryDecoder;
+import io.perigee.protocol.OffsetCommitDecoder;
+import io.perigee.protocol.OffsetQueryDecoder;
+import io.perigee.protocol.OffsetResetDecoder;
 import io.perigee.protocol.ProtocolVersion;
+import io.perigee.protocol.ReplicaRequestDecoder;
+import io.perigee.protocol.SendBackDecoder;
+import io.perigee.protocol.TopicAlterDecoder;
+import io.perigee.protocol.TopicCreateDecoder;
+import io.perigee.protocol.TopicDeleteDecoder;
+import io.perigee.protocol.TopicDescribeDecoder;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportResult;
+import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -145,6 +168,29 @@ class TermTest
             fixture.runUntilIdle();
             next.send(1, 0, "next");
             assertEquals(1, next.offsetOfStored());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {
+        TopicDescribeDecoder.class, TopicCreateDecoder.class, TopicAlterDecoder.class, TopicDeleteDecoder.class,
+        BrokerAlterDecoder.class, GroupJoinDecoder.class, GroupDeleteDecoder.class, GroupDescribeDecoder.class,
+        GroupQueryDecoder.class, GroupPollDecoder.class, GroupStartDecoder.class, LeaseRequestDecoder.class,
+        OffsetCommitDecoder.class, OffsetQueryDecoder.class, OffsetResetDecoder.class, SendBackDecoder.class,
+        MessageQueryDecoder.class, LatencyQueryDecoder.class, ReplicaRequestDecoder.class, MemberRequestDecoder.class})
+    void shouldAnswerEachRequestOfAnEndedTerm(final Class<?> frame) throws ReflectiveOperationException
+    {
+        try (BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC))
+        {
+            final TestClient ended = TestClient.connected(fixture, Lane.REQUEST);
+            fixture.broker().endTerm();
+            fixture.step(SEQUENCER);
+            ended.sendZeros(frame.getField("TEMPLATE_ID").getInt(null), frame.getField("BLOCK_LENGTH").getInt(null));
+            stepAllBut(ACK, fixture);
+
+            final MutableDirectBuffer reply = ended.reply();
+            assertEquals(List.of(), fixture.errors);
+            assertEquals(ended.templateId(reply), FrameGuard.check(reply, 0, reply.capacity()));
         }
     }
 

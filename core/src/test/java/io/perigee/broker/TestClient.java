@@ -419,6 +419,15 @@ class TestClient
         deliver(keepAlive.encodedLength());
     }
 
+    /** A request whose numbers are 0, and whose text is empty. */
+    void sendZeros(final int templateId, final int blockLength)
+    {
+        buffer.setMemory(0, MessageHeaderEncoder.ENCODED_LENGTH + blockLength + Short.BYTES, (byte)0);
+        new KeepAliveEncoder().wrapAndApplyHeader(buffer, 0, header).sessionId(sessionId).sequence(nextSequence++);
+        header.templateId(templateId).blockLength(blockLength);
+        deliver(blockLength + Short.BYTES);
+    }
+
     void garbage()
     {
         buffer.setMemory(0, 64, (byte)0x5A);
