@@ -20,6 +20,7 @@
 
   <modules>
     <module>settings</module>
+    <module>testkit-process</module>
     <module>journal</module>
     <module>transport-aeron</module>
     <module>core</module>

@@ -56,6 +56,11 @@
       <artifactId>asm</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-testkit-process</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

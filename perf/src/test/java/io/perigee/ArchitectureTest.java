@@ -251,6 +251,9 @@ class ArchitectureTest
             .and().haveNameNotMatching(SIMULATED_STORAGE)
             .should().dependOnClassesThat().resideInAnyPackage("io.perigee.sim..", "io.perigee.testkit")
             .orShould().dependOnClassesThat().haveNameMatching(SIMULATED_STORAGE));
+        check(noClasses().that()
+            .resideOutsideOfPackages("io.perigee.testkit..", "io.perigee.perf..", "io.perigee.faultlab..")
+            .should().dependOnClassesThat().resideInAPackage("io.perigee.testkit.process"));
     }
 
     @Test

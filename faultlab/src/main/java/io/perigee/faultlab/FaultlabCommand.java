@@ -23,7 +23,7 @@ import io.perigee.faultlab.memory.EioCommand;
 import io.perigee.faultlab.memory.UpgradeCommand;
 import io.perigee.faultlab.mutants.MutantsCommand;
 import io.perigee.faultlab.scale.ScaleCommand;
-import io.perigee.perf.process.Shutdown;
+import io.perigee.perf.PerfCommand;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.ExitCode;
 import picocli.CommandLine;
@@ -86,7 +86,7 @@ public final class FaultlabCommand implements Runnable
 
     public static void main(final String[] args)
     {
-        Shutdown.run(newCommandLine(), args);
+        PerfCommand.runAndExit(newCommandLine(), args);
     }
 
     public static CommandLine newCommandLine()

@@ -1,8 +1,8 @@
 package io.perigee.perf;
 
 import io.perigee.perf.jmh.AppendCostBenchmark;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.Spread;
+import io.perigee.testkit.process.RunException;
 import org.openjdk.jmh.profile.GCProfiler;
 import org.openjdk.jmh.results.RunResult;
 import org.openjdk.jmh.runner.Runner;

@@ -1,6 +1,6 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.Shell;
+import io.perigee.testkit.process.Shell;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 

@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.perf.load.BrokerCommand;
-import io.perigee.perf.process.JavaCommand;
+import io.perigee.testkit.process.JavaCommand;
 
 import java.util.List;
 import java.util.stream.Stream;

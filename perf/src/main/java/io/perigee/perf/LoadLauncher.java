@@ -1,11 +1,11 @@
 package io.perigee.perf;
 
 import io.perigee.perf.load.LoadProcess;
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.RunException;
 import tools.jackson.databind.json.JsonMapper;
 
 import java.nio.file.Path;

@@ -1,12 +1,14 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shutdown;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.BuildVersion;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.ShutdownHook;
+import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.UserErrors;
 import io.perigee.settings.TypedText;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -48,7 +50,18 @@ public final class PerfCommand implements Runnable
 
     public static void main(final String[] args)
     {
-        Shutdown.run(newCommandLine(), args);
+        runAndExit(newCommandLine(), args);
+    }
+
+    /** Run a command, and end the JVM with its exit code, after a signal too. */
+    public static void runAndExit(final CommandLine commandLine, final String... args)
+    {
+        final ShutdownSignal signal = new ShutdownSignal();
+        Shutdown.follow(signal::isRequested);
+        final ShutdownHook hook = ShutdownHook.install(signal);
+        final int exitCode = commandLine.execute(args);
+        hook.ended(exitCode);
+        System.exit(exitCode);
     }
 
     static CommandLine newCommandLine()

@@ -1,11 +1,11 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.perf.scenario.Workload;
+import io.perigee.testkit.process.RunException;
 import picocli.CommandLine.Mixin;
 
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.RunException;
+import io.perigee.testkit.process.RunException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,8 +1,8 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shutdown;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import org.agrona.CloseHelper;
 
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package io.perigee.perf;
 
 import io.perigee.perf.gate.Metric;
 import io.perigee.perf.gate.Scenario;
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.JavaCommand;
-import io.perigee.perf.process.Shell;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.Shell;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

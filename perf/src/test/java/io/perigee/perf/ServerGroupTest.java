@@ -1,7 +1,7 @@
 package io.perigee.perf;
 
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.RunException;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -15,6 +15,8 @@ import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.testkit.process.Await;
+import io.perigee.testkit.process.Deadline;
 import io.perigee.transport.aeron.AeronCounters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -78,10 +80,7 @@ class ManyBrokersSystemTest
         final DefaultMQPushConsumer consumer = consumer(nameServers);
         final DefaultMQProducer producer = producer(nameServers);
         // The first messages go to the broker that is connected first.
-        while (producer.fetchPublishMessageQueues(TOPIC).size() < 2 * QUEUES)
-        {
-            Thread.sleep(1);
-        }
+        Await.until(() -> producer.fetchPublishMessageQueues(TOPIC).size() >= 2 * QUEUES);
 
         final Set<String> sent = new TreeSet<>();
         final Map<String, Integer> stored = new TreeMap<>();
@@ -110,10 +109,7 @@ class ManyBrokersSystemTest
         broker("b1", nameServers);
         broker("b2", nameServers);
         final DefaultMQProducer producer = producer(nameServers);
-        while (producer.fetchPublishMessageQueues(TOPIC).size() < 2 * QUEUES)
-        {
-            Thread.sleep(1);
-        }
+        Await.until(() -> producer.fetchPublishMessageQueues(TOPIC).size() >= 2 * QUEUES);
         try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(nameServers));
             Admin admin = client.admin("b1"))
         {
@@ -125,10 +121,7 @@ class ManyBrokersSystemTest
         {
             assertEquals("b2", send(producer, sent).getMessageQueue().getBrokerName());
         }
-        while (producer.fetchPublishMessageQueues(TOPIC).size() != QUEUES)
-        {
-            Thread.sleep(1);
-        }
+        Await.until(() -> QUEUES == producer.fetchPublishMessageQueues(TOPIC).size());
     }
 
     @Test
@@ -141,10 +134,7 @@ class ManyBrokersSystemTest
         {
             producers.add(producer(nameServers));
         }
-        while (producers.get(0).fetchPublishMessageQueues(TOPIC).size() < 2 * QUEUES)
-        {
-            Thread.sleep(1);
-        }
+        Await.until(() -> producers.get(0).fetchPublishMessageQueues(TOPIC).size() >= 2 * QUEUES);
         final Set<String> sent = new TreeSet<>();
         for (final DefaultMQProducer producer : producers)
         {
@@ -160,13 +150,7 @@ class ManyBrokersSystemTest
         send(producers.get(0), sent);
         brokers.forEach((broker) -> assertEquals(1, sessions(broker)));
         producers.get(0).shutdown();
-        for (final PerigeeServer broker : brokers)
-        {
-            while (sessions(broker) > 0)
-            {
-                Thread.sleep(1);
-            }
-        }
+        brokers.forEach((broker) -> Await.until(() -> 0 == sessions(broker)));
     }
 
     @Test
@@ -258,13 +242,9 @@ class ManyBrokersSystemTest
         return producer.send(new Message(TOPIC, body.getBytes()));
     }
 
-    private void awaitConsumed(final Set<String> sent) throws InterruptedException
+    private void awaitConsumed(final Set<String> sent)
     {
-        final long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-        while (!consumed.containsAll(sent) && System.nanoTime() - deadlineNs < 0)
-        {
-            Thread.sleep(1);
-        }
+        Deadline.after(TIMEOUT).await(() -> consumed.containsAll(sent));
         assertEquals(sent, new TreeSet<>(consumed));
     }
 

@@ -15,10 +15,10 @@ import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.journal.record.RecordView;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shutdown;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.UnsafeBuffer;
 

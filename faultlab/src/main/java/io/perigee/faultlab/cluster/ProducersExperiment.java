@@ -4,9 +4,9 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerCluster;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.TemporaryDirectory;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.TemporaryDirectory;
 import org.HdrHistogram.Histogram;
 
 import java.io.PrintWriter;

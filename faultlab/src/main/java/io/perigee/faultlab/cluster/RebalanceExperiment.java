@@ -7,9 +7,9 @@ import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerCluster;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.TemporaryDirectory;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.TemporaryDirectory;
 
 import java.io.PrintWriter;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package io.perigee.faultlab.group;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.SkippedException;
 import io.perigee.perf.process.Namespaces;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shutdown;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
 import org.agrona.CloseHelper;
 
 import java.nio.file.Path;

@@ -8,8 +8,8 @@ import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.faultlab.process.CrashPoint;
 import io.perigee.faultlab.process.CrashTrap;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.Shutdown;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.Shutdown;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 

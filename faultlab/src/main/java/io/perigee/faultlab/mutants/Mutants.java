@@ -3,8 +3,8 @@ package io.perigee.faultlab.mutants;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.perf.process.JavaCommand;
-import io.perigee.perf.process.Shell;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.Shell;
 
 import java.io.File;
 import java.io.IOException;

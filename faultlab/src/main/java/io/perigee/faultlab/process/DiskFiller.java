@@ -1,6 +1,6 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.perf.process.RunException;
+import io.perigee.testkit.process.RunException;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

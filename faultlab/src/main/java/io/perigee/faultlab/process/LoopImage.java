@@ -1,7 +1,7 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shell;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;

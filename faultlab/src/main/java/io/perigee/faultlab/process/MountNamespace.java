@@ -1,9 +1,9 @@
 package io.perigee.faultlab.process;
 
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shell;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
 
 import java.io.IOException;
 import java.nio.file.Files;

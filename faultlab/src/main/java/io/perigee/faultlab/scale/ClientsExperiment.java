@@ -6,12 +6,12 @@ import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.faultlab.process.MountNamespace;
-import io.perigee.perf.process.ChildProcess;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.JavaCommand;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shutdown;
-import io.perigee.perf.process.TemporaryDirectory;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shutdown;
+import io.perigee.testkit.process.TemporaryDirectory;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 

@@ -11,11 +11,11 @@ import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shell;
-import io.perigee.perf.process.Shutdown;
-import io.perigee.perf.process.TemporaryDirectory;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+import io.perigee.testkit.process.Shutdown;
+import io.perigee.testkit.process.TemporaryDirectory;
 
 import java.io.File;
 import java.nio.ByteBuffer;

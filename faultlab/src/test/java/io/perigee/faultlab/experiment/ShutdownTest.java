@@ -2,20 +2,21 @@ package io.perigee.faultlab.experiment;
 
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
-import io.perigee.perf.process.Deadline;
-import io.perigee.perf.process.Shutdown;
+import io.perigee.perf.PerfCommand;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.Shutdown;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,38 +52,16 @@ class ShutdownTest
         assertTrue(text.contains("cleaned up"), text);
     }
 
-    private String textWhenEnded(final String waiting) throws Exception
+    private String textWhenEnded(final String waiting)
     {
-        final Path output = directory.resolve("output");
-        final Process process = new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp", System.getProperty("java.class.path"), Interrupted.class.getName(),
-            directory.toString(), waiting)
-            .redirectErrorStream(true).redirectOutput(output.toFile()).start();
-        try
+        try (ChildProcess command = new ChildProcess("the command",
+            JavaCommand.of(List.of(), Interrupted.class.getName(), List.of(directory.toString(), waiting)),
+            directory.resolve("output")))
         {
-            Deadline.after(TIMEOUT).await(
-                () -> textOf(output).contains(waiting + System.lineSeparator()) || !process.isAlive());
-            process.destroy();
-            assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-        }
-        finally
-        {
-            process.destroyForcibly();
-        }
-
-        return textOf(output);
-    }
-
-    private static String textOf(final Path output)
-    {
-        try
-        {
-            return Files.exists(output) ? Files.readString(output) : "";
-        }
-        catch (final IOException ex)
-        {
-            return ex.toString();
+            command.awaitLine(waiting, TIMEOUT);
+            command.terminate();
+            assertFalse(command.isAlive());
+            return command.errors();
         }
     }
 
@@ -105,7 +84,7 @@ class ShutdownTest
         public static void main(final String[] args)
         {
             final Path directory = Path.of(args[0]);
-            Shutdown.run(new CommandLine(new Interrupted(directory, args[1])), "--state", args[0]);
+            PerfCommand.runAndExit(new CommandLine(new Interrupted(directory, args[1])), "--state", args[0]);
         }
 
         @Override

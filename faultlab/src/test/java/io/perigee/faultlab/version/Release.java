@@ -1,7 +1,7 @@
 package io.perigee.faultlab.version;
 
-import io.perigee.perf.process.JavaCommand;
-import io.perigee.perf.process.Shell;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.Shell;
 import org.agrona.IoUtil;
 
 import java.io.IOException;

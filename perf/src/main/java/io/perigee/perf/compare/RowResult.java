@@ -1,10 +1,10 @@
 package io.perigee.perf.compare;
 
 import io.perigee.perf.gate.TextFiles;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.MedianInterval;
 import io.perigee.perf.scenario.Spread;
+import io.perigee.testkit.process.RunException;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

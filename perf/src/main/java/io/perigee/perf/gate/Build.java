@@ -1,9 +1,9 @@
 package io.perigee.perf.gate;
 
-import io.perigee.perf.process.RunException;
-import io.perigee.perf.process.Shell;
 import io.perigee.perf.process.ShellSession;
 import io.perigee.perf.process.Workspace;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
 
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.perigee.perf.gate;
 
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.process.ShellSession;
-import io.perigee.perf.process.TemporaryDirectory;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencySummary;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.TemporaryDirectory;
 import org.HdrHistogram.Histogram;
 
 import java.nio.file.Files;

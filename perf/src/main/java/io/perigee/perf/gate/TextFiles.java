@@ -1,6 +1,6 @@
 package io.perigee.perf.gate;
 
-import io.perigee.perf.process.RunException;
+import io.perigee.testkit.process.RunException;
 
 import java.io.IOException;
 import java.nio.file.Files;

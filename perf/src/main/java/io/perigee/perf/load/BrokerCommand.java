@@ -2,11 +2,11 @@ package io.perigee.perf.load;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.testkit.process.RunException;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.thread.CoreLayout;
 

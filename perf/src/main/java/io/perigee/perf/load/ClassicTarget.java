@@ -11,11 +11,11 @@ import io.perigee.client.producer.SendResult;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.remoting.exception.RemotingException;
+import io.perigee.testkit.process.RunException;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

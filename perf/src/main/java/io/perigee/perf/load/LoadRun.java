@@ -2,7 +2,6 @@ package io.perigee.perf.load;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.perf.load.LoadControl.Phase;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.IntervalLog;
 import io.perigee.perf.scenario.LatencyRecorder;
@@ -11,6 +10,7 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.testkit.process.RunException;
 import org.HdrHistogram.Histogram;
 
 import java.nio.file.Path;

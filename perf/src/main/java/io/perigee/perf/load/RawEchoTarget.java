@@ -5,10 +5,10 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.aeron.driver.MediaDriver;
 import io.aeron.logbuffer.BufferClaim;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.testkit.process.RunException;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 

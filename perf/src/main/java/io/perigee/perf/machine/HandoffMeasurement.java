@@ -4,12 +4,12 @@ import com.lmax.disruptor.RingBuffer;
 import com.lmax.disruptor.Sequence;
 import com.lmax.disruptor.Sequencer;
 import com.lmax.disruptor.YieldingWaitStrategy;
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.testkit.process.RunException;
 import org.HdrHistogram.Histogram;
 import org.agrona.concurrent.IdleStrategy;
 

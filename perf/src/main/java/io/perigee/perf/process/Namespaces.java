@@ -1,5 +1,10 @@
 package io.perigee.perf.process;
 
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,12 @@
 package io.perigee.perf.process;
 
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+import io.perigee.testkit.process.Shutdown;
+import io.perigee.testkit.process.TemporaryDirectory;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

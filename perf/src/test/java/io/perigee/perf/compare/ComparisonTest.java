@@ -1,10 +1,10 @@
 package io.perigee.perf.compare;
 
-import io.perigee.perf.process.RunException;
 import io.perigee.perf.scenario.LatencySummary;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,5 +1,6 @@
 package io.perigee.perf.process;
 
+import io.perigee.testkit.process.RunException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

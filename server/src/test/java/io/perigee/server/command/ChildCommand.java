@@ -1,29 +1,23 @@
 package io.perigee.server.command;
 
-import java.io.File;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
+
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command in its own process, which can be stopped and continued. Its output is in files.
+ * A command in its own process.
  */
-final class ChildCommand implements AutoCloseable
+final class ChildCommand extends ChildProcess
 {
-    private final Process process;
-    private final Path out;
-    private final Path err;
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private ChildCommand(final Process process, final Path out, final Path err)
+    private ChildCommand(final Path directory, final String verb, final List<String> command)
     {
-        this.process = process;
-        this.out = out;
-        this.err = err;
+        super(verb, command, directory.resolve(verb + ".out"), directory.resolve(verb + ".err"));
     }
 
     /**
@@ -32,90 +26,42 @@ final class ChildCommand implements AutoCloseable
      * @param directory  where its output goes.
      * @param properties system properties, as {@code name=value}.
      * @param args       as typed.
-     * @return the running process.
-     * @throws IOException if it cannot be started.
      */
     static ChildCommand start(final Path directory, final List<String> properties, final String... args)
-        throws IOException
     {
-        final List<String> command = java(properties);
-        command.addAll(List.of(args));
-        final Path out = directory.resolve(args[0] + ".out");
-        final Path err = directory.resolve(args[0] + ".err");
-        final Process process = new ProcessBuilder(command)
-            .redirectOutput(out.toFile())
-            .redirectError(err.toFile())
-            .start();
-
-        return new ChildCommand(process, out, err);
+        return new ChildCommand(directory, args[0], java(properties, args));
     }
 
-    /** The words before the arguments of a command. */
-    static List<String> java(final List<String> properties)
+    /** Starts a broker on a free port, with its data in the directory, and waits until it is ready. */
+    static ChildCommand broker(
+        final Path directory, final List<String> properties, final String nameServer, final String name)
     {
-        final List<String> command = new ArrayList<>(List.of(
-            new File(System.getProperty("java.home"), "bin/java").getPath(),
-            "--add-opens",
-            "java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Xmx128m",
-            "-Dperigee.broker.warm.up=0",
-            "-cp",
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))));
-        properties.forEach((property) -> command.add("-D" + property));
-        command.add(PerigeeCommand.class.getName());
-        return command;
+        return start(directory, properties, "broker", "--nameserver", nameServer, "--name", name, "--port", "0",
+            "--data", directory.resolve("data").toString(), "--idle", "backoff").awaitLine("ready in ");
     }
 
-    OutputStream in()
+    static List<String> java(final List<String> properties, final String... args)
     {
-        return process.getOutputStream();
+        final List<String> flags = new ArrayList<>(
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-Dperigee.broker.warm.up=0"));
+        properties.forEach((property) -> flags.add("-D" + property));
+        return JavaCommand.of(flags, PerigeeCommand.class.getName(), List.of(args));
     }
 
-    boolean isAlive()
+    ChildCommand awaitLine(final String prefix)
     {
-        return process.isAlive();
+        awaitLine(prefix, TIMEOUT);
+        return this;
     }
 
-    int exitValue()
+    int awaitExit()
     {
-        return process.exitValue();
-    }
-
-    /** Complete lines of output so far. */
-    List<String> lines()
-    {
-        final String text = text(out);
-        return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
-    }
-
-    String errors()
-    {
-        return text(err);
-    }
-
-    void signal(final String name) throws IOException, InterruptedException
-    {
-        new ProcessBuilder("kill", "-" + name, String.valueOf(process.pid())).start().waitFor();
+        return awaitExit(TIMEOUT);
     }
 
     @Override
     public void close()
     {
-        process.destroyForcibly();
-        process.onExit().join();
-    }
-
-    private static String text(final Path file)
-    {
-        try
-        {
-            return Files.readString(file, StandardCharsets.UTF_8);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        kill();
     }
 }

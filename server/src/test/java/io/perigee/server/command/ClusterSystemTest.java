@@ -96,11 +96,7 @@ class ClusterSystemTest
         try (ChildCommand command =
             ChildCommand.start(directory, List.of("perigee.command=" + launcher), arguments))
         {
-            while (command.isAlive())
-            {
-                Thread.sleep(10);
-            }
-            assertEquals(ExitCode.OK, command.exitValue(), command::errors);
+            assertEquals(ExitCode.OK, command.awaitExit(), command::errors);
             return command.lines();
         }
     }

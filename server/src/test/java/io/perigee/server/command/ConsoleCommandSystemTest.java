@@ -1,6 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,8 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -67,34 +66,32 @@ class ConsoleCommandSystemTest
             "dev", "--data", directory.resolve("data").toString(), "--port", "0", "--console", "0"))
         {
             final String builtIn = link(dev, "Console:");
-            await(() -> request("GET", builtIn + "api/v1/topics").contains("\"demo\""));
+            Await.until(() -> request("GET", builtIn + "api/v1/topics").contains("\"demo\""));
             final String nameServer = dev.lines().get(0).replaceFirst(".*nameserver (\\S+).*", "$1");
             try (ChildCommand console =
                 ChildCommand.start(directory, List.of(), "console", "--port", "0", "-n", nameServer))
             {
                 final String api = link(console, "ready") + "api/v1/";
                 assertTrue(request("POST", api + "reset?group=g&topic=demo&to=0").contains("the console is read-only"));
-                await(() -> request("GET", api + "topics").contains("\"stale\":false"));
+                Await.until(() -> request("GET", api + "topics").contains("\"stale\":false"));
 
                 stop(dev);
-                await(() -> request("GET", api + "topics").contains("\"stale\":true"));
+                Await.until(() -> request("GET", api + "topics").contains("\"stale\":true"));
                 assertTrue(request("GET", api + "status").contains("\"current\":false"));
                 stop(console);
             }
         }
     }
 
-    private static void stop(final ChildCommand command) throws Exception
+    private static void stop(final ChildCommand command)
     {
-        command.signal("TERM");
-        await(() -> !command.isAlive());
-        assertEquals(ExitCode.OK, command.exitValue(), command.errors());
+        command.terminate();
+        assertEquals(ExitCode.OK, command.awaitExit(), command.errors());
     }
 
-    private static String link(final ChildCommand command, final String start) throws Exception
+    private static String link(final ChildCommand command, final String start)
     {
-        await(() -> !command.isAlive() || command.lines().stream().anyMatch((line) -> line.startsWith(start)));
-        assertTrue(command.isAlive(), command.errors());
+        command.awaitLine(start);
 
         return command.lines().get(command.lines().size() - 1).replaceFirst(".* http", "http");
     }
@@ -106,13 +103,5 @@ class ConsoleCommandSystemTest
 
         return new String(
             (200 == http.getResponseCode() ? http.getInputStream() : http.getErrorStream()).readAllBytes(), UTF_8);
-    }
-
-    private static void await(final Callable<Boolean> condition) throws Exception
-    {
-        while (!condition.call())
-        {
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
     }
 }

@@ -85,11 +85,7 @@ class DataDirectorySystemTest
             command.addAll(List.of("--accept-loss-from", position));
             try (ChildCommand broker = ChildCommand.start(directory, List.of(), command.toArray(String[]::new)))
             {
-                while (broker.lines().isEmpty())
-                {
-                    assertTrue(broker.isAlive(), broker::errors);
-                    Thread.sleep(10);
-                }
+                broker.awaitLine("ready ");
                 assertTrue(broker.lines().get(0).startsWith("ready "), broker.lines()::toString);
             }
         }

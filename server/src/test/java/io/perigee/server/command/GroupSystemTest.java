@@ -90,7 +90,7 @@ class GroupSystemTest
         final String list = Commands.run("groups", "--nameserver", server.nameServer()).lines().get(1);
         assertTrue(list.matches(" *desk +2 +4 +\\d+"), list);
 
-        first.signal("KILL");
+        first.kill();
         final long killedNs = System.nanoTime();
         sendUntilReadBy(second, QUEUES);
         final long pauseMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killedNs);
@@ -233,15 +233,7 @@ class GroupSystemTest
 
     private ChildCommand broker(final String name, final String nameServer) throws Exception
     {
-        final Path output = Files.createDirectory(directory.resolve(name));
-        final ChildCommand broker = ChildCommand.start(output, List.of(), "broker", "--nameserver", nameServer,
-            "--name", name, "--port", "0", "--data", output.resolve("data").toString(), "--idle", "backoff");
-        while (broker.lines().isEmpty())
-        {
-            assertTrue(broker.isAlive(), broker::errors);
-            Thread.sleep(10);
-        }
-        return broker;
+        return ChildCommand.broker(Files.createDirectory(directory.resolve(name)), List.of(), nameServer, name);
     }
 
     private ChildCommand member(final String name) throws Exception

@@ -11,6 +11,7 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,13 +29,11 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -113,10 +112,7 @@ class LogChangeSystemTest
             IoUtil.delete(data.toFile(), false);
             copy(copy, data);
             // Terms are seconds of the clock, and the term of a second start within one second is ahead of it.
-            while (System.currentTimeMillis() - startedBeforeMs < 2_000)
-            {
-                pause();
-            }
+            Await.until(() -> System.currentTimeMillis() - startedBeforeMs >= 2_000);
         });
         publish("new", 1_500);
         await(Set.of("new"), 1_500);
@@ -203,20 +199,15 @@ class LogChangeSystemTest
     {
         for (final String prefix : prefixes)
         {
-            while (new HashSet<>(received).stream().filter((body) -> body.startsWith(prefix)).count() < count)
-            {
-                pause();
-            }
+            Await.until(() ->
+                new HashSet<>(received).stream().filter((body) -> body.startsWith(prefix)).count() >= count);
         }
     }
 
     private void awaitCommitted(final int queueOffset)
     {
-        while (!run("topics", "describe", TOPIC, "--group", GROUP, "-o", "json", "-n", server.nameServer())
-            .out().contains("\"committedOffset\":" + queueOffset + ","))
-        {
-            pause();
-        }
+        Await.until(() -> run("topics", "describe", TOPIC, "--group", GROUP, "-o", "json", "-n", server.nameServer())
+            .out().contains("\"committedOffset\":" + queueOffset + ","));
     }
 
     private static void copy(final Path from, final Path to)
@@ -258,11 +249,5 @@ class LogChangeSystemTest
         final Commands.Result result = Commands.run(args);
         assertEquals(ExitCode.OK, result.exitCode(), () -> String.join(" ", args) + "\n" + result.out() + result.err());
         return result;
-    }
-
-    private static void pause()
-    {
-        assertFalse(Thread.currentThread().isInterrupted(), "the test has timed out");
-        LockSupport.parkNanos(5_000_000);
     }
 }

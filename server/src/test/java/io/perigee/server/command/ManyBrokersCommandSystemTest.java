@@ -40,8 +40,8 @@ class ManyBrokersCommandSystemTest
         nameServer = NameServerProcess.launch(new PerigeeServerContext().set(PORT, 0), Writer.nullWriter());
         first = broker("b1");
         second = broker("b2");
-        awaitReady(first);
-        awaitReady(second);
+        first.awaitLine("ready in ");
+        second.awaitLine("ready in ");
     }
 
     @AfterEach
@@ -62,7 +62,7 @@ class ManyBrokersCommandSystemTest
         shouldMoveGroups();
         shouldAlterAndDrain();
         shouldSelectClusters();
-        second.signal("KILL");
+        second.kill();
         shouldReportLostBroker();
         shouldCompleteTheDeletion();
     }
@@ -84,7 +84,7 @@ class ManyBrokersCommandSystemTest
         assertEquals(run(ExitCode.OK, "topics", "describe", "keyed").lines(),
             run(ExitCode.OK, "topics", "describe", "copy").lines());
 
-        first.signal("KILL");
+        first.kill();
         assertEquals("stored b2 keyed/1 offset 2", run(ExitCode.OK, "pub", "keyed", "x", "--key", "c").lines().get(0));
     }
 
@@ -206,7 +206,7 @@ class ManyBrokersCommandSystemTest
             .startsWith("error PG-1002: topic 'orders' was deleted, but broker b2 did not answer"));
         second.close();
         second = broker("b2");
-        awaitReady(second);
+        second.awaitLine("ready in ");
         // The NameServer forgets the former process when the new one has its address.
         while (!Commands.run("topics", "delete", "orders", "--nameserver", nameServer.address()).out()
             .startsWith("deleted orders"))
@@ -244,15 +244,5 @@ class ManyBrokersCommandSystemTest
         return ChildCommand.start(data, List.of(), "broker", "--nameserver", nameServer.address(), "--name", name,
             "--cluster", "cluster-" + name, "--port", "0", "--data", data.resolve("data").toString(),
             "--idle", "backoff");
-    }
-
-    private static void awaitReady(final ChildCommand broker) throws InterruptedException
-    {
-        while (broker.lines().isEmpty())
-        {
-            assertTrue(broker.isAlive(), broker::errors);
-            Thread.sleep(10);
-        }
-        assertTrue(broker.lines().get(0).startsWith("ready in "), broker.lines()::toString);
     }
 }

@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Processes that resolve names from a file, in which a host gets another address.
@@ -49,28 +49,26 @@ class MovedHostSystemTest
     void shouldFollowMasterWithSlaveAndSubscriber() throws Exception
     {
         final ChildCommand master = startMasterAt("127.0.0.2");
-        awaitLine(start("broker", "--of", "b0", "--data", directory + "/slave", "--port", "" + (port + 2)), "ready");
+        start("broker", "--of", "b0", "--data", directory + "/slave", "--port", "" + (port + 2)).awaitLine("ready");
         awaitSuccess("topics", "create", "orders", "--queues", "1");
         awaitSuccess("pub", "orders", "one");
         final ChildCommand subscriber = start("sub", "orders", "--from", "0", "--raw", "--group", "risk");
-        awaitLine(subscriber, "one");
+        subscriber.awaitLine("one");
 
-        master.signal("TERM");
-        assertEquals(0, awaitEnd(master));
+        master.terminate();
+        assertEquals(0, master.awaitExit());
         startMasterAt("127.0.0.3");
         awaitSuccess("pub", "orders", "two");
 
-        awaitLine(subscriber, "two");
+        subscriber.awaitLine("two");
     }
 
-    private ChildCommand startMasterAt(final String address) throws IOException, InterruptedException
+    private ChildCommand startMasterAt(final String address) throws IOException
     {
         Files.move(Files.writeString(directory.resolve("hosts.new"), address + " master.test\n"),
             directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
-        final ChildCommand master = start("broker", "--bind", "master.test", "--port", "" + port,
-            "--required-slaves", "1", "--data", directory + "/master");
-        awaitLine(master, "ready");
-        return master;
+        return start("broker", "--bind", "master.test", "--port", "" + port,
+            "--required-slaves", "1", "--data", directory + "/master").awaitLine("ready");
     }
 
     private ChildCommand start(final String... args) throws IOException
@@ -85,31 +83,8 @@ class MovedHostSystemTest
         return child;
     }
 
-    private void awaitSuccess(final String... args) throws IOException, InterruptedException
+    private void awaitSuccess(final String... args)
     {
-        int exitCode;
-        do
-        {
-            exitCode = awaitEnd(start(args));
-        }
-        while (0 != exitCode);
-    }
-
-    private static int awaitEnd(final ChildCommand child) throws InterruptedException
-    {
-        while (child.isAlive())
-        {
-            Thread.sleep(20);
-        }
-        return child.exitValue();
-    }
-
-    private static void awaitLine(final ChildCommand child, final String start) throws InterruptedException
-    {
-        while (child.lines().stream().noneMatch((line) -> line.startsWith(start)))
-        {
-            assertTrue(child.isAlive(), child::errors);
-            Thread.sleep(20);
-        }
+        Await.until(() -> 0 == start(args).awaitExit());
     }
 }

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +25,6 @@ import java.util.concurrent.Semaphore;
 
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * A producer goes on sending while its broker is killed and started again.
@@ -95,15 +93,9 @@ class ProducerRestartSystemTest
         assertEquals(sent, read.lines());
     }
 
-    private void startBroker() throws IOException, InterruptedException
+    private void startBroker()
     {
-        broker = ChildCommand.start(directory, List.of(), "broker", "--nameserver", nameServer.address(),
-            "--name", "b1", "--port", "0", "--data", directory.resolve("data").toString(), "--idle", "backoff");
-        while (broker.lines().isEmpty())
-        {
-            assertTrue(broker.isAlive(), broker::errors);
-            Thread.sleep(10);
-        }
+        broker = ChildCommand.broker(directory, List.of(), nameServer.address(), "b1");
     }
 
     /** Notes the result of a send. */

@@ -7,6 +7,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -59,7 +59,7 @@ class ReplicationSystemTest
         master.close();
 
         start("second", "--of", "b1");
-        await(() -> run("cluster", "--interval", "1ms").out().contains("no master"));
+        Await.until(() -> run("cluster", "--interval", "1ms").out().contains("no master"));
         final Commands.Result promotion = run("broker", "promote", "b1");
         assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
         assertEquals(ExitCode.OK, run("pub", "orders", "later").exitCode());
@@ -67,7 +67,7 @@ class ReplicationSystemTest
         assertFound(id, "in both");
 
         final ChildCommand old = start("first", "--name", "b1");
-        await(() -> old.errors().contains("following"));
+        Await.until(() -> old.errors().contains("following"));
         final String dump = Commands.run(old.errors().split("'")[1].split(" ")).out();
         assertTrue(dump.contains("in one"), dump);
         assertFalse(dump.contains("in both"), dump);
@@ -79,9 +79,9 @@ class ReplicationSystemTest
     {
         final ChildCommand master = startMaster();
         final ChildCommand mirror = start("second", "--role", "mirror", "--of", "b1");
-        await(() -> mirror.errors().contains("following"));
-        await(() -> run("cluster", "--interval", "1ms").out().contains("mirror"));
-        stop(master);
+        Await.until(() -> mirror.errors().contains("following"));
+        Await.until(() -> run("cluster", "--interval", "1ms").out().contains("mirror"));
+        master.terminate();
 
         assertTrue(run("broker", "promote", "b1").err().contains("only mirrors"));
         final String id = Files.readString(directory.resolve("second/data/role")).split(" ")[1];
@@ -110,7 +110,7 @@ class ReplicationSystemTest
         assertEquals(ExitCode.PARTIAL, run("cluster", "--interval", "1ms").exitCode());
 
         assertEquals(ExitCode.OK, run("broker", "require", "b1", "--slaves", "0").exitCode());
-        await(() -> List.of("waits").equals(messages()));
+        Await.until(() -> List.of("waits").equals(messages()));
     }
 
     @Test
@@ -118,10 +118,10 @@ class ReplicationSystemTest
     void shouldServeReadersWhileEachOfAPairIsRestarted() throws Exception
     {
         final ChildCommand master = startMaster();
-        stop(startSlave());
+        startSlave().terminate();
         startSlave();
         final String id = publish("one");
-        stop(master);
+        master.terminate();
         assertEquals(List.of("one"), messages());
         assertFound(id, "one");
 
@@ -131,23 +131,23 @@ class ReplicationSystemTest
         assertEquals(List.of("one", "two"), messages());
     }
 
-    private ChildCommand startMaster() throws Exception
+    private ChildCommand startMaster() throws IOException
     {
         final ChildCommand master = start("first", "--name", "b1", "--required-slaves", "1");
-        await(() -> ExitCode.OK == run("topics", "create", "orders", "--queues", "1").exitCode());
+        Await.until(() -> ExitCode.OK == run("topics", "create", "orders", "--queues", "1").exitCode());
         return master;
     }
 
-    private ChildCommand startSlave() throws Exception
+    private ChildCommand startSlave() throws IOException
     {
         final ChildCommand slave = start("second", "--role", "slave", "--of", "b1");
         awaitFollowing();
         return slave;
     }
 
-    private void awaitFollowing() throws InterruptedException
+    private void awaitFollowing()
     {
-        await(() ->
+        Await.until(() ->
         {
             final Commands.Result cluster = run("cluster", "--interval", "1ms");
             return ExitCode.OK == cluster.exitCode() && cluster.out().contains("following");
@@ -163,12 +163,6 @@ class ReplicationSystemTest
             Stream.of(options)).toArray(String[]::new));
         brokers.add(broker);
         return broker;
-    }
-
-    private static void stop(final ChildCommand broker) throws Exception
-    {
-        broker.signal("TERM");
-        await(() -> !broker.isAlive());
     }
 
     /** Returns the offset message id. */
@@ -196,13 +190,5 @@ class ReplicationSystemTest
     {
         return Commands.run(
             Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
-    }
-
-    private static void await(final BooleanSupplier condition) throws InterruptedException
-    {
-        while (!condition.getAsBoolean())
-        {
-            Thread.sleep(20);
-        }
     }
 }

@@ -9,13 +9,13 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,24 +128,14 @@ class RetrySystemTest
             ConsumeConcurrentlyStatus.RECONSUME_LATER : ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
     }
 
-    private void awaitCalls(final Set<String> bodies, final int count) throws InterruptedException
+    private void awaitCalls(final Set<String> bodies, final int count)
     {
-        while (bodies.stream().anyMatch((body) -> calls.getOrDefault(body, 0) < count))
-        {
-            Thread.sleep(10);
-        }
+        Await.until(() -> bodies.stream().allMatch((body) -> calls.getOrDefault(body, 0) >= count));
     }
 
-    private void startBroker() throws IOException, InterruptedException
+    private void startBroker()
     {
-        broker = ChildCommand.start(
-            directory, List.of("perigee.broker.delay.levels=1s 1s 1s 1500ms"), "broker",
-            "--nameserver", nameServer.address(), "--name", "b1", "--port", "0",
-            "--data", directory.resolve("data").toString(), "--idle", "backoff");
-        while (broker.lines().isEmpty())
-        {
-            assertTrue(broker.isAlive(), broker::errors);
-            Thread.sleep(10);
-        }
+        broker = ChildCommand.broker(
+            directory, List.of("perigee.broker.delay.levels=1s 1s 1s 1500ms"), nameServer.address(), "b1");
     }
 }

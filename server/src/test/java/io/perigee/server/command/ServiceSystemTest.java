@@ -1,20 +1,22 @@
 package io.perigee.server.command;
 
 import io.perigee.server.FreePorts;
+import io.perigee.testkit.process.ChildProcess;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.BufferedReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 /**
  * Runs the command line of each systemd unit, with a systemd-notify that prints its arguments.
@@ -25,6 +27,7 @@ class ServiceSystemTest
 {
     private static final Path SOURCES = Path.of("..", "dist", "src");
     private static final String START = "ExecStart=/usr/bin/perigee ";
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     @TempDir
     private Path directory;
@@ -35,35 +38,23 @@ class ServiceSystemTest
     {
         final String start = Files.readAllLines(SOURCES.resolve("systemd/perigee-" + verb + ".service")).stream()
             .filter((line) -> line.startsWith(START)).findAny().orElseThrow();
-        final List<String> command = ChildCommand.java(List.of(
+        final List<String> command = new ArrayList<>(List.of("env", "PATH=" + directory, "NOTIFY_SOCKET=/run/notify"));
+        command.addAll(ChildCommand.java(List.of(
             "perigee.journal.directory=" + directory.resolve("data"),
             "perigee.journal.segment.length=8m",
             "perigee.broker.nameservers=127.0.0.1:1",
-            "perigee." + verb + ".port=" + FreePorts.find("127.0.0.1", 3)));
-        command.addAll(List.of(start.substring(START.length()).replace("/etc/perigee", SOURCES + "/conf").split(" ")));
+            "perigee." + verb + ".port=" + FreePorts.find("127.0.0.1", 3)),
+            start.substring(START.length()).replace("/etc/perigee", SOURCES + "/conf").split(" ")));
         Files.setPosixFilePermissions(
             Files.writeString(directory.resolve("systemd-notify"), "#!/bin/sh\necho notify \"$@\" $NOTIFY_SOCKET\n"),
             PosixFilePermissions.fromString("rwx------"));
-        final ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put("PATH", directory.toString());
-        builder.environment().put("NOTIFY_SOCKET", "/run/notify");
 
-        final Process process = builder.start();
-        try (BufferedReader out = process.inputReader())
+        try (ChildProcess server = new ChildProcess(verb, command, directory.resolve("out"), directory.resolve("err")))
         {
-            final String first = String.valueOf(out.readLine());
-            assertTrue(first.startsWith("ready "), first);
-            while (!out.ready())
-            {
-                Thread.sleep(20);
-            }
-            assertEquals("notify --ready /run/notify", out.readLine());
-            process.toHandle().destroy();
-            assertEquals(0, process.waitFor());
-        }
-        finally
-        {
-            process.destroyForcibly().onExit().join();
+            server.awaitLine("notify", TIMEOUT);
+            assertLinesMatch(List.of("ready .*", "notify --ready /run/notify"), server.lines());
+            server.terminate();
+            assertEquals(0, server.awaitExit(TIMEOUT));
         }
     }
 }

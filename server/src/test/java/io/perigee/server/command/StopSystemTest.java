@@ -19,8 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,7 +101,7 @@ class StopSystemTest
             final int fedBefore = fed.size();
             awaitAll(() -> fed.size() >= fedBefore + AFTER);
             child = null;
-            pub.in().close();
+            pub.closeInput();
             await(() -> !pub.isAlive());
 
             // Messages in flight at the stop have an unknown outcome; all others were stored.
@@ -135,7 +133,7 @@ class StopSystemTest
         subscriber.awaitConnected(TIMEOUT);
     }
 
-    private ChildCommand start(final String transport, final String... args) throws IOException
+    private ChildCommand start(final String transport, final String... args)
     {
         final List<String> typed = new ArrayList<>(List.of(args));
         typed.addAll(List.of("--nameserver", server.nameServer()));
@@ -149,20 +147,20 @@ class StopSystemTest
     }
 
     /** Other clients are not affected while it is stopped. */
-    private void stop(final ChildCommand command) throws Exception
+    private void stop(final ChildCommand command)
     {
         final int sentBefore = sent.size();
         final long endNs = System.nanoTime() + STOP_NS;
-        command.signal("STOP");
+        command.suspend(true);
         awaitAll(() -> System.nanoTime() - endNs >= 0);
         assertTrue(sent.size() - sentBefore >= AFTER, "only " + (sent.size() - sentBefore) + " were sent");
         assertEquals(sent.size(), receivedOfOurs());
         assertTrue(publisher.isConnected() && subscriber.isConnected());
-        command.signal("CONT");
+        command.suspend(false);
     }
 
     /** Sends until the condition is met, and then receives everything that was sent. */
-    private void awaitAll(final BooleanSupplier condition) throws IOException
+    private void awaitAll(final BooleanSupplier condition)
     {
         while (!condition.getAsBoolean())
         {
@@ -185,7 +183,7 @@ class StopSystemTest
         return received.stream().filter((body) -> body.startsWith("sent")).count();
     }
 
-    private void sendNext() throws IOException
+    private void sendNext()
     {
         if (System.nanoTime() - nextSendNs >= 0)
         {
@@ -199,8 +197,7 @@ class StopSystemTest
             {
                 final String line = "fed " + fed.size();
                 fed.add(line);
-                child.in().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
-                child.in().flush();
+                child.send(line);
             }
         }
     }

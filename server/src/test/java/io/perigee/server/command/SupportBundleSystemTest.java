@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.server.FreePorts;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Shell;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -13,10 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -45,11 +46,7 @@ class SupportBundleSystemTest
 
         try (ChildCommand dev = ChildCommand.start(directory, List.of(), "dev", "--config", config.toString()))
         {
-            while (dev.lines().isEmpty())
-            {
-                assertTrue(dev.isAlive(), dev::errors);
-                LockSupport.parkNanos(5_000_000);
-            }
+            dev.awaitLine("ready ");
             assertEquals(ExitCode.OK, Commands.run("pub", "demo", "body " + SECRET.toUpperCase(),
                 "--key", SECRET.toUpperCase(), "-n", "127.0.0.1:" + port).exitCode());
             Files.writeString(data.resolve("logs/server.log"), "a careless line: " + SECRET +
@@ -97,12 +94,10 @@ class SupportBundleSystemTest
         throws IOException
     {
         final Path file = directory.resolve(name);
-        final List<String> command = ChildCommand.java(List.of());
-        command.addAll(List.of("support-bundle", "--out", file.toString(), "--config", config.toString()));
-        command.addAll(List.of(options));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(ExitCode.OK, process.onExit().join().exitValue(), output);
+        final List<String> args =
+            new ArrayList<>(List.of("support-bundle", "--out", file.toString(), "--config", config.toString()));
+        args.addAll(List.of(options));
+        Shell.run(ChildCommand.java(List.of(), args.toArray(String[]::new)));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
 
         final Map<String, String> parts = new TreeMap<>();

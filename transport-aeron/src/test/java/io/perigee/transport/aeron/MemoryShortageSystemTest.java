@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.driver.Failures;
@@ -11,12 +12,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
@@ -147,17 +147,8 @@ class MemoryShortageSystemTest
         return areDecided;
     }
 
-    private static boolean run(final String... command) throws InterruptedException
+    private static boolean run(final String... command)
     {
-        try
-        {
-            final Process process = new ProcessBuilder(command).redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
-            return process.waitFor(10, TimeUnit.SECONDS) && 0 == process.exitValue();
-        }
-        catch (final IOException ignore)
-        {
-            return false;
-        }
+        return Shell.has(command[0]) && 0 == Shell.execute(List.of(command), Duration.ofSeconds(10)).exitCode();
     }
 }

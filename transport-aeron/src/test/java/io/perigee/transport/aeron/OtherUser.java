@@ -1,11 +1,10 @@
 package io.perigee.transport.aeron;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.perigee.testkit.process.Shell;
+
 import java.util.ArrayList;
 import java.util.List;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
@@ -21,13 +20,11 @@ final class OtherUser
     }
 
     /** Run commands of the shell, which must succeed. */
-    static void run(final String script) throws IOException, InterruptedException
+    static void run(final String script)
     {
         final List<String> command = new ArrayList<>(PREFIX);
         command.addAll(List.of("sh", "-e", "-c", script));
-        final Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), script + ": " + output);
+        Shell.run(command);
     }
 
     static void assume()

@@ -1,6 +1,7 @@
 package io.perigee.transport.aeron;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.process.Shell;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
@@ -60,7 +61,7 @@ class OtherUserSystemTest
     {
         System.setProperty(USER_NAME, realName);
         pair.close();
-        run("sh", "-c", "rm -rf " + SHARED_MEMORY + "perigee-" + name + "*");
+        Shell.run(List.of("sh", "-c", "rm -rf " + SHARED_MEMORY + "perigee-" + name + "*"));
     }
 
     /** LINK stands for a link to a directory of ours, NAME for where this user's drivers live. */
@@ -123,12 +124,12 @@ class OtherUserSystemTest
     {
         pair.launch();
         final String reason = pair.server.driverDirectory() + " belongs to the user root and is open to its owner only";
-        try (ChildProcess client = launchClient(pair.server.address(), ChannelPreference.AUTO))
+        try (PeerProcess client = launchClient(pair.server.address(), ChannelPreference.AUTO))
         {
             pair.awaitFrames();
             await(client, "is reached through UDP: " + reason);
         }
-        try (ChildProcess client = launchClient(pair.server.address(), ChannelPreference.IPC))
+        try (PeerProcess client = launchClient(pair.server.address(), ChannelPreference.IPC))
         {
             await(client, "ended: shared memory was requested, but " + reason);
         }
@@ -139,14 +140,14 @@ class OtherUserSystemTest
     {
         final int port = pair.serverContext.get(REQUEST_PORT);
         final String driver = DriverDirectories.newDirectory(pair.serverErrors::add);
-        final BrokerAddress address = ChildProcess.addressOfServer(port, driver);
+        final BrokerAddress address = PeerProcess.addressOfServer(port, driver);
         final List<String> prefix = List.of("sh", "-c", "umask 000; exec \"$0\" -Dperigee.driver.access=all \"$@\"");
-        try (ChildProcess server = ChildProcess.launchServer(port, driver, prefix))
+        try (PeerProcess server = PeerProcess.launchServer(port, driver, prefix))
         {
             await(server, "ready");
             assertEquals("rwxr-xr-x", permissions(driver));
             assertEquals("rwxr-xr-x", permissions(driver + "/publications"));
-            try (ChildProcess client = launchClient(address, ChannelPreference.IPC))
+            try (PeerProcess client = launchClient(address, ChannelPreference.IPC))
             {
                 await(server, "first frame");
                 assertTrue(client.isAlive());
@@ -184,42 +185,35 @@ class OtherUserSystemTest
     }
 
     /** Not all of the class path need be readable for others, so they get a copy. */
-    private ChildProcess launchClient(final BrokerAddress address, final ChannelPreference preference)
+    private PeerProcess launchClient(final BrokerAddress address, final ChannelPreference preference)
         throws IOException, InterruptedException
     {
         final Path copies = Files.createDirectories(directory.resolve("lib"));
         final StringBuilder classPath = new StringBuilder();
-        for (final String entry : ChildProcess.classPath().split(File.pathSeparator))
+        for (final String entry : PeerProcess.CLASS_PATH.split(File.pathSeparator))
         {
             final Path copy = copies.resolve(classPath.length() + "-" + Path.of(entry).getFileName());
             if (Files.exists(Path.of(entry)) && !Files.exists(copy))
             {
-                run("cp", "-r", entry, copy.toString());
+                Shell.run(List.of("cp", "-r", entry, copy.toString()));
             }
             classPath.append(copy).append(File.pathSeparator);
         }
-        run("chmod", "-R", "a+rX", directory.toString());
+        Shell.run(List.of("chmod", "-R", "a+rX", directory.toString()));
         final List<String> prefix = new ArrayList<>(OtherUser.PREFIX);
         prefix.addAll(List.of("env", "JAVA_TOOL_OPTIONS=-D" + USER_NAME + "=" + name + "-other"));
-        return ChildProcess.launchClient(address, preference, prefix, classPath.toString());
+        return PeerProcess.launchClient(address, preference, prefix, classPath.toString());
     }
 
-    private static void run(final String... command) throws IOException, InterruptedException
+    private void await(final PeerProcess child, final String text)
     {
-        assertEquals(0, new ProcessBuilder(command).inheritIO().start().waitFor(), () -> String.join(" ", command));
-    }
-
-    private void await(final ChildProcess child, final String text)
-    {
-        final StringBuilder output = new StringBuilder();
         pair.await(text, () ->
         {
             if (null != pair.server)
             {
                 pair.pollServer();
             }
-            output.append(child.readLine()).append('\n');
-            return output.toString().contains(text);
+            return child.errors().contains(text);
         });
     }
 }

@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -159,10 +159,9 @@ class StrangerSystemTest
         return found[0];
     }
 
-    private long usedKib() throws IOException
+    private long usedKib()
     {
-        final Process process = new ProcessBuilder("du", "-sk", pair.server.driverDirectory()).start();
-        final String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        final String output = Shell.run(List.of("du", "-sk", pair.server.driverDirectory()));
         return Long.parseLong(output.split("\\s")[0]);
     }
 }

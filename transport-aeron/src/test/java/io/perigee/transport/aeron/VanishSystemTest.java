@@ -54,7 +54,7 @@ class VanishSystemTest
     {
         pair = new TransportPair(preference).launch();
         final ClientLink bystander = pair.connect(Lane.REQUEST);
-        try (ChildProcess child = ChildProcess.launchClient(pair.server.address(), preference))
+        try (PeerProcess child = PeerProcess.launchClient(pair.server.address(), preference))
         {
             pair.awaitFrames();
             child.kill();
@@ -76,10 +76,10 @@ class VanishSystemTest
     {
         pair = new TransportPair(preference).launch();
         final ClientLink bystander = pair.connect(Lane.REQUEST);
-        try (ChildProcess child = ChildProcess.launchClient(pair.server.address(), preference))
+        try (PeerProcess child = PeerProcess.launchClient(pair.server.address(), preference))
         {
             pair.awaitFrames();
-            child.signal("STOP");
+            child.suspend(true);
             pair.await("closed", () ->
             {
                 pair.pollServer();
@@ -87,17 +87,15 @@ class VanishSystemTest
             });
             assertTrue(bystander.isConnected());
             pair.recorder.frames.clear();
-            child.signal("CONT");
-            final StringBuilder told = new StringBuilder();
+            child.suspend(false);
             pair.await("told why", () ->
             {
                 pair.pollServer();
-                told.append(child.readLine());
-                return told.toString().contains("ended: ");
+                return child.hasLine("ended: ");
             });
             pair.awaitFrames();
             assertTrue(child.isAlive());
-            assertFalse(told.toString().contains("ended: null"), told::toString);
+            assertFalse(child.hasLine("ended: null"), child::tail);
         }
     }
 
@@ -109,17 +107,17 @@ class VanishSystemTest
         pair = new TransportPair(preference).launch();
         final String directory = DriverDirectories.newDirectory(pair.serverErrors::add);
         final int port = pair.serverContext.get(REQUEST_PORT) + 2;
-        final BrokerAddress address = ChildProcess.addressOfServer(port, directory);
-        try (ChildProcess child = ChildProcess.launchServer(port, directory))
+        final BrokerAddress address = PeerProcess.addressOfServer(port, directory);
+        try (PeerProcess child = PeerProcess.launchServer(port, directory))
         {
-            pair.await("ready", () -> child.readLine().startsWith("ready"));
+            pair.await("ready", () -> child.hasLine("ready"));
             assertTrue(awaitEnd(pair.client.connect(address, Lane.REQUEST)).isConnected());
-            child.signal("STOP");
+            child.suspend(true);
             Thread.sleep(TimeUnit.SECONDS.toMillis(4));
-            child.signal("CONT");
+            child.suspend(false);
             Thread.sleep(TimeUnit.SECONDS.toMillis(2));
             assertTrue(awaitEnd(pair.client.connect(address, Lane.REQUEST)).isConnected());
-            assertEquals("", child.readLine());
+            assertEquals(List.of("ready"), child.lines());
             assertTrue(child.isAlive());
         }
     }
@@ -133,21 +131,21 @@ class VanishSystemTest
         final String directory = DriverDirectories.newDirectory(pair.serverErrors::add);
         final int port = pair.serverContext.get(REQUEST_PORT) + 2;
         final List<String> prefix = List.of("unshare", "--pid", "--fork", "--mount-proc");
-        try (ChildProcess child = ChildProcess.launchServer(port, directory, prefix))
+        try (PeerProcess child = PeerProcess.launchServer(port, directory, prefix))
         {
-            pair.await("ready", () -> child.readLine().startsWith("ready"));
-            child.signal("STOP");
+            pair.await("ready", () -> child.hasLine("ready"));
+            child.suspend(true);
             pair.await("silent", () -> !DriverDirectories.isLive(directory));
             final AeronServerContext rival = new AeronServerContext().set(REQUEST_PORT, port + 2);
             rival.driver().set(DIRECTORY, directory);
             assertEquals(ErrorCode.ADDRESS_IN_USE,
                 assertThrows(TransportException.class, () -> AeronServerTransport.launch(rival)).code());
             pair.launch();
-            child.signal("CONT");
+            child.suspend(false);
             pair.await("alive", () -> DriverDirectories.isLive(directory));
 
             assertTrue(awaitEnd(pair.client.connect(
-                ChildProcess.addressOfServer(port, directory), Lane.REQUEST)).isConnected());
+                PeerProcess.addressOfServer(port, directory), Lane.REQUEST)).isConnected());
         }
     }
 
@@ -229,10 +227,10 @@ class VanishSystemTest
         pair = new TransportPair(ChannelPreference.IPC).launch();
         final String directory = DriverDirectories.newDirectory(pair.serverErrors::add);
         final int port = pair.serverContext.get(REQUEST_PORT) + 2;
-        try (ChildProcess child = ChildProcess.launchServer(port, directory))
+        try (PeerProcess child = PeerProcess.launchServer(port, directory))
         {
-            pair.await("ready", () -> child.readLine().startsWith("ready"));
-            final ClientLink link = pair.client.connect(ChildProcess.addressOfServer(port, directory), Lane.REQUEST);
+            pair.await("ready", () -> child.hasLine("ready"));
+            final ClientLink link = pair.client.connect(PeerProcess.addressOfServer(port, directory), Lane.REQUEST);
             child.kill();
             PrivateDirectory.delete(Path.of(directory));
 

@@ -1,5 +1,6 @@
 package io.perigee.transport.thread;
 
+import io.perigee.testkit.process.Await;
 import io.perigee.transport.TransportException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,8 +13,6 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -50,7 +49,7 @@ class ThreadPlacementSystemTest
             assertEquals(layout, ThreadPlacement.layout("auto"));
 
             final String later = call(Affinity::currentThreadId);
-            await(() -> self.equals(threadsOff(layout.others())));
+            Await.until(() -> self.equals(threadsOff(layout.others())));
             assertEquals(layout.others(), Affinity.coresOf(later));
         }
 
@@ -74,7 +73,7 @@ class ThreadPlacementSystemTest
 
             ThreadPlacement.unfollow(call(Thread::currentThread));
 
-            await(() -> layout.others().equals(Affinity.coresOf(follower)));
+            Await.until(() -> layout.others().equals(Affinity.coresOf(follower)));
         }
     }
 
@@ -87,7 +86,7 @@ class ThreadPlacementSystemTest
 
         other.shutdown();
 
-        await(() -> threadsOff(allowed).isEmpty());
+        Await.until(() -> threadsOff(allowed).isEmpty());
     }
 
     @Test
@@ -108,7 +107,7 @@ class ThreadPlacementSystemTest
 
         assertEquals(layout.clientCores(), Affinity.coresOf(follower));
         other.shutdown();
-        await(() -> threadsOff(allowed).isEmpty());
+        Await.until(() -> threadsOff(allowed).isEmpty());
     }
 
     @Test
@@ -145,17 +144,5 @@ class ThreadPlacementSystemTest
         return Affinity.threadIds().stream()
             .filter((id) -> !cores.equals(Objects.requireNonNullElse(Affinity.coresOf(id), cores)))
             .toList();
-    }
-
-    private static void await(final BooleanSupplier condition) throws InterruptedException
-    {
-        while (!condition.getAsBoolean())
-        {
-            LockSupport.parkNanos(5_000_000);
-            if (Thread.interrupted())
-            {
-                throw new InterruptedException();
-            }
-        }
     }
 }

@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

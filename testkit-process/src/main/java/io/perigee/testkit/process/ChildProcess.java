@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -30,6 +30,7 @@ public class ChildProcess implements AutoCloseable
 
     private final String name;
     private final Path output;
+    private final Path errors;
     private final Process process;
 
     static
@@ -46,13 +47,20 @@ public class ChildProcess implements AutoCloseable
      */
     public ChildProcess(final String name, final List<String> command, final Path output)
     {
+        this(name, command, output, output);
+    }
+
+    /** Start a process whose standard error has a file of its own. */
+    public ChildProcess(final String name, final List<String> command, final Path output, final Path errors)
+    {
         this.name = name;
         this.output = output;
+        this.errors = errors;
         Shutdown.check();
         try
         {
-            process = new ProcessBuilder(command)
-                .redirectErrorStream(true).redirectOutput(output.toFile()).start();
+            process = new ProcessBuilder(command).redirectErrorStream(output.equals(errors))
+                .redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
         }
         catch (final IOException exception)
         {
@@ -111,24 +119,24 @@ public class ChildProcess implements AutoCloseable
         return lines().stream().anyMatch((line) -> line.startsWith(prefix));
     }
 
-    /** Lines that it has printed so far. */
+    /** Lines that it has printed so far, without one that it is still writing. */
     public List<String> lines()
     {
-        try
-        {
-            // Decoded leniently, because the output of a user's command can hold any bytes.
-            return new String(Files.readAllBytes(output), StandardCharsets.UTF_8).lines().toList();
-        }
-        catch (final IOException ignored)
-        {
-            return List.of();
-        }
+        final boolean isWriting = isAlive();
+        final String text = textOf(output);
+        return (isWriting ? text.substring(0, text.lastIndexOf('\n') + 1) : text).lines().toList();
     }
 
-    /** The last lines, to be added to a message; empty if it has printed nothing. */
+    /** The text in the file of its standard error. */
+    public String errors()
+    {
+        return textOf(errors);
+    }
+
+    /** The last lines of {@link #errors()}, to be added to a message; empty if it has printed nothing. */
     public String tail()
     {
-        final List<String> lines = lines();
+        final List<String> lines = errors().lines().toList();
         return lines.isEmpty() ? "" : "; it printed:" + System.lineSeparator() +
             String.join(System.lineSeparator(), lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
     }
@@ -147,6 +155,12 @@ public class ChildProcess implements AutoCloseable
         {
             // Whether it is alive is checked elsewhere.
         }
+    }
+
+    /** End its standard input. */
+    public void closeInput() throws IOException
+    {
+        process.outputWriter().close();
     }
 
     /** Stop it without a signal that it could handle, or continue it. */
@@ -199,6 +213,19 @@ public class ChildProcess implements AutoCloseable
         {
             Thread.currentThread().interrupt();
             return !isAlive();
+        }
+    }
+
+    /** Decoded leniently, because the output of a user's command can hold any bytes. */
+    private static String textOf(final Path file)
+    {
+        try
+        {
+            return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        }
+        catch (final IOException ignored)
+        {
+            return "";
         }
     }
 

@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

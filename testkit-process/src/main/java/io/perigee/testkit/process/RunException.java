@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 /**
  * A run cannot go on, or a process has done what it must not. The message is for the person at the command line.

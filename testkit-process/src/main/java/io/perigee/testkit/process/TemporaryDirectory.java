@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 import org.agrona.IoUtil;
 

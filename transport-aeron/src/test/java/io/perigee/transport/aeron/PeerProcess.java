@@ -1,5 +1,8 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.TemporaryDirectory;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
@@ -7,15 +10,9 @@ import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.io.BufferedReader;
-import java.io.File;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
@@ -27,36 +24,41 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IMAGE_LIVENES
  * A client or a server in a process of its own, to be stopped and killed. The client says hello about every
  * millisecond, and opens another link whenever one has ended, of which it writes a line. The server just listens.
  */
-public final class ChildProcess implements AutoCloseable
+public final class PeerProcess extends ChildProcess
 {
+    static final String CLASS_PATH = System.getProperty("java.class.path");
     private static final String SERVER = "SERVER";
 
-    private final Process process;
-    private final BufferedReader lines;
+    private final TemporaryDirectory directory;
 
-    private ChildProcess(final Process process)
+    private PeerProcess(final List<String> prefix, final String classPath, final String... args)
     {
-        this.process = process;
-        this.lines = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        this(new TemporaryDirectory("peer"), Stream.concat(prefix.stream(), JavaCommand.of(classPath,
+            List.of("-XX:TieredStopAtLevel=1", "-Xmx64m"), PeerProcess.class.getName(), List.of(args)).stream()));
     }
 
-    static ChildProcess launchClient(
-        final BrokerAddress address, final ChannelPreference preference) throws IOException
+    private PeerProcess(final TemporaryDirectory directory, final Stream<String> command)
     {
-        return launchClient(address, preference, List.of(), classPath());
+        super("the peer", command.toList(), directory.resolve("output"));
+        this.directory = directory;
+    }
+
+    static PeerProcess launchClient(final BrokerAddress address, final ChannelPreference preference)
+    {
+        return launchClient(address, preference, List.of(), CLASS_PATH);
     }
 
     /**
      * @param prefix    command that runs the one of the client, such as {@code setpriv}.
      * @param classPath that its user can read.
      */
-    static ChildProcess launchClient(
+    static PeerProcess launchClient(
         final BrokerAddress address,
         final ChannelPreference preference,
         final List<String> prefix,
-        final String classPath) throws IOException
+        final String classPath)
     {
-        return launch(
+        return new PeerProcess(
             prefix,
             classPath,
             preference.name(),
@@ -68,15 +70,14 @@ public final class ChildProcess implements AutoCloseable
             String.valueOf(address.controlPort()));
     }
 
-    static ChildProcess launchServer(final int port, final String driverDirectory) throws IOException
+    static PeerProcess launchServer(final int port, final String driverDirectory)
     {
         return launchServer(port, driverDirectory, List.of());
     }
 
-    static ChildProcess launchServer(final int port, final String driverDirectory, final List<String> prefix)
-        throws IOException
+    static PeerProcess launchServer(final int port, final String driverDirectory, final List<String> prefix)
     {
-        return launch(prefix, classPath(), SERVER, String.valueOf(port), driverDirectory);
+        return new PeerProcess(prefix, CLASS_PATH, SERVER, String.valueOf(port), driverDirectory);
     }
 
     /** Where a server of this host is found. */
@@ -84,29 +85,6 @@ public final class ChildProcess implements AutoCloseable
     {
         final BootId bootId = BootId.current();
         return new BrokerAddress(bootId.high(), bootId.low(), driverDirectory, "127.0.0.1", port, port + 1);
-    }
-
-    static String classPath()
-    {
-        return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    }
-
-    private static ChildProcess launch(
-        final List<String> prefix, final String classPath, final String... arguments) throws IOException
-    {
-        final List<String> command = new ArrayList<>(prefix);
-        command.addAll(List.of(
-            new File(System.getProperty("java.home"), "bin/java").getPath(),
-            "--add-opens",
-            "java.base/jdk.internal.misc=ALL-UNNAMED",
-            "-XX:TieredStopAtLevel=1",
-            "-Xmx64m",
-            "-Djava.net.preferIPv4Stack=true",
-            "-cp",
-            classPath,
-            ChildProcess.class.getName()));
-        command.addAll(List.of(arguments));
-        return new ChildProcess(new ProcessBuilder(command).redirectErrorStream(true).start());
     }
 
     /**
@@ -186,49 +164,23 @@ public final class ChildProcess implements AutoCloseable
         }
     }
 
-    void signal(final String name) throws IOException, InterruptedException
+    /** A prefix may have started it as a child. */
+    @Override
+    public long pid()
     {
-        final long pid = process.descendants().reduce((first, last) -> last).orElse(process.toHandle()).pid();
-        new ProcessBuilder("kill", "-" + name, String.valueOf(pid)).start().waitFor();
-    }
-
-    /** Returns what the child has written, without waiting for more; empty if that is nothing. */
-    String readLine()
-    {
-        try
-        {
-            return lines.ready() ? lines.readLine() : "";
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
-    }
-
-    boolean isAlive()
-    {
-        return process.isAlive();
-    }
-
-    void kill()
-    {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        return ProcessHandle.of(super.pid()).flatMap((first) -> first.descendants().reduce((parent, child) -> child))
+            .map(ProcessHandle::pid).orElse(super.pid());
     }
 
     @Override
     public void close()
     {
+        if (isAlive())
+        {
+            ProcessHandle.of(pid()).ifPresent(ProcessHandle::destroyForcibly);
+        }
         kill();
-        try
-        {
-            process.waitFor();
-        }
-        catch (final InterruptedException ignore)
-        {
-            Thread.currentThread().interrupt();
-        }
-
+        directory.close();
         DriverDirectories.sweep(DriverDirectories.newDirectory((throwable) -> {}));
     }
 }

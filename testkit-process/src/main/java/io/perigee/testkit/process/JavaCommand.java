@@ -1,4 +1,4 @@
-package io.perigee.perf.process;
+package io.perigee.testkit.process;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
