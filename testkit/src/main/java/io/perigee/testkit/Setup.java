@@ -18,9 +18,12 @@ import static io.perigee.testkit.TestkitError.Code.SETUP_INVALID;
 final class Setup extends Settings<Setup>
 {
     private static final int DEFAULT_QUEUES = 4;
+    private static final int MAX_BROKERS = 8;
     private static final int MIB = 1024 * 1024;
 
     final Map<String, Integer> topics = new TreeMap<>();
+    int brokers = 1;
+    int replicas = 3;
 
     /** Check the JVM, too: nothing before this may create a buffer. */
     Setup(final List<String> topicTexts, final List<String> settingTexts)
@@ -40,6 +43,21 @@ final class Setup extends Settings<Setup>
         set(BrokerContext.MAX_MESSAGE_LENGTH, MIB / 2);
         settingTexts.forEach(this::addSetting);
         topicTexts.forEach(this::addTopic);
+    }
+
+    static Setup of(final PerigeeSimulation test)
+    {
+        final Setup setup = new Setup(List.of(test.topics()), List.of(test.settings()));
+        setup.brokers = test.brokers();
+        setup.replicas = test.replicas();
+        if (setup.brokers < 1 || setup.brokers > MAX_BROKERS || !List.of(1, 3, 5).contains(setup.replicas))
+        {
+            throw new TestkitError(SETUP_INVALID,
+                "The test has " + setup.brokers + " brokers with " + setup.replicas + " replicas",
+                "give it 1 to " + MAX_BROKERS + " brokers, with 1, 3 or 5 replicas");
+        }
+
+        return setup;
     }
 
     /** For the message of a context that has refused these settings. */

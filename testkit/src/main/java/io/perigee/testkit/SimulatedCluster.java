@@ -13,9 +13,10 @@ import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A Raft group of three brokers and a NameServer, with simulated disks, network and time. They share one thread with
- * the test, and with every producer, consumer and {@link PerigeeClient} that is started in that thread. The seed
- * decides all delays and the order of all events, so a test without a clock or randomness of its own repeats exactly.
+ * Brokers, by default one Raft group of three, and a NameServer, with simulated disks, network and time. They share one
+ * thread with the test, and with every producer, consumer and {@link PerigeeClient} that is started in that thread. The
+ * seed decides all delays and the order of all events, so a test without a clock or randomness of its own repeats
+ * exactly.
  * <p>
  * Time passes only while the test waits: in {@link #advance}, in {@link #await}, and in blocking calls of clients.
  * Listeners and callbacks run during these waits, and may use all methods here. Faults take effect at once, and last
@@ -56,24 +57,35 @@ public final class SimulatedCluster
         return SimulatorThread.NAME_SERVER;
     }
 
-    /** The three brokers. */
+    /** The processes of all brokers, those of b0 first. */
     public List<Node> members()
     {
         time.checkThread();
         return topology.members.stream().map((member) -> member.node).toList();
     }
 
+    /** The leader of b0. */
+    public Node leader()
+    {
+        return leader("b0");
+    }
+
     /**
-     * The member that leads a majority. Waits for an election if there is none.
+     * The member that leads a majority of a broker's group, or its only process. Waits until there is one.
      *
      * @throws TestkitError if none is elected.
      */
-    public Node leader()
+    public Node leader(final String brokerName)
     {
         time.checkThread();
-        time.await(() -> null != topology.leader(), VirtualTime.DEFAULT_LIMIT, "No leader was elected",
-            "two members must run and reach each other");
-        return topology.leader();
+        if (topology.members.stream().noneMatch((member) -> member.brokerName.equals(brokerName)))
+        {
+            throw new IllegalArgumentException("there is no broker '" + brokerName + "': the names start at b0");
+        }
+
+        time.await(() -> null != topology.leader(brokerName), VirtualTime.DEFAULT_LIMIT, "No leader was elected",
+            "most members of " + brokerName + " must run and reach each other");
+        return topology.leader(brokerName);
     }
 
     /** The process of the NameServer. */

@@ -14,18 +14,19 @@ import java.util.concurrent.TimeUnit;
 
 import static io.perigee.testkit.TestkitError.Code.BROKER_FAILED;
 
-/** A member of the simulated Raft group. It has the timeouts of a real one, and reports its activity to the time. */
+/** A simulated broker, or a member of its Raft group. It has the timeouts of a real one, and reports its activity to the time. */
 final class SimulatedMember extends SimulatedServer
 {
-    static final int COUNT = 3;
-
     private static final long IDLE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     final Node node;
+    final String brokerName;
+    /** In its group, from 1. */
     final int id;
 
     private final VirtualTime time;
     private final Setup setup;
+    private final int hostsBefore;
     private final SimulatedStorageIo storage = new SimulatedStorageIo()
     {
         @Override
@@ -41,20 +42,24 @@ final class SimulatedMember extends SimulatedServer
     SimulatedMember(
         final VirtualTime time,
         final SimulatedNetwork network,
-        final int id,
+        final int number,
         final InetSocketAddress nameServer,
         final Setup setup)
     {
-        super(time.simulation, network, id, List.of(nameServer));
+        super(time.simulation, network, number, List.of(nameServer));
         this.time = time;
-        this.id = id;
+        brokerName = "b" + (number - 1) / setup.replicas;
+        id = 1 + (number - 1) % setup.replicas;
+        hostsBefore = number - id;
         this.setup = setup;
-        node = new Node("member " + id, address(), actor().idleMaxNs(IDLE_MAX_NS), this::kill, () -> {});
+        final String name = 1 == setup.replicas ? "broker " + brokerName :
+            "member " + id + (1 == setup.brokers ? "" : " of " + brokerName);
+        node = new Node(name, address(), actor().idleMaxNs(IDLE_MAX_NS), this::kill, () -> {});
     }
 
     boolean isLeading()
     {
-        return isReady() && broker().monitor().isLeading();
+        return isReady() && (1 == setup.replicas || broker().monitor().isLeading());
     }
 
     /** The virtual time at which it delivers the next retry. */
@@ -101,20 +106,22 @@ final class SimulatedMember extends SimulatedServer
     @Override
     protected void configure(final BrokerContext context)
     {
-        final StringJoiner members = new StringJoiner(",");
-        for (int other = 1; other <= COUNT; other++)
-        {
-            members.add(other + "=" + address(other) + ":" + PORT);
-        }
-
         context.journal().ignoreProperties().setAll(setup).storageIo(storage)
             .set(JournalContext.DIRECTORY, DIRECTORY);
         context.ignoreProperties().setAll(setup)
             .errorHandler(this::onError)
             .set(BrokerContext.THREADING, ThreadingMode.INVOKER)
             .set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
-            .set(BrokerContext.MEMBER_ID, id)
-            .set(BrokerContext.MEMBERS, members.toString());
+            .set(BrokerContext.NAME, brokerName);
+        if (setup.replicas > 1)
+        {
+            final StringJoiner members = new StringJoiner(",");
+            for (int other = 1; other <= setup.replicas; other++)
+            {
+                members.add(other + "=" + address(hostsBefore + other) + ":" + PORT);
+            }
+            context.set(BrokerContext.MEMBER_ID, id).set(BrokerContext.MEMBERS, members.toString());
+        }
         setup.topics.forEach(context::initialTopic);
     }
 

@@ -18,46 +18,83 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** One run of a test with {@link PerigeeSimulation}: moves its methods to the thread of a new simulation. */
+import static io.perigee.testkit.TestkitError.Code.SETUP_INVALID;
+
+/** Makes a run for each seed of a test with {@link PerigeeSimulation}, and moves the test's methods to its thread. */
 final class SimulationExtension implements
-    TestTemplateInvocationContext, BeforeEachCallback, AfterEachCallback, ParameterResolver, InvocationInterceptor
+    TestTemplateInvocationContextProvider, BeforeEachCallback, AfterEachCallback, ParameterResolver,
+    InvocationInterceptor
 {
-    private final PerigeeSimulation test;
-    private final long seed;
-    private SimulationRun run;
+    private static final ExtensionContext.Namespace NAMESPACE =
+        ExtensionContext.Namespace.create(SimulationExtension.class);
 
-    private SimulationExtension(final PerigeeSimulation test, final long seed)
+    private record Seeded(PerigeeSimulation test, long seed)
+        implements TestTemplateInvocationContext, BeforeEachCallback
     {
-        this.test = test;
-        this.seed = seed;
+        @Override
+        public String getDisplayName(final int invocationIndex)
+        {
+            return "seed " + seed;
+        }
+
+        @Override
+        public List<Extension> getAdditionalExtensions()
+        {
+            return List.of(this);
+        }
+
+        @Override
+        public void beforeEach(final ExtensionContext context)
+        {
+            context.getStore(NAMESPACE).put(Held.class, new Held(new SimulationRun(seed, Setup.of(test))));
+        }
+    }
+
+    /** JUnit would close the run itself once more. */
+    private record Held(SimulationRun run)
+    {
     }
 
     @Override
-    public String getDisplayName(final int invocationIndex)
+    public boolean supportsTestTemplate(final ExtensionContext context)
     {
-        return "seed " + seed;
+        return isSeeded(context);
     }
 
     @Override
-    public List<Extension> getAdditionalExtensions()
+    public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(final ExtensionContext context)
     {
-        return List.of(this);
+        final PerigeeSimulation test = annotationOf(context);
+        if (test.seeds() < 1)
+        {
+            throw new TestkitError(SETUP_INVALID, "The test has " + test.seeds() + " seeds", "give it 1 or more");
+        }
+
+        return Seeds.all(test.seeds()).mapToObj((seed) -> new Seeded(test, seed));
     }
 
     @Override
     public void beforeEach(final ExtensionContext context)
     {
-        run = new SimulationRun(seed, new Setup(List.of(test.topics()), List.of(test.settings())));
+        if (!isSeeded(context))
+        {
+            final PerigeeSimulation test = annotationOf(context);
+            if (1 != test.seeds())
+            {
+                throw new TestkitError(SETUP_INVALID, "A class has " + test.seeds() + " seeds, but can have only one",
+                    "put @PerigeeSimulation on its methods, in the place of @Test");
+            }
+            new Seeded(test, Long.getLong(Seeds.SEED_PROP_NAME, 1)).beforeEach(context);
+        }
     }
 
     @Override
     public void afterEach(final ExtensionContext context)
     {
-        final SimulationRun ending = run;
-        run = null;
-        if (null != ending)
+        final Held held = context.getStore(NAMESPACE).remove(Held.class, Held.class);
+        if (null != held)
         {
-            ending.close();
+            held.run.close();
         }
     }
 
@@ -70,63 +107,64 @@ final class SimulationExtension implements
     @Override
     public Object resolveParameter(final ParameterContext parameter, final ExtensionContext context)
     {
-        if (null == run)
+        if (null == run(context))
         {
             throw new ParameterResolutionException("Take the cluster in the test or in a @BeforeEach method");
         }
 
-        return run.cluster();
+        return run(context).cluster();
     }
 
     @Override
     public void interceptBeforeEachMethod(
         final Invocation<Void> invocation, final ReflectiveInvocationContext<Method> call, final ExtensionContext ctx)
     {
-        run.call(invocation::proceed);
+        run(ctx).call(invocation::proceed);
+    }
+
+    @Override
+    public void interceptTestMethod(
+        final Invocation<Void> invocation, final ReflectiveInvocationContext<Method> call, final ExtensionContext ctx)
+    {
+        run(ctx).call(invocation::proceed);
     }
 
     @Override
     public void interceptTestTemplateMethod(
         final Invocation<Void> invocation, final ReflectiveInvocationContext<Method> call, final ExtensionContext ctx)
     {
-        run.call(invocation::proceed);
+        run(ctx).call(invocation::proceed);
     }
 
     @Override
     public void interceptAfterEachMethod(
         final Invocation<Void> invocation, final ReflectiveInvocationContext<Method> call, final ExtensionContext ctx)
     {
-        if (null == run || run.isStuck())
+        if (null == run(ctx) || run(ctx).isStuck())
         {
             invocation.skip();
             return;
         }
 
-        run.call(invocation::proceed);
+        run(ctx).call(invocation::proceed);
     }
 
-    /** Makes a run for each seed. */
-    static final class Seeding implements TestTemplateInvocationContextProvider
+    /** Null if it has not started. */
+    private static SimulationRun run(final ExtensionContext context)
     {
-        @Override
-        public boolean supportsTestTemplate(final ExtensionContext context)
-        {
-            return true;
-        }
+        final Held held = context.getStore(NAMESPACE).get(Held.class, Held.class);
+        return null == held ? null : held.run;
+    }
 
-        @Override
-        public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
-            final ExtensionContext context)
-        {
-            final PerigeeSimulation test =
-                AnnotationSupport.findAnnotation(context.getElement(), PerigeeSimulation.class).orElseThrow();
-            if (test.seeds() < 1)
-            {
-                throw new TestkitError(
-                    TestkitError.Code.SETUP_INVALID, "The test has " + test.seeds() + " seeds", "give it 1 or more");
-            }
+    private static boolean isSeeded(final ExtensionContext context)
+    {
+        return AnnotationSupport.isAnnotated(context.getTestMethod(), PerigeeSimulation.class);
+    }
 
-            return Seeds.all(test.seeds()).mapToObj((seed) -> new SimulationExtension(test, seed));
-        }
+    /** That of the method, or else of the nearest class. */
+    private static PerigeeSimulation annotationOf(final ExtensionContext context)
+    {
+        return AnnotationSupport.findAnnotation(context.getElement(), PerigeeSimulation.class)
+            .orElseGet(() -> annotationOf(context.getParent().orElseThrow()));
     }
 }

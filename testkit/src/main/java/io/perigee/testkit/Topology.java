@@ -22,10 +22,12 @@ final class Topology
     private final List<Node> isolated = new ArrayList<>();
     private final OpenClients started;
     private final String nameServerAddress;
+    private final int replicas;
 
     Topology(final VirtualTime time, final Setup setup)
     {
         this.time = time;
+        replicas = setup.replicas;
         network = new SimulatedNetwork(time.simulation, NetworkSettings.calm());
         network.makeHostsRemote();
 
@@ -34,10 +36,10 @@ final class Topology
         nameServerNode = new Node(
             "the NameServer", nameServer.address(), nameServer.actor(), nameServer::kill, nameServer::start);
         nodes.add(nameServerNode);
-        for (int id = 1; id <= SimulatedMember.COUNT; id++)
+        for (int number = 1; number <= setup.brokers * setup.replicas; number++)
         {
-            members.add(new SimulatedMember(time, network, id, nameServer.socketAddress(), setup));
-            nodes.add(members.get(id - 1).node);
+            members.add(new SimulatedMember(time, network, number, nameServer.socketAddress(), setup));
+            nodes.add(members.get(number - 1).node);
         }
 
         final Thread thread = Thread.currentThread();
@@ -49,18 +51,18 @@ final class Topology
     void start()
     {
         time.keepBusy(VirtualTime.SETTLE_NS);
-        time.await(() -> null != leader() && members.stream().allMatch(this::hasCaughtUp), VirtualTime.DEFAULT_LIMIT,
+        time.await(() -> members.stream().allMatch(this::hasCaughtUp), VirtualTime.DEFAULT_LIMIT,
             "The simulated cluster did not start", "check the settings of the test");
         time.advance(VirtualTime.QUIET_NS, false);
     }
 
     /** The member that leads with a majority that it can reach; null if there is none. */
-    Node leader()
+    Node leader(final String brokerName)
     {
         for (final SimulatedMember member : members)
         {
-            if (member.node.isRunning() && member.isLeading() &&
-                members.stream().anyMatch((other) -> follows(other, member)))
+            if (brokerName.equals(member.brokerName) && member.node.isRunning() && member.isLeading() &&
+                members.stream().filter((other) -> follows(other, member)).count() >= replicas / 2)
             {
                 return member.node;
             }
@@ -137,13 +139,15 @@ final class Topology
 
     private boolean hasCaughtUp(final SimulatedMember member)
     {
-        return member.isReady() && 0 != member.broker().leaderId();
+        return member.isReady() && null != leader(member.brokerName) &&
+            (1 == replicas || 0 != member.broker().leaderId());
     }
 
     private boolean follows(final SimulatedMember follower, final SimulatedMember leader)
     {
-        return follower != leader && follower.node.isRunning() && follower.isReady() &&
-            leader.id == follower.broker().leaderId() && !network.isPartitioned(follower.address(), leader.address());
+        return follower != leader && follower.brokerName.equals(leader.brokerName) && follower.node.isRunning() &&
+            follower.isReady() && leader.id == follower.broker().leaderId() &&
+            !network.isPartitioned(follower.address(), leader.address());
     }
 
     private void checkClients()
