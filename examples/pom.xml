@@ -18,8 +18,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <test.compiler.level>1</test.compiler.level>
-    <!-- Several threads step the simulated brokers in turn, which the Disruptor asserts against. -->
-    <argLine>-da:com.lmax.disruptor...</argLine>
   </properties>
 
   <dependencies>
@@ -28,33 +26,10 @@
       <artifactId>perigee-client</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- The test starts a server for them in its own process. -->
     <dependency>
       <groupId>io.perigee</groupId>
-      <artifactId>perigee-server</artifactId>
+      <artifactId>perigee-testkit</artifactId>
       <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- The simulator, for the tests of the classic API. -->
-    <dependency>
-      <groupId>io.perigee</groupId>
-      <artifactId>perigee-core</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.perigee</groupId>
-      <artifactId>perigee-journal</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.perigee</groupId>
-      <artifactId>perigee-transport-aeron</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,6 +1,5 @@
 package io.perigee.classic;
 
-import io.perigee.broker.simulation.TestCluster;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
@@ -16,9 +15,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -39,7 +35,7 @@ final class Application implements AutoCloseable
     /** Those of the topic, in the order that selectors must see. */
     final List<MessageQueue> queues;
     /** Of the default listener of all consumers. */
-    final Inbox inbox = new Inbox();
+    final Inbox inbox;
     final DefaultMQProducer producer;
 
     private final Deque<Runnable> shutdowns = new ArrayDeque<>();
@@ -48,36 +44,11 @@ final class Application implements AutoCloseable
     Application(final TestCluster cluster, final String name)
     {
         this.cluster = cluster;
+        inbox = new Inbox(cluster);
         topic = name + "-topic";
         group = name + "-group";
         queues = queues(topic, QUEUES_OF_A_BROKER);
         producer = newProducer();
-    }
-
-    static void await(final String what, final Callable<Boolean> condition)
-    {
-        final long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-        MQClientException lastFailure = null;
-        while (System.nanoTime() - deadlineNs < 0)
-        {
-            try
-            {
-                if (condition.call())
-                {
-                    return;
-                }
-            }
-            catch (final MQClientException ex)
-            {
-                lastFailure = ex;
-            }
-            catch (final Exception ex)
-            {
-                throw new AssertionError(what, ex);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
-        }
-        throw new AssertionError("not within " + TIMEOUT_MS + " ms: " + what, lastFailure);
     }
 
     /** Calls a shutdown on an interrupted thread, and checks that the thread is still interrupted. */
@@ -205,7 +176,7 @@ final class Application implements AutoCloseable
 
     private <T extends MQAdminMethods> T connect(final T client)
     {
-        cluster.connect(client);
+        client.setNamesrvAddr(cluster.nameServers());
         client.setMqClientApiTimeout(TIMEOUT_MS);
 
         return client;

@@ -1,11 +1,8 @@
 package io.perigee.classic;
 
-import io.perigee.broker.simulation.PacedCluster;
-import io.perigee.broker.simulation.TestCluster;
 import io.perigee.client.ClientContext;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.sim.Seeds;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,7 +17,7 @@ import java.nio.file.Path;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /**
- * All behaviours against one cluster. Each test has topics and groups of its own.
+ * All behaviours against one real cluster. Each test has topics and groups of its own.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(90)
@@ -31,18 +28,12 @@ abstract class ClassicApiSuite
 
     /** It also keeps the media driver of the clients running between tests. */
     private final DefaultMQPullConsumer probe = new DefaultMQPullConsumer(PROBE);
-    private TestCluster cluster;
+    private RealCluster cluster;
     private Application app;
     private int testCount;
     private boolean isBroken;
 
-    /** With the seed 1, or that of {@code -Dperigee.sim.seed}. */
-    static TestCluster simulate(final TestCluster.Topology topology)
-    {
-        return new PacedCluster(topology, Long.getLong(Seeds.SEED_PROP_NAME, 1));
-    }
-
-    abstract TestCluster launch(Path directory);
+    abstract RealCluster launch(Path directory);
 
     @Override
     public Application app()
@@ -55,7 +46,7 @@ abstract class ClassicApiSuite
     {
         System.setProperty(ClientContext.NAMESERVER_TIMEOUT.name(), Application.TIMEOUT_MS + "ms");
         cluster = launch(directory);
-        cluster.connect(probe);
+        probe.setNamesrvAddr(cluster.nameServers());
         probe.start();
     }
 
@@ -65,7 +56,7 @@ abstract class ClassicApiSuite
         assumeFalse(isBroken, "the cluster has failed in an earlier test");
         isBroken = true;
         // The test before this one may have restarted the NameServers.
-        Application.await("all brokers are registered", () ->
+        cluster.await("all brokers are registered", () ->
         {
             probe.createTopic("", PROBE, 1, null);
             return cluster.topology().brokerNames().size() == probe.fetchSubscribeMessageQueues(PROBE).size();

@@ -80,7 +80,7 @@ interface GroupBehaviour extends Behaviour
         app.cluster.restartBroker();
         sent.addAll(app.sendToEachQueue(2));
 
-        Application.await("all messages are consumed", () -> consumed.equals(sent));
+        app.cluster.await("all messages are consumed", () -> consumed.equals(sent));
         for (final MessageQueue queue : app.queues)
         {
             assertEquals(4, app.producer.maxOffset(queue), queue::toString);
@@ -98,7 +98,7 @@ interface GroupBehaviour extends Behaviour
         assertEquals(Set.copyOf(app.queues), ofFirst);
 
         startMember(ofSecond);
-        Application.await("each member has half of the queues", () ->
+        app.cluster.await("each member has half of the queues", () ->
         {
             ofFirst.clear();
             ofSecond.clear();
@@ -158,8 +158,8 @@ interface GroupBehaviour extends Behaviour
         try
         {
             app.sendToEachQueue(1);
-            final Inbox ofFirst = new Inbox();
-            final Inbox ofSecond = new Inbox();
+            final Inbox ofFirst = new Inbox(app.cluster);
+            final Inbox ofSecond = new Inbox(app.cluster);
             final DefaultMQPushConsumer first = startBroadcast("first", ofFirst);
             startBroadcast("second", ofSecond);
             assertThrows(MQClientException.class, () -> startBroadcast("first", ofFirst));
@@ -197,8 +197,8 @@ interface GroupBehaviour extends Behaviour
     private DefaultMQPushConsumer startAtTheEnd() throws Exception
     {
         // A start errs on the early side, so that it skips no message. It must not reach those that were just sent.
-        final long sentNs = System.nanoTime();
-        Application.await("50 ms have passed", () -> System.nanoTime() - sentNs > 50_000_000L);
+        final long sentMs = app().cluster.nowMs();
+        app().cluster.await("50 ms have passed", () -> app().cluster.nowMs() - sentMs > 50);
         final DefaultMQPushConsumer consumer = app().newConsumer("*");
         consumer.setConsumeFromWhere(new DefaultMQPushConsumer("defaults").getConsumeFromWhere());
         consumer.start();

@@ -7,14 +7,11 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 /**
@@ -22,7 +19,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
  */
 final class Inbox implements MessageListenerConcurrently
 {
-    private final BlockingQueue<MessageExt> messages = new LinkedBlockingQueue<>();
+    private final Queue<MessageExt> messages = new ConcurrentLinkedQueue<>();
+    private final TestCluster cluster;
+
+    Inbox(final TestCluster cluster)
+    {
+        this.cluster = cluster;
+    }
 
     static String text(final Message message)
     {
@@ -38,28 +41,18 @@ final class Inbox implements MessageListenerConcurrently
         return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
     }
 
-    MessageExt next() throws InterruptedException
+    MessageExt next()
     {
-        final MessageExt message = messages.poll(Application.TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        assertNotNull(message, "no message has come");
-
-        return message;
+        cluster.await("a message has come", () -> !messages.isEmpty());
+        return messages.remove();
     }
 
     /** Check that exactly these bodies come next, in any order. */
-    void expect(final List<String> bodies) throws InterruptedException
+    void expect(final List<String> bodies)
     {
-        final List<String> received = new ArrayList<>();
-        while (received.size() < bodies.size())
-        {
-            final MessageExt message = messages.poll(Application.TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            if (null == message)
-            {
-                break;
-            }
-            received.add(text(message));
-        }
-        assertEquals(bodies.stream().sorted().toList(), received.stream().sorted().toList());
+        cluster.await("these have come: " + bodies, () -> messages.size() >= bodies.size());
+        assertEquals(bodies.stream().sorted().toList(),
+            bodies.stream().map((body) -> text(messages.remove())).sorted().toList());
         assertNull(messages.poll());
     }
 }

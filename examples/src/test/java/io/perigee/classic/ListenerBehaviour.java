@@ -104,7 +104,7 @@ interface ListenerBehaviour extends Behaviour
         });
         consumer.start();
 
-        Application.await("the queue continues", () -> calls.contains(sent.get(2)));
+        app.cluster.await("the queue continues", () -> calls.contains(sent.get(2)));
         assertEquals(List.of(sent.get(0), sent.get(1), sent.get(1), sent.get(2)), calls);
         startDeadLetterReader(1).expect(List.of(sent.get(1)));
     }
@@ -131,10 +131,10 @@ interface ListenerBehaviour extends Behaviour
         final DefaultMQPullConsumer routes = app.newPullConsumer();
         routes.setConsumerGroup(app.group + "-routes");
         routes.start();
-        Application.await("the dead letters have a route",
+        app.cluster.await("the dead letters have a route",
             () -> brokerCount == routes.fetchSubscribeMessageQueues(topic).size());
 
-        final Inbox inbox = new Inbox();
+        final Inbox inbox = new Inbox(app.cluster);
         final DefaultMQPushConsumer reader = app.newConsumer("*");
         reader.setConsumerGroup(app.group + "-operator");
         reader.unsubscribe(app.topic);

@@ -1,6 +1,5 @@
 package io.perigee.classic;
 
-import io.perigee.broker.simulation.TestCluster;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.junit.jupiter.api.Tag;
 
@@ -10,7 +9,7 @@ import java.nio.file.Path;
 class OneBrokerIpcSystemTest extends ClassicApiSuite
 {
     @Override
-    TestCluster launch(final Path directory)
+    RealCluster launch(final Path directory)
     {
         return new RealCluster(TestCluster.Topology.ONE_BROKER, ChannelPreference.IPC, directory);
     }

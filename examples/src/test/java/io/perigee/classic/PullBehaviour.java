@@ -35,7 +35,7 @@ interface PullBehaviour extends Behaviour
         sent.addAll(app.send(app.lastQueue(), 10));
 
         assertEquals(sent, poll(first, 40));
-        Application.await("all queues are assigned", () -> Set.copyOf(app.queues).equals(first.assignment()));
+        app.cluster.await("all queues are assigned", () -> Set.copyOf(app.queues).equals(first.assignment()));
         first.commit();
         assertEquals(30L, first.committed(app.firstQueue()));
         final List<String> uncommitted = app.send(app.firstQueue(), 10);
@@ -50,13 +50,13 @@ interface PullBehaviour extends Behaviour
     {
         final Application app = app();
         final DefaultLitePullConsumer first = startMember();
-        Application.await("all queues are assigned", () -> app.queues.size() == first.assignment().size());
+        app.cluster.await("all queues are assigned", () -> app.queues.size() == first.assignment().size());
         final DefaultLitePullConsumer second = app.newLitePullConsumer();
         second.start();
         second.subscribe(app.topic);
 
         final int half = app.queues.size() / 2;
-        Application.await("each member has half of the queues", () ->
+        app.cluster.await("each member has half of the queues", () ->
         {
             first.poll(1);
             second.poll(1);
@@ -178,10 +178,10 @@ interface PullBehaviour extends Behaviour
     }
 
     /** At least so many bodies, sorted. */
-    private static List<String> poll(final DefaultLitePullConsumer consumer, final int count)
+    private List<String> poll(final DefaultLitePullConsumer consumer, final int count)
     {
         final List<String> bodies = new ArrayList<>();
-        Application.await(count + " messages are polled", () ->
+        app().cluster.await(count + " messages are polled", () ->
         {
             consumer.poll(100).forEach((message) -> bodies.add(Inbox.text(message)));
             return bodies.size() >= count;

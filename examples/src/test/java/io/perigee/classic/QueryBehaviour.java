@@ -26,7 +26,7 @@ interface QueryBehaviour extends Behaviour
         {
             final MessageQueue queue = app.queues.get(i);
             assertEquals(0, app.producer.maxOffset(queue));
-            final long beforeMs = System.currentTimeMillis();
+            final long beforeMs = app.cluster.nowMs();
             app.send(queue, 1 + i);
 
             assertEquals(0, app.producer.minOffset(queue));
@@ -58,7 +58,7 @@ interface QueryBehaviour extends Behaviour
     {
         final Application app = app();
         // The key index follows the log a little later.
-        Application.await("the key is found", () -> List.copyOf(sent.keySet()).equals(
+        app.cluster.await("the key is found", () -> List.copyOf(sent.keySet()).equals(
             app.producer.queryMessage(app.topic, "order-1", 10, 0, Long.MAX_VALUE).getMessageList().stream()
             .map(Inbox::text).sorted().toList()));
         for (final Map.Entry<String, SendResult> entry : sent.entrySet())

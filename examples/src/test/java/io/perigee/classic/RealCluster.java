@@ -2,8 +2,6 @@ package io.perigee.classic;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
-import io.perigee.broker.simulation.TestCluster;
-import io.perigee.client.common.MQAdminMethods;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.protocol.ErrorCode;
@@ -28,7 +26,7 @@ import java.util.stream.IntStream;
 /**
  * Servers with real Aeron and real files, in the test's process.
  */
-final class RealCluster implements TestCluster
+final class RealCluster implements TestCluster, AutoCloseable
 {
     private static final String HOST = "127.0.0.1";
     private static final int PORTS_OF_A_BROKER = 2;
@@ -67,9 +65,21 @@ final class RealCluster implements TestCluster
     }
 
     @Override
-    public void connect(final MQAdminMethods client)
+    public String nameServers()
     {
-        client.setNamesrvAddr(nameServers());
+        return HOST + ":" + firstPort;
+    }
+
+    @Override
+    public long nowMs()
+    {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void pause()
+    {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
     }
 
     @Override
@@ -91,8 +101,8 @@ final class RealCluster implements TestCluster
         awaitReady();
     }
 
-    @Override
-    public void check()
+    /** Throw if a server has failed. */
+    void check()
     {
         for (final Node node : nodes)
         {
@@ -113,11 +123,6 @@ final class RealCluster implements TestCluster
         nameServer.close();
     }
 
-    private String nameServers()
-    {
-        return HOST + ":" + firstPort;
-    }
-
     private void startNameServer()
     {
         nameServer = NameServerProcess.launch(
@@ -127,7 +132,7 @@ final class RealCluster implements TestCluster
     /** Only then is the channel of clients set, because the links between members would take it, too. */
     private void awaitReady()
     {
-        Application.await("all brokers are ready", () ->
+        await("all brokers are ready", () ->
         {
             check();
             return nodes.stream().allMatch(Node::isReady);
@@ -149,7 +154,7 @@ final class RealCluster implements TestCluster
             .set(PerigeeServerContext.BROKER_PORT, port(index))
             .set(BrokerContext.NAME, topology.processNames().get(index))
             .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
-            .set(BrokerContext.DELAY_LEVELS, DELAYS_NS);
+            .set(BrokerContext.DELAY_LEVELS, List.of(TimeUnit.MILLISECONDS.toNanos(10)));
         if (Topology.RAFT_GROUP != topology)
         {
             return context.set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);

@@ -139,7 +139,7 @@ interface SendBehaviour extends Behaviour
         }
 
         assertEquals(Set.copyOf(app.queues), Set.copyOf(queues.values()));
-        Application.await("all messages are consumed",
+        app.cluster.await("all messages are consumed",
             () -> consumed.values().stream().mapToInt(List::size).sum() >= 6 * app.queues.size());
         assertEquals(sent, consumed);
     }
@@ -154,7 +154,7 @@ interface SendBehaviour extends Behaviour
             app.producer.send(List.of(app.newMessage(), app.newMessage(), app.newMessage()), app.lastQueue());
 
         assertEquals(1, result.getQueueOffset());
-        Application.await("the batch is visible", () -> 4 == app.producer.maxOffset(app.lastQueue()));
+        app.cluster.await("the batch is visible", () -> 4 == app.producer.maxOffset(app.lastQueue()));
     }
 
     @Test

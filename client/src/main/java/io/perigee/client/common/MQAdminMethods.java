@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -47,17 +46,6 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final long MIN_ROUTE_INTERVAL_MS = 10;
     private static final long MAX_ROUTE_INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
-
-    private Supplier<ClientContext> contextSource = () -> new ClientContext().transportLauncher(SharedTransport::lease);
-
-    /**
-     * Set where the context of this client comes from, before the start. For tests with their own network or clocks.
-     */
-    @Internal
-    public final void contextSource(final Supplier<ClientContext> source)
-    {
-        contextSource = source;
-    }
 
     @Override
     public void createTopic(
@@ -228,7 +216,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
-            final ClientContext context = settings.apply(contextSource.get());
+            final ClientContext context = settings.apply(new ClientContext().transportLauncher(SharedTransport::lease));
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())
             {
