@@ -51,6 +51,18 @@
       <version>${project.version}</version>
       <type>test-jar</type>
     </dependency>
+    <!-- The client's tests against simulated brokers catch planted bugs, too. -->
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-testkit</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-testkit</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+    </dependency>
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>

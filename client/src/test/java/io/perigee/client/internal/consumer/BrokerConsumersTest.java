@@ -1,8 +1,8 @@
 package io.perigee.client.internal.consumer;
 
-import io.perigee.client.FakeDatagrams;
-import io.perigee.client.Fixture;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.ScriptedNameServers;
+import io.perigee.client.ScriptedNameServers.Mode;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.TestOptions;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
@@ -30,7 +30,7 @@ class BrokerConsumersTest
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final DefaultMQPushConsumer settings = new DefaultMQPushConsumer("group");
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final Map<String, FakeSubscriber> subscribers = new HashMap<>();
     private final Map<String, ErrorCode> connectFailures = new HashMap<>();
     private final List<String> opened = new ArrayList<>();
@@ -41,7 +41,7 @@ class BrokerConsumersTest
     @Test
     void shouldConsumeFromAllBrokers()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         final BrokerConsumers consumers = started();
         subscribers.get("b0").records.add(TestRecords.record(0, 5, "x"));
         subscribers.get("b1").records.add(TestRecords.record(3, 7, "x"));
@@ -57,11 +57,11 @@ class BrokerConsumersTest
     @Test
     void shouldConsumeATopicThatIsCreatedLater()
     {
-        fixture.datagrams.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
+        servers.topicStatus = ErrorCode.TOPIC_NOT_FOUND;
         final BrokerConsumers consumers = started();
         assertEquals(List.of(), opened);
 
-        fixture.datagrams.topicStatus(ErrorCode.OK);
+        servers.topicStatus = ErrorCode.OK;
         run(consumers, 1);
         assertEquals(List.of("b0"), opened);
     }
@@ -148,7 +148,7 @@ class BrokerConsumersTest
     @Test
     void shouldStartWithoutAnyBrokerThatAnswers()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         connectFailures.put("b0", ErrorCode.BROKER_UNREACHABLE);
         connectFailures.put("b1", ErrorCode.NOT_LEADER);
         final BrokerConsumers consumers = started();
@@ -168,7 +168,7 @@ class BrokerConsumersTest
     @Test
     void shouldNotStartIfAllBrokersRefuseIt()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         connectFailures.put("b0", ErrorCode.VERSION_UNSUPPORTED);
         assertNull(started().endStart());
         connectFailures.put("b1", ErrorCode.VERSION_UNSUPPORTED);
@@ -179,7 +179,7 @@ class BrokerConsumersTest
     @Test
     void shouldChangeTheSubscriptionAtOtherBrokersWhileOneStoresNoCommits() throws Exception
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         final BrokerConsumers consumers = started();
         subscribers.get("b0").areCommitsStored = false;
         consumers.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.of("TagA")));
@@ -193,18 +193,18 @@ class BrokerConsumersTest
     @Test
     void shouldLeaveABrokerThatIsGoneUntilItReturns()
     {
-        fixture.datagrams.brokerCount(3);
+        servers.brokerCount = 3;
         final BrokerConsumers consumers = started();
         final FakeSubscriber gone = subscribers.get("b2");
         gone.connectFailure = ErrorCode.BROKER_UNREACHABLE;
-        fixture.datagrams.brokerCount(1);
+        servers.brokerCount = 1;
         run(consumers, 30);
         assertFalse(gone.isClosed);
         run(consumers, 150);
         assertTrue(gone.isClosed);
         assertFalse(subscribers.get("b1").isClosed, "it is still connected");
 
-        fixture.datagrams.brokerCount(3);
+        servers.brokerCount = 3;
         run(consumers, 40);
         assertEquals(List.of("b0", "b1", "b2", "b2"), opened);
     }
@@ -212,7 +212,7 @@ class BrokerConsumersTest
     @Test
     void shouldConsumeWhileItWaitsForALostBroker()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         connectFailures.put("b1", ErrorCode.BROKER_UNREACHABLE);
         isMessageWaiting = true;
         started();
@@ -223,12 +223,12 @@ class BrokerConsumersTest
     @Test
     void shouldConnectWhenANameServerAnswersAfterTheStart()
     {
-        fixture.datagrams.server(9876, FakeDatagrams.Mode.SILENT);
+        servers.modes.put(9876, Mode.SILENT);
         final BrokerConsumers consumers = started();
         assertNull(consumers.endStart());
         assertEquals(List.of(), opened);
 
-        fixture.datagrams.server(9876, FakeDatagrams.Mode.ANSWERS);
+        servers.modes.put(9876, Mode.ANSWERS);
         run(consumers, 10);
         assertEquals(List.of("b0"), opened);
     }
@@ -236,7 +236,7 @@ class BrokerConsumersTest
     @Test
     void shouldNotStartIfTheGroupIsTaken()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         connectFailures.put("b1", ErrorCode.GROUP_TAKEN);
 
         assertEquals(ErrorCode.GROUP_TAKEN, started().endStart().code());
@@ -245,7 +245,7 @@ class BrokerConsumersTest
     @Test
     void shouldConsumeFromOtherBrokersWhileOneThrows()
     {
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         final BrokerConsumers consumers = started();
         subscribers.get("b0").pollFailure = new PerigeeException(ErrorCode.MESSAGE_TOO_LARGE, "");
         subscribers.get("b1").records.add(TestRecords.record(3, 7, "x"));
@@ -262,12 +262,12 @@ class BrokerConsumersTest
 
     private BrokerConsumers started()
     {
-        if (!fixture.context.isConcluded())
+        if (!servers.context.isConcluded())
         {
-            fixture.context.conclude();
+            servers.context.conclude();
         }
         final BrokerConsumers consumers = new BrokerConsumers(
-            new SubscribedRoutes((listener) -> new RouteQueries(fixture.context, listener), fixture.clock),
+            new SubscribedRoutes((listener) -> new RouteQueries(servers.context, listener), servers),
             this::open, CLOSE_TIMEOUT_NS);
         consumers.subscribe(Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES));
         run(consumers, 3);
@@ -278,7 +278,7 @@ class BrokerConsumersTest
     {
         for (int i = 0; i < 10 * seconds; i++)
         {
-            fixture.clock.advanceMs(100);
+            servers.advanceMs(100);
             consumers.doWork();
         }
     }
@@ -304,6 +304,6 @@ class BrokerConsumersTest
             },
             new CacheLimits(TestOptions.of(settings)),
             null,
-            fixture.clock);
+            servers);
     }
 }

@@ -1,8 +1,8 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.FakeDatagrams.Mode;
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
+import io.perigee.client.ScriptedNameServers.Mode;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -34,7 +34,7 @@ class CompleteRouteTest
 
     private final Map<String, FakePublisher> publishers = new TreeMap<>();
     private final ArrayDeque<Runnable> selectors = new ArrayDeque<>();
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE, Set.of(), selectors::add, () -> {});
     private final TopicRoute route = new TopicRoute(TOPIC);
@@ -50,11 +50,11 @@ class CompleteRouteTest
             publishers.get(name).queueCounts.put(TOPIC, 4);
             publishers.get(name).isAnsweringAtOnce = true;
         }
-        fixture.datagrams.brokerCount(3);
-        fixture.datagrams.reverse();
-        fixture.context.conclude();
-        agent = new ProducerAgent(publishers::get, (listener) -> new RouteQueries(fixture.context, listener),
-            new LatencyFaults(settings), fixture.clock);
+        servers.brokerCount = 3;
+        servers.isReversed = true;
+        servers.context.conclude();
+        agent = new ProducerAgent(publishers::get, (listener) -> new RouteQueries(servers.context, listener),
+            new LatencyFaults(settings), servers);
         agent.submit(route);
     }
 
@@ -77,7 +77,7 @@ class CompleteRouteTest
     @Test
     void shouldGiveSelectorsNoPartialRoute() throws Exception
     {
-        fixture.datagrams.server(9876, Mode.HAS_JUST_STARTED);
+        servers.modes.put(9876, Mode.HAS_JUST_STARTED);
         final SendOperation early = send(key(9));
         final SendOperation any = send(Destination.ANY);
         pass(2000);
@@ -87,7 +87,7 @@ class CompleteRouteTest
         pass(1100);
         assertTrue(failure(early).contains(ErrorCode.ROUTE_INCOMPLETE.label()), failure(early));
 
-        fixture.datagrams.server(9876, Mode.ANSWERS);
+        servers.modes.put(9876, Mode.ANSWERS);
         pass(600);
         assertEquals(new MessageQueue(TOPIC, "b2", 1), late.join().getMessageQueue());
     }
@@ -105,7 +105,7 @@ class CompleteRouteTest
     void shouldRemoveABrokerThatIsGone()
     {
         pass(100);
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         pass(61_000);
 
         assertEquals(List.of("b0", "b1"), brokers());
@@ -180,12 +180,12 @@ class CompleteRouteTest
     @Test
     void shouldFailHeldSendsWithoutATopicAndAtTheEnd() throws Exception
     {
-        fixture.datagrams.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
+        servers.topicStatus = ErrorCode.TOPIC_NOT_FOUND;
         final SendOperation missing = send(Destination.ANY);
         pass(100);
         assertTrue(failure(missing).contains("PG-1004"));
 
-        fixture.datagrams.server(9876, Mode.HAS_JUST_STARTED);
+        servers.modes.put(9876, Mode.HAS_JUST_STARTED);
         pass(600);
         final SendOperation held = send(key(0));
         pass(100);
@@ -214,7 +214,7 @@ class CompleteRouteTest
     {
         final KnownQueues known = route.known();
         final boolean isDecided = known.sufficeFor(destination);
-        final long nowNs = fixture.clock.nanoTime();
+        final long nowNs = servers.nanoTime();
         final SendOperation send = new SendOperation(producer, route,
             EncodedMessage.of(new Message(TOPIC, new byte[1]), settings),
             isDecided ? destination.queue(TOPIC, known.list()) : null, 2 * sends++, 1, nowNs,
@@ -232,7 +232,7 @@ class CompleteRouteTest
             {
                 selectors.remove().run();
             }
-            fixture.clock.advanceMs(5);
+            servers.advanceMs(5);
         }
     }
 }

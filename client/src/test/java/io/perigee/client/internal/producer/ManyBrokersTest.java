@@ -1,6 +1,6 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -29,7 +29,7 @@ class ManyBrokersTest
     private static final long ATTEMPT_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Map<String, FakePublisher> publishers = new TreeMap<>();
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final ProducerSends producer = new ProducerSends(ATTEMPT_TIMEOUT_NS);
     private final TopicRoute route = new TopicRoute(TOPIC);
@@ -40,10 +40,10 @@ class ManyBrokersTest
     @BeforeEach
     void before()
     {
-        fixture.datagrams.brokerCount(BROKERS);
-        fixture.context.nanoClock(() -> nowNs).conclude();
+        servers.brokerCount = BROKERS;
+        servers.context.nanoClock(() -> nowNs).conclude();
         settings.setSendLatencyFaultEnable(true);
-        agent = new ProducerAgent(this::open, (listener) -> new RouteQueries(fixture.context, listener),
+        agent = new ProducerAgent(this::open, (listener) -> new RouteQueries(servers.context, listener),
             new LatencyFaults(settings), () -> nowNs);
         agent.onRoute(route);
         step();

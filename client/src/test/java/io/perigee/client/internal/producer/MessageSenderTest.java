@@ -1,9 +1,9 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.FakeDatagrams;
-import io.perigee.client.Fixture;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
+import io.perigee.client.ScriptedNameServers;
+import io.perigee.client.ScriptedNameServers.Mode;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -46,7 +46,7 @@ class MessageSenderTest
 
     private final DefaultMQProducer settings = new DefaultMQProducer("group");
     private final FakePublisher publisher = new FakePublisher();
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private ClientInstance instance;
     private MessageSender sender;
     private volatile boolean isOpened;
@@ -143,7 +143,7 @@ class MessageSenderTest
     @Test
     void shouldNotWaitForTheRouteInAnAsynchronousSend()
     {
-        fixture.datagrams.server(9876, FakeDatagrams.Mode.HAS_JUST_STARTED);
+        servers.modes.put(9876, Mode.HAS_JUST_STARTED);
         start(true);
         final Outcomes outcomes = new Outcomes();
         final Message message = new Message("TopicTest", BODY);
@@ -347,8 +347,8 @@ class MessageSenderTest
     {
         publisher.queueCounts.put("TopicTest", 4);
         publisher.isAnsweringAtOnce = isAnsweringAtOnce;
-        fixture.context.nanoClock(SystemNanoClock.INSTANCE);
-        final PerigeeClient client = fixture.client();
+        servers.context.nanoClock(SystemNanoClock.INSTANCE);
+        final PerigeeClient client = PerigeeClient.connect(servers.context);
         instance = new ClientInstance(client, new ProducerAgent(
             this::open, client::followRoutes, new LatencyFaults(settings), SystemNanoClock.INSTANCE));
         sender = new MessageSender(settings, instance, SystemNanoClock.INSTANCE);

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
@@ -38,9 +38,9 @@ class ProducerAgentTest
     private final DefaultMQProducer settings = new DefaultMQProducer();
     private long nowNs;
     private final FakePublisher publisher = new FakePublisher();
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final ProducerAgent agent = new ProducerAgent((name) -> publisher, (listener) ->
-        new RouteQueries(fixture.context.nanoClock(() -> nowNs).conclude(), listener),
+        new RouteQueries(servers.context.nanoClock(() -> nowNs).conclude(), listener),
         new LatencyFaults(settings), () -> nowNs);
     private final ProducerSends producer = new ProducerSends(Long.MAX_VALUE);
     private final TopicRoute route = new TopicRoute("TopicTest");

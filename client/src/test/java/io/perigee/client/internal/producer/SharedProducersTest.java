@@ -1,6 +1,6 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -28,7 +28,7 @@ class SharedProducersTest
     private static final int BACKLOG = 5_000;
 
     private final FakePublisher publisher = new FakePublisher();
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final DefaultMQProducer settings = new DefaultMQProducer();
     private final List<String> events = new ArrayList<>();
     private final ProducerSends[] producers = {producer(FIRST), producer(SECOND)};
@@ -40,10 +40,10 @@ class SharedProducersTest
     @BeforeEach
     void before()
     {
-        fixture.context.nanoClock(() -> nowNs).conclude();
+        servers.context.nanoClock(() -> nowNs).conclude();
         publisher.queueCounts.put("TopicTest", 4);
         publisher.queueCounts.put("Other", 4);
-        agent = new ProducerAgent((name) -> publisher, (listener) -> new RouteQueries(fixture.context, listener),
+        agent = new ProducerAgent((name) -> publisher, (listener) -> new RouteQueries(servers.context, listener),
             new LatencyFaults(settings), () -> nowNs);
         agent.submit(route);
         agent.submit(otherRoute);

@@ -1,8 +1,8 @@
 package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.FakeDatagrams;
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
+import io.perigee.client.ScriptedNameServers.Mode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.session.NameServerQuery;
@@ -17,15 +17,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NameServerQueryTest
 {
-    private final Fixture fixture = new Fixture();
-    private final FakeDatagrams servers = fixture.datagrams;
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private NameServerQuery<BrokerInfo> query;
 
     @Test
     void shouldDecodeRoute()
     {
         begin("127.0.0.1:9876");
-        servers.brokerCount(2);
+        servers.brokerCount = 2;
         poll();
 
         assertEquals(ErrorCode.OK, query.result());
@@ -41,18 +40,18 @@ class NameServerQueryTest
         assertEquals("/dev/shm/none", broker.address().driverDirectory());
         assertEquals(9877, broker.address().requestPort());
         assertEquals(9878, broker.address().controlPort());
-        assertEquals(0, servers.openPorts());
+        assertEquals(0, servers.openPorts.size());
     }
 
     @Test
     void shouldSkipRefusingServer()
     {
-        servers.server(1, FakeDatagrams.Mode.REFUSES);
+        servers.modes.put(1, Mode.REFUSES);
         begin("localhost:1;localhost:9876");
         poll();
 
         assertEquals(ErrorCode.OK, query.result());
-        assertEquals(List.of(1, 9876), servers.asked());
+        assertEquals(List.of(1, 9876), servers.asked);
     }
 
     @Test
@@ -62,35 +61,37 @@ class NameServerQueryTest
         poll();
 
         assertEquals(ErrorCode.NAMESERVER_UNREACHABLE, query.result());
-        assertEquals(List.of(1, 2), servers.asked());
+        assertEquals(List.of(1, 2), servers.asked);
     }
 
     @Test
     void shouldQueryInTurnUntilTimeout()
     {
-        servers.server(1, FakeDatagrams.Mode.SILENT).server(2, FakeDatagrams.Mode.BABBLES);
+        servers.modes.put(1, Mode.SILENT);
+        servers.modes.put(2, Mode.BABBLES);
         begin("localhost:1;localhost:2");
-        final long startNs = fixture.clock.nanoTime();
+        final long startNs = servers.nanoTime();
         while (query.isPending())
         {
-            query.poll(fixture.clock.nanoTime());
-            fixture.clock.advanceMs(10);
+            query.poll(servers.nanoTime());
+            servers.advanceMs(10);
         }
 
         assertEquals(ErrorCode.NAMESERVER_UNREACHABLE, query.result());
-        assertEquals(List.of(1, 2, 1, 2, 1, 2, 1, 2, 1), servers.asked());
-        assertTrue(fixture.clock.nanoTime() - startNs < 2_000_000_000L);
+        assertEquals(List.of(1, 2, 1, 2, 1, 2, 1, 2, 1), servers.asked);
+        assertTrue(servers.nanoTime() - startNs < 2_000_000_000L);
     }
 
     @Test
     void shouldTakeLateAnswers()
     {
-        servers.server(1, FakeDatagrams.Mode.SILENT).server(2, FakeDatagrams.Mode.SILENT);
+        servers.modes.put(1, Mode.SILENT);
+        servers.modes.put(2, Mode.SILENT);
         begin("localhost:1;localhost:2");
         poll();
-        fixture.clock.advanceMs(250);
+        servers.advanceMs(250);
         poll();
-        servers.answerNow(1);
+        servers.openPorts.get(0).answerLastQuery();
         poll();
 
         assertFalse(query.isPending());
@@ -101,59 +102,59 @@ class NameServerQueryTest
     void shouldGatherAllPages()
     {
         begin("localhost:9876");
-        servers.brokerCount(10);
-        servers.pageLength(4);
+        servers.brokerCount = 10;
+        servers.pageLength = 4;
         pollToTheEnd();
 
         assertEquals(ErrorCode.OK, query.result());
-        assertEquals(List.of(0, 4, 8), servers.pagesAsked());
+        assertEquals(List.of(0, 4, 8), servers.pagesAsked);
         assertEquals(names(10), names());
-        assertEquals(0, servers.openPorts());
+        assertEquals(0, servers.openPorts.size());
     }
 
     @Test
     void shouldRestartWhenTableChangesBetweenPages()
     {
         begin("localhost:9876");
-        servers.brokerCount(6);
-        servers.pageLength(2);
-        servers.changeAfterPages(2);
+        servers.brokerCount = 6;
+        servers.pageLength = 2;
+        servers.pagesUntilChange = 2;
         pollToTheEnd();
 
         assertEquals(ErrorCode.OK, query.result());
-        assertEquals(List.of(0, 2, 4, 0, 2, 4), servers.pagesAsked());
+        assertEquals(List.of(0, 2, 4, 0, 2, 4), servers.pagesAsked);
         assertEquals(names(6), names());
     }
 
     @Test
     void shouldRestartAtAnotherServerWhenOneStops()
     {
-        servers.server(1, FakeDatagrams.Mode.ANSWERS);
+        servers.modes.put(1, Mode.ANSWERS);
         begin("localhost:1;localhost:9876");
-        servers.brokerCount(6);
-        servers.pageLength(2);
-        servers.silentAfterPages(2);
+        servers.brokerCount = 6;
+        servers.pageLength = 2;
+        servers.pagesUntilSilence = 2;
         poll();
         assertTrue(query.isPending());
-        fixture.clock.advanceMs(250);
+        servers.advanceMs(250);
         pollToTheEnd();
 
         assertEquals(ErrorCode.OK, query.result());
-        assertEquals(List.of(1, 1, 1, 9876, 9876, 9876), servers.asked());
+        assertEquals(List.of(1, 1, 1, 9876, 9876, 9876), servers.asked);
         assertEquals(names(6), names());
     }
 
     @Test
     void shouldReportMissingTopicOrBroker()
     {
-        servers.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
+        servers.topicStatus = ErrorCode.TOPIC_NOT_FOUND;
         begin("localhost:9876");
         poll();
         assertEquals(ErrorCode.TOPIC_NOT_FOUND, query.result());
 
-        servers.topicStatus(ErrorCode.OK);
-        servers.brokerCount(0);
-        query.begin("orders", fixture.clock.nanoTime());
+        servers.topicStatus = ErrorCode.OK;
+        servers.brokerCount = 0;
+        query.begin("orders", servers.nanoTime());
         poll();
         assertEquals(ErrorCode.NO_BROKER, query.result());
     }
@@ -161,41 +162,42 @@ class NameServerQueryTest
     @Test
     void shouldQueryOthersIfOneHasNoRoute()
     {
-        servers.server(1, FakeDatagrams.Mode.KNOWS_NO_BROKER);
+        servers.modes.put(1, Mode.KNOWS_NO_BROKER);
         begin("localhost:1;localhost:9876");
         poll();
 
         assertEquals(ErrorCode.OK, query.result());
         assertEquals(List.of("b0"), names());
-        assertEquals(List.of(1, 9876), servers.asked());
+        assertEquals(List.of(1, 9876), servers.asked);
     }
 
     @Test
     void shouldReportMissingRouteAfterOneQueryToEachServer()
     {
-        servers.server(1, FakeDatagrams.Mode.KNOWS_NO_BROKER).server(2, FakeDatagrams.Mode.SILENT);
+        servers.modes.put(1, Mode.KNOWS_NO_BROKER);
+        servers.modes.put(2, Mode.SILENT);
         begin("localhost:1;localhost:2");
         poll();
         assertTrue(query.isPending());
-        fixture.clock.advanceMs(250);
+        servers.advanceMs(250);
         poll();
 
         assertEquals(ErrorCode.NO_BROKER, query.result());
-        assertEquals(List.of(1, 2), servers.asked());
+        assertEquals(List.of(1, 2), servers.asked);
     }
 
     private void begin(final String nameServers)
     {
-        fixture.context.nameServers(nameServers).conclude();
-        query = Sessions.newQuery(fixture.context, RouteScope.MASTERS);
-        query.begin("orders", fixture.clock.nanoTime());
+        servers.context.nameServers(nameServers).conclude();
+        query = Sessions.newQuery(servers.context, RouteScope.MASTERS);
+        query.begin("orders", servers.nanoTime());
     }
 
     private void pollToTheEnd()
     {
         for (int i = 0; i < 20 && query.isPending(); i++)
         {
-            query.poll(fixture.clock.nanoTime());
+            query.poll(servers.nanoTime());
         }
     }
 
@@ -213,7 +215,7 @@ class NameServerQueryTest
     {
         for (int i = 0; i < 3; i++)
         {
-            query.poll(fixture.clock.nanoTime());
+            query.poll(servers.nanoTime());
         }
     }
 }

@@ -1,9 +1,8 @@
 package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.FakeDatagrams;
-import io.perigee.client.FakeDatagrams.Mode;
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
+import io.perigee.client.ScriptedNameServers.Mode;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,17 +15,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class PartialRoutesTest implements TopicRoutes.Listener
 {
-    private final Fixture fixture = new Fixture();
-    private final FakeDatagrams servers = fixture.datagrams;
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final List<String> answers = new ArrayList<>();
     private RouteQueries routes;
 
     @BeforeEach
     void before()
     {
-        servers.brokerCount(3);
-        servers.reverse();
-        routes = new RouteQueries(fixture.context.nameServers("localhost:1;localhost:9876").conclude(), this);
+        servers.brokerCount = 3;
+        servers.isReversed = true;
+        routes = new RouteQueries(servers.context.nameServers("localhost:1;localhost:9876").conclude(), this);
         routes.add("orders");
     }
 
@@ -45,7 +43,7 @@ class PartialRoutesTest implements TopicRoutes.Listener
     @Test
     void shouldPreferTheCompleteRouteOfAnotherNameServer()
     {
-        servers.server(1, Mode.HAS_JUST_STARTED);
+        servers.modes.put(1, Mode.HAS_JUST_STARTED);
 
         assertEquals(List.of("OK [b0, b1, b2]"), pass(100));
     }
@@ -53,11 +51,12 @@ class PartialRoutesTest implements TopicRoutes.Listener
     @Test
     void shouldReportPartialRoutesUntilOneIsComplete()
     {
-        servers.server(9876, Mode.HAS_JUST_STARTED).topicStatus(ErrorCode.TOPIC_NOT_FOUND);
+        servers.modes.put(9876, Mode.HAS_JUST_STARTED);
+        servers.topicStatus = ErrorCode.TOPIC_NOT_FOUND;
         assertEquals(List.of("partial []"), pass(100));
-        servers.topicStatus(ErrorCode.OK);
+        servers.topicStatus = ErrorCode.OK;
         assertEquals(List.of("partial [b0]"), pass(10_000));
-        servers.server(9876, Mode.ANSWERS);
+        servers.modes.put(9876, Mode.ANSWERS);
         assertEquals(List.of("OK [b0, b1, b2]"), pass(600));
     }
 
@@ -65,11 +64,11 @@ class PartialRoutesTest implements TopicRoutes.Listener
     void shouldKeepABrokerUntilSuccessiveRoutesLackIt()
     {
         pass(100);
-        servers.brokerCount(2);
+        servers.brokerCount = 2;
         assertEquals(List.of("OK [b0, b1, b2]"), pass(31_000));
-        servers.brokerCount(3);
+        servers.brokerCount = 3;
         assertEquals(List.of("OK [b0, b1, b2]"), pass(30_000));
-        servers.brokerCount(2);
+        servers.brokerCount = 2;
         assertEquals(List.of("OK [b0, b1, b2]", "OK [b0, b1]"), pass(61_000));
     }
 
@@ -77,7 +76,7 @@ class PartialRoutesTest implements TopicRoutes.Listener
     void shouldDropABrokerAtOnceThatDeniesTheTopic()
     {
         pass(100);
-        servers.brokerCount(2);
+        servers.brokerCount = 2;
         routes.forget("orders", "b2");
         routes.refresh("orders");
 
@@ -100,7 +99,7 @@ class PartialRoutesTest implements TopicRoutes.Listener
         for (int i = 0; i < ms; i += 5)
         {
             routes.poll();
-            fixture.clock.advanceMs(5);
+            servers.advanceMs(5);
         }
         return answers.stream().distinct().toList();
     }

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.session;
 
-import io.perigee.client.Fixture;
+import io.perigee.client.ScriptedNameServers;
 import io.perigee.protocol.ErrorCode;
 import org.junit.jupiter.api.Test;
 
@@ -11,21 +11,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class RouteQueriesTest
 {
-    private final Fixture fixture = new Fixture();
+    private final ScriptedNameServers servers = new ScriptedNameServers();
     private final List<Integer> brokerCounts = new ArrayList<>();
     private final RouteQueries routes =
-        new RouteQueries(fixture.context.conclude(), (topic, brokers, code) -> brokerCounts.add(brokers.size()));
+        new RouteQueries(servers.context.conclude(), (topic, brokers, code) -> brokerCounts.add(brokers.size()));
 
     @Test
     void shouldFindLateBrokersOfANewTopicSoonAndThenQueryRarely()
     {
         routes.add("orders");
-        fixture.datagrams.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
+        servers.topicStatus = ErrorCode.TOPIC_NOT_FOUND;
         passSeconds(1);
-        fixture.datagrams.topicStatus(ErrorCode.OK);
+        servers.topicStatus = ErrorCode.OK;
         passSeconds(3);
 
-        fixture.datagrams.brokerCount(2);
+        servers.brokerCount = 2;
         passSeconds(2);
         assertEquals(List.of(0, 1, 2), brokerCounts.stream().distinct().toList());
 
@@ -40,7 +40,7 @@ class RouteQueriesTest
         for (int i = 0; i < 100 * seconds; i++)
         {
             routes.poll();
-            fixture.clock.advanceMs(10);
+            servers.advanceMs(10);
         }
     }
 }

@@ -1,12 +1,19 @@
 package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.testkit.PerigeeSimulation;
+import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
 
+import static io.perigee.client.ClientFixture.TIMEOUT;
+import static io.perigee.client.ClientFixture.assertCode;
+import static io.perigee.client.ClientFixture.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -15,20 +22,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Misuse by applications is reported at once and has no other effect.
  */
+@PerigeeSimulation(topics = "orders")
 class PublisherMisuseTest
 {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private final UnsafeBuffer hello = bytes("hello");
+    private PerigeeClient client;
+    private Publisher publisher;
 
-    private final Fixture fixture = new Fixture();
-    private final FakeBroker broker = fixture.broker;
-    private final UnsafeBuffer hello = Fixture.bytes("hello");
-    private final PerigeeClient client = fixture.client();
-    private final Publisher publisher = client.addPublisher("orders", 1);
+    @BeforeEach
+    void connect(final SimulatedCluster cluster)
+    {
+        client = PerigeeClient.connect(new ClientContext().nameServers(cluster.nameServer()));
+        publisher = client.addPublisher("orders", 1);
+        publisher.awaitConnected(TIMEOUT);
+    }
+
+    @AfterEach
+    void close()
+    {
+        client.close();
+    }
 
     @Test
     void shouldSurviveOfferOfMissingBytes()
     {
-        publisher.awaitConnected(TIMEOUT);
         assertThrows(IndexOutOfBoundsException.class, () -> publisher.offer(hello, 3, 10));
         assertThrows(IndexOutOfBoundsException.class, () -> publisher.offer(hello, 0, 5_000));
         assertThrows(NullPointerException.class, () -> publisher.offer(null, 0, 5));
@@ -36,31 +53,14 @@ class PublisherMisuseTest
         assertThrows(IllegalArgumentException.class, () -> new MessageBatch(100).add(hello, 0, -1));
 
         assertTrue(publisher.offer(hello, 0, 5) > 0);
-        publisher.poll();
-        assertEquals(1, broker.sent().size());
-        assertEquals(0, publisher.inFlight());
+        assertTrue(publisher.awaitAnswers(TIMEOUT));
+        assertEquals(1, client.admin().queueOffsets("orders", 1).maxOffset());
         assertTrue(publisher.isConnected());
-    }
-
-    @Test
-    void shouldAbortOpenClaimOnClose()
-    {
-        publisher.awaitConnected(TIMEOUT);
-        final MessageClaim claim = new MessageClaim();
-        assertTrue(publisher.tryClaim(5, claim) > 0);
-        publisher.close();
-        publisher.close();
-
-        assertTrue(fixture.requestLink().isClosed());
-        assertEquals(Publisher.CLOSED, claim.commit());
-        assertThrows(IllegalStateException.class, claim::commit);
-        assertEquals(0, broker.sent().size());
     }
 
     @Test
     void shouldNotLoseAnOpenClaim()
     {
-        publisher.awaitConnected(TIMEOUT);
         final MessageClaim claim = new MessageClaim();
         assertTrue(publisher.tryClaim(5, claim) > 0);
         assertThrows(IllegalStateException.class, () -> publisher.tryClaim(5, claim));
@@ -71,11 +71,11 @@ class PublisherMisuseTest
     }
 
     @Test
-    void shouldRefusePollFromHandler()
+    void shouldRefusePollFromHandler(final SimulatedCluster cluster)
     {
-        publisher.awaitConnected(TIMEOUT);
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) -> publisher.poll());
         publisher.offer(hello, 0, 5);
+        cluster.advance(Duration.ofMillis(100));
         assertThrows(IllegalStateException.class, publisher::poll);
 
         assertEquals(0, publisher.inFlight());
@@ -87,13 +87,12 @@ class PublisherMisuseTest
     @Test
     void shouldNotSendToATopicOfAnotherPublisher()
     {
-        publisher.awaitConnected(TIMEOUT);
         final Publisher other = client.addPublisher("orders", 0);
         other.awaitConnected(TIMEOUT);
 
         assertThrows(IllegalArgumentException.class,
             () -> publisher.offer(new OutgoingMessage().topic(other.topic()).body(hello, 0, 5)));
-        assertEquals(0, broker.sent().size());
+        assertEquals(0, publisher.inFlight() + other.inFlight());
     }
 
     @Test
@@ -125,19 +124,15 @@ class PublisherMisuseTest
     }
 
     @Test
-    void shouldStopWaitingWhenTheThreadIsInterrupted()
+    void shouldStopWaitingWhenTheThreadIsInterrupted(final SimulatedCluster cluster)
     {
-        broker.silent(true);
-        final long before = fixture.clock.nanoTime();
+        cluster.isolate(cluster.node(client));
+        final Instant before = cluster.now();
         Thread.currentThread().interrupt();
-        assertCode(ErrorCode.INTERRUPTED, () -> publisher.awaitConnected(Duration.ofDays(1_000_000)));
+        assertCode(ErrorCode.INTERRUPTED,
+            () -> client.addPublisher("orders", 0).awaitConnected(Duration.ofDays(1_000_000)));
 
         assertTrue(Thread.interrupted());
-        assertTrue(fixture.clock.nanoTime() - before < TimeUnit.SECONDS.toNanos(1));
-    }
-
-    private static void assertCode(final ErrorCode code, final Runnable call)
-    {
-        assertEquals(code, assertThrows(PerigeeException.class, call::run).code());
+        assertTrue(cluster.now().isBefore(before.plusSeconds(1)));
     }
 }

@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Test;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SubscriberTopicsTest extends SubscriberFixture
@@ -14,12 +13,12 @@ class SubscriberTopicsTest extends SubscriberFixture
     @Test
     void shouldReadATopicThatIsCreatedAgainFromItsStart()
     {
-        broker.delivery().store(TOPIC, 0, "a", "b");
-        connect(new Subscription().topic("orders").queue(0));
-        broker.delivery().pump(2);
-        poll();
-        broker.topic("orders", 4);
-        fixture.passMs(31_000, this::poll);
+        broker.store(0, "a", "b");
+        connect(queue0());
+        pollMs(10);
+        broker.admin().deleteTopic("orders");
+        broker.admin().createTopic("orders", 4);
+        pollMs(31_000);
 
         assertEquals(List.of("0:a", "0:b"), messages);
         assertTrue(events.contains("disconnected TOPIC_CHANGED"), events.toString());
@@ -30,9 +29,9 @@ class SubscriberTopicsTest extends SubscriberFixture
     @Test
     void shouldReportADeletedTopic()
     {
-        connect(new Subscription().topic("orders").queue(0));
-        broker.topics().remove("orders");
-        fixture.passMs(31_000, this::poll);
+        connect(queue0());
+        broker.admin().deleteTopic("orders");
+        pollMs(31_000);
 
         assertTrue(events.contains("disconnected TOPIC_NOT_FOUND"), events.toString());
         assertEquals(ErrorCode.TOPIC_NOT_FOUND, subscriber.fault());
@@ -42,11 +41,9 @@ class SubscriberTopicsTest extends SubscriberFixture
     void shouldReadQueuesThatAreAdded()
     {
         connect(new Subscription().topic("orders").fromLatest());
-        broker.topics().queueCount("orders", 6);
-        broker.delivery().store(TOPIC, 5, "a");
-        fixture.passMs(31_000, this::poll);
-        broker.delivery().pump(2);
-        poll();
+        broker.admin().alterTopic("orders", 6, 6, Admin.UNCHANGED);
+        broker.store(5, "a");
+        pollMs(31_000);
 
         assertEquals(List.of("5:a"), messages);
         assertEquals(6, subscriber.queueCount("orders"));
@@ -57,47 +54,36 @@ class SubscriberTopicsTest extends SubscriberFixture
     {
         connect(new Subscription().group("g").topic("orders").queue(0).retries());
         assertEquals(0, subscriber.topicId("%RETRY%g"));
-        broker.topic("%RETRY%g", 1);
-        broker.delivery().store(2, 0, "a");
-        fixture.passMs(31_000, this::poll);
-        broker.delivery().pump(2);
-        poll();
+        broker.admin().createTopic("%RETRY%g", 1);
+        broker.store("%RETRY%g", new OutgoingMessage().body(bytes("a"), 0, 1));
+        pollMs(31_000);
 
         assertEquals(List.of("0:a"), messages);
         assertEquals(2, subscriber.topicId("%RETRY%g"));
     }
 
     @Test
-    void shouldReportThatAnOlderBrokerTakesNoMessagesBack()
-    {
-        connect(new Subscription().group("g").topic("orders").queue(0));
-
-        assertTrue(subscriber.sendBack(TOPIC, 0, 64, 0, 16));
-        assertTrue(events.contains("sent back 64 REQUEST_INVALID"), events.toString());
-    }
-
-    @Test
     void shouldReadOtherTopicsWhileOneIsMissing()
     {
         final Subscription subscription = new Subscription().group("g").topic("gone").topic("orders");
-        assertEquals(
-            ErrorCode.TOPIC_NOT_FOUND, assertThrows(PerigeeException.class, () -> connect(subscription)).code());
-        fixture.passMs(2_000, this::poll);
+        assertCode(ErrorCode.TOPIC_NOT_FOUND, () -> connect(subscription));
+        pollMs(2_000);
         assertTrue(subscriber.isConnected());
 
-        broker.topic("gone", 1);
-        fixture.passMs(2_000, this::poll);
+        broker.admin().createTopic("gone", 1);
+        pollMs(2_000);
         assertEquals(1, subscriber.queueCount("gone"));
     }
 
     @Test
     void shouldFindItsBrokerOutsideTheRouteOfTheFirstTopic()
     {
-        fixture.broker.name("b1");
-        fixture.datagrams.brokerCount(2);
-        fixture.datagrams.topicBrokerCount(1);
-        connect(new Subscription().broker("b1").topic("orders"));
+        broker.admin().createTopic("first", 1);
+        new Server(1);
+        subscriber = client().addSubscriber(new Subscription().group("g").broker("b1").topic("first").topic("orders"));
+        pollMs(2_000);
 
+        assertTrue(subscriber.isConnected());
         assertEquals("b1", subscriber.broker().name());
     }
 }

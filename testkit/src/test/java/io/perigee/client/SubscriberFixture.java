@@ -1,27 +1,22 @@
 package io.perigee.client;
 
-import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.PullDecoder;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
- * A subscriber with a fake network, and its events.
+ * A subscriber and its events.
  */
-abstract class SubscriberFixture
+abstract class SubscriberFixture extends ClientFixture
 {
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
-    static final int TOPIC = 1;
-
-    final Fixture fixture = new Fixture();
-    final FakeBroker broker = fixture.broker;
     final List<String> messages = new ArrayList<>();
     final List<String> events = new ArrayList<>();
-    final MessageHandler collect = this::collect;
+    final MessageHandler collect = (message) -> messages.add(message.queueId() + ":" + body(message));
     Subscriber subscriber;
 
     void connect(final Subscription subscription)
@@ -73,28 +68,33 @@ abstract class SubscriberFixture
                 events.add("explained " + code);
             }
         });
-        subscriber = fixture.client().addSubscriber(subscription);
+        subscriber = client().addSubscriber(subscription);
         subscriber.awaitConnected(TIMEOUT);
+        passMs(10);
     }
 
     void reconnect()
     {
-        fixture.clock.advanceMs(1);
-        poll();
-        fixture.clock.advanceMs(1);
-        poll();
+        cutAll();
+        pollMs(20);
         assertFalse(subscriber.isConnected());
         subscriber.awaitConnected(TIMEOUT);
+        pollMs(50);
     }
 
-    void poll()
+    void pollMs(final long durationMs)
     {
-        subscriber.poll(collect, 100);
+        passMs(durationMs, () -> subscriber.poll(collect, 100));
     }
 
-    void collect(final RecordView message)
+    List<PullDecoder> pulls()
     {
-        messages.add(message.queueId() + ":" +
-            message.buffer().getStringWithoutLengthAscii(message.bodyOffset(), message.bodyLength()));
+        return sent(PullDecoder.TEMPLATE_ID)
+            .map((frame) -> new PullDecoder().wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder())).toList();
+    }
+
+    static Subscription queue0()
+    {
+        return new Subscription().topic("orders").queue(0);
     }
 }

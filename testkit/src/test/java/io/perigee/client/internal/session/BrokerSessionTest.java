@@ -1,9 +1,11 @@
 package io.perigee.client.internal.session;
 
-import io.perigee.client.FakeBroker;
-import io.perigee.client.Fixture;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.ClientFixture;
+import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -11,40 +13,47 @@ import io.perigee.transport.TransportResult;
 import io.perigee.transport.session.BrokerSession;
 import io.perigee.transport.session.SessionFrameHandler;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import java.util.ArrayList;
 import java.util.List;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class BrokerSessionTest implements SessionFrameHandler
+class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
 {
-    private final Fixture fixture = new Fixture();
-    private final FakeBroker broker = fixture.broker;
     private final List<String> events = new ArrayList<>();
-    private final BrokerSession session = Sessions.newSession(fixture.context.conclude(), Lane.DELIVERY, this);
+    /** The time of the session, which passes apart from that of the broker. */
+    private long nowNs = Long.MAX_VALUE - MILLISECONDS.toNanos(1_000);
+    private final BrokerSession session =
+        Sessions.newSession(context.nanoClock(() -> nowNs).conclude(), Lane.REQUEST, this);
+    private FrameAction action = FrameAction.CONTINUE;
 
     @Test
     void shouldOpenSession()
     {
+        broker.restart((ctx) -> ctx.set(BrokerContext.MAX_IN_FLIGHT, 8).set(BrokerContext.MAX_MESSAGE_LENGTH, 4096));
         open();
 
         assertEquals(List.of("open"), events);
         assertEquals(8, session.handshake().maxInFlight());
-        assertEquals(64 * 1024, session.handshake().maxMessageLengthBytes());
+        assertEquals(4096, session.handshake().maxMessageLengthBytes());
     }
 
     @Test
     void shouldWaitForTheLink()
     {
-        session.connect(null, now());
-        fixture.deliveryLink().connected(false);
+        connect();
+        link(Lane.REQUEST).connected(false);
         poll();
-        fixture.deliveryLink().connected(true);
-        fixture.deliveryLink().refuse(TransportResult.NOT_CONNECTED, 0, 1);
+        link(Lane.REQUEST).connected(true);
+        link(Lane.REQUEST).refuse(TransportResult.NOT_CONNECTED, 0, 1);
         poll();
         assertEquals(List.of(), events);
         poll();
@@ -55,26 +64,20 @@ class BrokerSessionTest implements SessionFrameHandler
     @Test
     void shouldReportRefusedConnect()
     {
-        broker.connectStatus(ErrorCode.TOO_MANY_SESSIONS);
+        broker.restart((ctx) -> ctx.set(BrokerContext.MAX_SESSIONS, 1));
+        broker.admin().listTopics();
         open();
-        assertEquals(List.of("TOO_MANY_SESSIONS refused by the test"), events);
-        assertTrue(fixture.deliveryLink().isClosed());
+        assertEquals(List.of("TOO_MANY_SESSIONS the broker has reached its limit of sessions: it allows 1 " +
+            "(perigee.broker.max.sessions)"), events);
+        assertTrue(link(Lane.REQUEST).isClosed());
     }
 
-    @Test
-    void shouldReportUnsupportedVersionOfBroker()
+    @ParameterizedTest
+    @EnumSource(names = {"OK", "VERSION_UNSUPPORTED"})
+    void shouldReportUnsupportedVersionOfBroker(final ErrorCode answer)
     {
-        broker.version(9 << 16);
-        open();
-        assertEquals(List.of("VERSION_UNSUPPORTED the broker speaks 9.0, this client " +
-            ProtocolVersion.toString(ProtocolVersion.CURRENT)), events);
-    }
-
-    @Test
-    void shouldReportVersionThatBrokerRefused()
-    {
-        broker.connectStatus(ErrorCode.VERSION_UNSUPPORTED);
-        broker.version(9 << 16);
+        edit(ConnectReplyEncoder.TEMPLATE_ID, 1,
+            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).status(answer.status()).protocolVersion(9 << 16));
         open();
         assertEquals(List.of("VERSION_UNSUPPORTED the broker speaks 9.0, this client " +
             ProtocolVersion.toString(ProtocolVersion.CURRENT)), events);
@@ -83,41 +86,36 @@ class BrokerSessionTest implements SessionFrameHandler
     @Test
     void shouldLearnWhyLastSessionEnded()
     {
-        broker.previousStatus(ErrorCode.SESSION_TOO_SLOW);
         open();
-        assertEquals(0, broker.previousSessionId());
         assertEquals(ErrorCode.OK, session.handshake().previousEnd());
-        final long sessionId = session.sessionId();
 
-        fixture.deliveryLink().cut("gone");
+        passMs(6_000);
+        link(Lane.REQUEST).cut("gone");
         poll();
         // An attempt in between that fails.
-        session.connect(null, now());
-        fixture.deliveryLink().cut("not yet");
+        connect();
+        link(Lane.REQUEST).cut("not yet");
         poll();
         open();
-        assertEquals(sessionId, broker.previousSessionId());
-        assertEquals(ErrorCode.SESSION_TOO_SLOW, session.handshake().previousEnd());
+        assertEquals(ErrorCode.SESSION_EXPIRED, session.handshake().previousEnd());
     }
 
     @Test
     void shouldGiveUpConnecting()
     {
-        broker.silent(true);
+        broker.isSilent = true;
         open();
-        fixture.clock.advanceMs(3_999);
-        poll();
+        pollAfterMs(3_999);
         assertEquals(List.of(), events);
-        fixture.clock.advanceMs(1);
-        poll();
+        pollAfterMs(1);
         assertEquals(List.of("BROKER_UNREACHABLE no session within the connect timeout"), events);
     }
 
     @Test
     void shouldReportLinkFailure()
     {
-        session.connect(null, now());
-        fixture.deliveryLink().cut("no such host");
+        connect();
+        link(Lane.REQUEST).cut("no such host");
         poll();
         assertEquals(List.of("BROKER_UNREACHABLE no such host"), events);
     }
@@ -126,34 +124,29 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldSendKeepAlivesWhenIdle()
     {
         open();
-        fixture.clock.advanceMs(299);
+        pollAfterMs(299);
+        assertEquals(0, sent(KeepAliveDecoder.TEMPLATE_ID).count());
+        pollAfterMs(1);
+        assertEquals(1, sent(KeepAliveDecoder.TEMPLATE_ID).count());
         poll();
-        assertEquals(0, broker.count(KeepAliveDecoder.TEMPLATE_ID));
-        fixture.clock.advanceMs(1);
-        poll();
-        assertEquals(1, broker.count(KeepAliveDecoder.TEMPLATE_ID));
-        poll();
-        assertEquals(1, broker.count(KeepAliveDecoder.TEMPLATE_ID));
-        fixture.clock.advanceMs(300);
+        assertEquals(1, sent(KeepAliveDecoder.TEMPLATE_ID).count());
+        nowNs += MILLISECONDS.toNanos(300);
         session.hold(true);
         poll();
-        assertEquals(1, broker.count(KeepAliveDecoder.TEMPLATE_ID));
+        assertEquals(1, sent(KeepAliveDecoder.TEMPLATE_ID).count());
     }
 
     @Test
     void shouldNoticeSilence()
     {
         open();
-        fixture.clock.advanceMs(4_999);
-        poll();
+        pollAfterMs(4_999);
         assertTrue(session.isOpen());
-        broker.keepAlive(fixture.deliveryLink());
+        passMs(400);
         poll();
-        fixture.clock.advanceMs(4_999);
-        poll();
+        pollAfterMs(4_999);
         assertTrue(session.isOpen());
-        fixture.clock.advanceMs(1);
-        poll();
+        pollAfterMs(1);
         assertEquals("SESSION_EXPIRED the broker was silent for too long", events.get(1));
     }
 
@@ -161,8 +154,7 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldReportMissingPolls()
     {
         open();
-        fixture.clock.advanceMs(60_000);
-        poll();
+        pollAfterMs(60_000);
         assertEquals("SESSION_EXPIRED this client was not polled for 60000 ms", events.get(1));
     }
 
@@ -170,20 +162,20 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldNotExpireWithUnreadFrames()
     {
         open();
-        broker.closeSession(fixture.deliveryLink(), ErrorCode.SHUTTING_DOWN, "bye");
-        fixture.clock.advanceMs(60_000);
-        session.poll(now(), 0);
+        passMs(6_000);
+        nowNs += MILLISECONDS.toNanos(60_000);
+        session.poll(nowNs, 0);
         assertTrue(session.isOpen());
         poll();
-        assertEquals("SHUTTING_DOWN bye", events.get(1));
+        assertEquals("SESSION_EXPIRED the session was silent for too long", events.get(1));
     }
 
     @Test
     void shouldEndOnMissingFrames()
     {
         open();
-        broker.skipSequence(fixture.deliveryLink());
-        broker.keepAlive(fixture.deliveryLink());
+        edit(KeepAliveEncoder.TEMPLATE_ID, 1, (frame) -> new KeepAliveEncoder().wrap(frame, 0).sequence(2));
+        passMs(400);
         poll();
         assertEquals("SEQUENCE_GAP frames from the broker are missing", events.get(1));
     }
@@ -192,8 +184,8 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldEndOnGarbage()
     {
         open();
-        fixture.broker.reply().setMemory(0, 64, (byte)0x55);
-        fixture.broker.replied(fixture.deliveryLink(), 64);
+        final UnsafeBuffer garbage = new UnsafeBuffer("U".repeat(64).getBytes());
+        link(Lane.REQUEST).peer().offer(garbage, 0, 64, garbage, 0, 0);
         poll();
         assertEquals("FRAME_INVALID the broker sent a frame that is not valid", events.get(1));
         assertFalse(session.isOpen());
@@ -204,8 +196,8 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldRedeliverAbortedFrame()
     {
         open();
-        broker.offsetReply(fixture.deliveryLink(), 1, 2, ErrorCode.OK);
-        broker.offsetReply(fixture.deliveryLink(), 3, 4, ErrorCode.OK);
+        new RequestProxy(session).topicDescribe("orders", 0);
+        new RequestProxy(session).topicDescribe("refunds", 0);
         action = FrameAction.ABORT;
         poll();
         poll();
@@ -220,13 +212,11 @@ class BrokerSessionTest implements SessionFrameHandler
     void shouldEndOnUnusableTransport()
     {
         open();
-        fixture.deliveryLink().refuse(TransportResult.MAX_POSITION_EXCEEDED, 0, 1);
+        link(Lane.REQUEST).refuse(TransportResult.MAX_POSITION_EXCEEDED, 0, 1);
         assertEquals(TransportResult.NOT_CONNECTED, session.claim(100));
         poll();
         assertEquals("BROKER_UNREACHABLE max position exceeded", events.get(1));
     }
-
-    private FrameAction action = FrameAction.CONTINUE;
 
     @Override
     public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
@@ -237,16 +227,28 @@ class BrokerSessionTest implements SessionFrameHandler
 
     private void open()
     {
-        session.connect(null, now());
+        connect();
         poll();
+        poll();
+    }
+
+    private void connect()
+    {
+        session.connect(broker.context().transport().address(), nowNs);
+    }
+
+    private void pollAfterMs(final long durationMs)
+    {
+        nowNs += MILLISECONDS.toNanos(durationMs);
         poll();
     }
 
     private void poll()
     {
+        passMs(5);
         final boolean wasOpen = session.isOpen();
         final boolean wasIdle = session.isIdle();
-        session.poll(now(), 10);
+        session.poll(nowNs, 100);
         if (!wasOpen && session.isOpen())
         {
             events.add("open");
@@ -255,10 +257,5 @@ class BrokerSessionTest implements SessionFrameHandler
         {
             events.add(session.endCode() + " " + session.endExplanation());
         }
-    }
-
-    private long now()
-    {
-        return fixture.clock.nanoTime();
     }
 }

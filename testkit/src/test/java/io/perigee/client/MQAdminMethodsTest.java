@@ -6,22 +6,22 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+
+import java.net.InetSocketAddress;
+import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class MQAdminMethodsTest
+class MQAdminMethodsTest extends ClientFixture
 {
     private static final MessageQueue QUEUE = new MessageQueue("orders", "b0", 2);
 
-    private final Fixture fixture = new Fixture();
-    private final FakeBroker broker = fixture.broker;
-    private final PerigeeClient client = fixture.client();
+    private final PerigeeClient client = client();
     private final MQAdminMethods admin = new MQAdminMethods()
     {
         @Override
@@ -31,12 +31,6 @@ class MQAdminMethodsTest
         }
     };
 
-    @AfterEach
-    void after()
-    {
-        client.close();
-    }
-
     @Test
     void shouldShareASessionUntilTheClientCloses() throws MQClientException
     {
@@ -45,12 +39,14 @@ class MQAdminMethodsTest
             assertEquals(0, admin.maxOffset(QUEUE));
             assertThrows(MQClientException.class, () -> admin.minOffset(new MessageQueue("missing", "b0", 0)));
         }
-        assertEquals(1, broker.links().size());
+        assertEquals(1, links.size());
 
         client.close();
 
-        assertTrue(broker.links().get(0).isClosed());
-        assertEquals(0, fixture.datagrams.openPorts());
+        assertTrue(links.get(0).isClosed());
+        // The ephemeral ports of the simulator are free.
+        IntStream.range(40_000, 40_200)
+            .forEach((port) -> context.datagrams().bind(new InetSocketAddress(port)).close());
         assertThrows(MQClientException.class, () -> admin.maxOffset(QUEUE));
     }
 
@@ -58,26 +54,23 @@ class MQAdminMethodsTest
     void shouldNameASilentBrokerWithinTheTimeoutAndThenConnectAgain() throws MQClientException
     {
         admin.maxOffset(QUEUE);
-        broker.silent(true);
-        final long startMs = fixture.clock.time();
+        broker.isSilent = true;
+        final long startMs = clock.time();
 
         final MQClientException failure = assertThrows(MQClientException.class, () -> admin.maxOffset(QUEUE));
 
-        assertTrue(fixture.clock.time() - startMs <= admin.getMqClientApiTimeout() + 10);
+        assertTrue(clock.time() - startMs <= admin.getMqClientApiTimeout() + 10);
         assertTrue(failure.getMessage().contains("asked b0 with an mqClientApiTimeout of 3000 ms"), failure::toString);
-        broker.silent(false);
+        broker.isSilent = false;
         assertEquals(0, admin.maxOffset(QUEUE));
-        assertEquals(2, broker.links().size());
+        assertEquals(2, links.size());
     }
 
     @Test
     void shouldSearchOnAfterABrokerHasFailed() throws MQClientException
     {
-        fixture.datagrams.brokerCount(2);
-        broker.name("b1");
-        broker.delivery().prompt();
-        broker.delivery().storeKeyed(1, 2, 1000, "order-0", "body");
-        broker.search().locations.add(new MessageLocation(1, 2, 0, 1000, 1));
+        new Server(1).store("orders", new OutgoingMessage().keys(bytes("order-0"), 0, 7).body(bytes("a"), 0, 1));
+        broker.isSilent = true;
 
         assertEquals(1, admin.queryMessage("orders", "order-0", 10, 0, Long.MAX_VALUE).getMessageList().size());
         assertResponse(ClientErrorCode.CONNECT_BROKER_EXCEPTION,
@@ -104,7 +97,7 @@ class MQAdminMethodsTest
         assertEquals(ErrorCode.INTERRUPTED, ((PerigeeException)failure.getCause()).code());
         assertInstanceOf(InterruptedException.class, failure.getCause().getCause());
         assertEquals(0, admin.maxOffset(QUEUE));
-        assertEquals(1, broker.links().size());
+        assertEquals(1, links.size());
     }
 
     private static void assertResponse(final int responseCode, final Executable call)

@@ -1,83 +1,87 @@
 package io.perigee.client;
 
-import io.perigee.protocol.BatchEntry;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Permission;
 import io.perigee.protocol.KeepAliveDecoder;
+import io.perigee.protocol.SendAckEncoder;
+import io.perigee.protocol.SendDecoder;
 import io.perigee.protocol.SendPartDecoder;
-import io.perigee.sim.SimulatedLink;
+import io.perigee.sim.NetworkSettings;
+import io.perigee.transport.Lane;
 import io.perigee.transport.TransportResult;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class PublisherTest
+class PublisherTest extends ClientFixture
 {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-
-    private final Fixture fixture = new Fixture();
-    private final FakeBroker broker = fixture.broker;
     private final List<String> acks = new ArrayList<>();
-    private final UnsafeBuffer hello = Fixture.bytes("hello");
+    private final UnsafeBuffer hello = bytes("hello");
+    private final PerigeeClient client = client();
+    private final Publisher publisher = client.addPublisher("orders", 1).ackHandler(
+        (sequence, count, status, queueId, queueOffset, position, length) ->
+            acks.add(sequence + "x" + count + " " + ErrorCode.of(status) + " " + queueId + "@" + queueOffset));
+
+    PublisherTest()
+    {
+        publisher.awaitConnected(TIMEOUT);
+    }
 
     @Test
     void shouldReportResults()
     {
-        final Publisher publisher = connected();
-
         final long first = publisher.offer(hello, 0, 5);
         final long second = publisher.offer(3, hello, 1, 4);
-        publisher.poll();
+        poll();
 
         assertTrue(first > 0 && second > first);
-        assertEquals(2, broker.sent().size());
-        assertEquals("hello", new String(broker.sent().get(0).body()));
-        assertEquals(1, broker.sent().get(0).queueId());
-        assertEquals("ello", new String(broker.sent().get(1).body()));
-        assertEquals(3, broker.sent().get(1).queueId());
-        assertEquals(List.of(first + "x1 OK 1@0", second + "x1 OK 3@1"), acks);
+        assertEquals(List.of("1:hello", "3:ello"), bodies());
+        assertEquals(List.of(first + "x1 OK 1@0", second + "x1 OK 3@0"), acks);
         assertEquals(0, publisher.inFlight());
     }
 
     @Test
     void shouldNotSendToAnotherBrokerAtTheAddressOfItsOwn()
     {
-        fixture.datagrams.brokerCount(2);
-        final Publisher publisher = fixture.client().addIdempotentPublisher("orders", "b1", 0);
+        edit(ConnectReplyEncoder.TEMPLATE_ID, ALWAYS,
+            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).brokerName("b1"));
+        final Publisher named = client.addIdempotentPublisher("orders", "b0", 0);
+        passMs(1000, named::poll);
 
-        fixture.passMs(1000, publisher::poll);
-
-        assertEquals(Publisher.NOT_CONNECTED, publisher.offer(hello, 0, 5));
-        assertEquals(ErrorCode.BROKER_UNREACHABLE, publisher.fault());
+        assertEquals(Publisher.NOT_CONNECTED, named.offer(hello, 0, 5));
+        assertEquals(ErrorCode.BROKER_UNREACHABLE, named.fault());
     }
 
     @Test
     void shouldSendKeysPropertiesAndFlags()
     {
-        final Publisher publisher = connected();
         final OutgoingMessage message = new OutgoingMessage()
             .queueId(2)
             .tagHash("tag".hashCode())
             .userFlag(17)
-            .keys(Fixture.bytes("_key_"), 1, 3)
-            .properties(Fixture.bytes("props"), 0, 5)
+            .keys(bytes("_key_"), 1, 3)
+            .properties(bytes("props"), 0, 5)
             .body(hello, 0, 5);
 
         assertTrue(publisher.offer(message) > 0);
-        final FakeBroker.Sent sent = broker.sent().get(0);
-        assertEquals("key", sent.keys());
-        assertEquals("props", sent.properties());
-        assertEquals("hello", new String(sent.body()));
+        final RecordView sent = broker.stored("orders").get(0).record();
+        assertEquals("key", sent.buffer().getStringWithoutLengthAscii(sent.keysOffset(), sent.keysLength()));
+        assertEquals(
+            "props", sent.buffer().getStringWithoutLengthAscii(sent.propertiesOffset(), sent.propertiesLength()));
+        assertEquals("hello", body(sent));
         assertEquals("tag".hashCode(), sent.tagHash());
         assertEquals(17, sent.userFlag());
     }
@@ -85,25 +89,21 @@ class PublisherTest
     @Test
     void shouldAcceptRunsOfResults()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
         final long first = publisher.offer(hello, 0, 5);
         publisher.offer(hello, 0, 5);
         publisher.offer(hello, 0, 5);
-        broker.sends().ack(fixture.requestLink(), broker.sent().get(0).sequence(), 3, 0, 1, 40);
-        publisher.poll();
+        poll();
 
-        assertEquals(List.of(first + "x3 OK 1@40"), acks);
+        assertEquals(List.of(first + "x3 OK 1@0"), acks);
     }
 
     @Test
     void shouldEndSessionOnAckOfUnknownSend()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
         final long sequence = publisher.offer(hello, 0, 5);
-        broker.sends().ack(fixture.requestLink(), 99, 1, 0, 1, 40);
-        publisher.poll();
+        edit(SendAckEncoder.TEMPLATE_ID, 1,
+            (frame) -> new SendAckEncoder().wrap(frame, 0).resultsCount(1).next().requestSequence(99));
+        poll();
 
         assertFalse(publisher.isConnected());
         assertEquals(ErrorCode.FRAME_INVALID, publisher.fault());
@@ -113,16 +113,15 @@ class PublisherTest
     @Test
     void shouldPushBackWhenTheWindowIsFull()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
-        for (int i = 0; i < publisher.maxInFlight(); i++)
+        restartBroker((ctx) -> ctx.set(BrokerContext.MAX_IN_FLIGHT, 8));
+        for (int i = 0; i < 8; i++)
         {
             assertTrue(publisher.offer(hello, 0, 5) > 0);
+            passMs(0 == i ? 10 : 0);
         }
 
         assertEquals(8, publisher.maxInFlight());
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
-        broker.sends().answer(1, ErrorCode.OK);
         publisher.poll();
         assertTrue(publisher.offer(hello, 0, 5) > 0);
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
@@ -131,25 +130,24 @@ class PublisherTest
     @Test
     void shouldReturnBackPressureAndRetryAdminActions()
     {
-        final Publisher publisher = connected();
-        fixture.requestLink().refuse(TransportResult.BACK_PRESSURED, 0, 1);
+        link(Lane.REQUEST).refuse(TransportResult.BACK_PRESSURED, 0, 1);
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
-        fixture.requestLink().refuse(TransportResult.ADMIN_ACTION, 0, 1);
+        link(Lane.REQUEST).refuse(TransportResult.ADMIN_ACTION, 0, 1);
         assertTrue(publisher.offer(hello, 0, 5) > 0);
-        fixture.requestLink().refuse(TransportResult.ADMIN_ACTION, 0, 3);
+        link(Lane.REQUEST).refuse(TransportResult.ADMIN_ACTION, 0, 3);
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
     }
 
     @Test
     void shouldRefuseInvalidMessages()
     {
-        final Publisher publisher = connected();
-        final UnsafeBuffer large = new UnsafeBuffer(new byte[65 * 1024]);
+        final UnsafeBuffer large = new UnsafeBuffer(new byte[MAX_MESSAGE_LENGTH + 1]);
 
         assertEquals(Publisher.MESSAGE_TOO_LARGE, publisher.offer(large, 0, large.capacity()));
         assertEquals(Publisher.MESSAGE_TOO_LARGE, publisher.offer(
             new OutgoingMessage().properties(large, 0, large.capacity()).body(hello, 0, 5)));
-        assertEquals(Publisher.MESSAGE_TOO_LARGE, publisher.tryClaim(FakeBroker.MAX_FRAME_LENGTH, new MessageClaim()));
+        assertEquals(Publisher.MESSAGE_TOO_LARGE,
+            publisher.tryClaim(NetworkSettings.ETHERNET_FRAME_LENGTH, new MessageClaim()));
         assertEquals(Publisher.QUEUE_NOT_FOUND, publisher.offer(4, hello, 0, 5));
         assertEquals(Publisher.QUEUE_NOT_FOUND, publisher.offer(-1, hello, 0, 5));
         publisher.close();
@@ -159,55 +157,44 @@ class PublisherTest
     @Test
     void shouldHonourAttributeLimitOfBroker()
     {
-        broker.maxAttributesLength(100_000);
-        final Publisher publisher = connected();
-        final UnsafeBuffer properties = new UnsafeBuffer(new byte[100_001]);
-        assertEquals(100_000, publisher.maxAttributesLengthBytes());
+        restartBroker((ctx) -> ctx.set(BrokerContext.MAX_ATTRIBUTES_LENGTH, 60_000));
+        final UnsafeBuffer properties = new UnsafeBuffer(new byte[60_001]);
+        assertEquals(60_000, publisher.maxAttributesLengthBytes());
 
         final OutgoingMessage message = new OutgoingMessage().body(hello, 0, 5);
-        assertEquals(Publisher.MESSAGE_TOO_LARGE, publisher.offer(message.properties(properties, 0, 100_001)));
-        assertTrue(publisher.offer(message.properties(properties, 0, 100_000)) > 0);
-        while (publisher.inFlight() > 0)
-        {
-            publisher.poll();
-        }
-        assertEquals(100_000, broker.sent().get(0).properties().length());
+        assertEquals(Publisher.MESSAGE_TOO_LARGE, publisher.offer(message.properties(properties, 0, 60_001)));
+        assertTrue(publisher.offer(message.properties(properties, 0, 60_000)) > 0);
+        assertEquals(60_000, broker.stored("orders").get(0).record().propertiesLength());
     }
 
     @Test
     void shouldWaitForATopicThatIsCreatedLater()
     {
-        final PerigeeClient client = fixture.client();
-        final Publisher publisher = client.addPublisher("later", 0);
-        assertEquals(Publisher.NOT_CONNECTED, publisher.offer(hello, 0, 5));
-        final PerigeeException ex = assertThrows(PerigeeException.class, () -> publisher.awaitConnected(TIMEOUT));
-        assertEquals(ErrorCode.TOPIC_NOT_FOUND, ex.code());
+        final Publisher early = client.addPublisher("later", 0);
+        assertEquals(Publisher.NOT_CONNECTED, early.offer(hello, 0, 5));
+        final PerigeeException ex = assertCode(ErrorCode.TOPIC_NOT_FOUND, () -> early.awaitConnected(TIMEOUT));
         assertTrue(ex.getMessage().contains("later"), ex.getMessage());
-        assertEquals(Publisher.TOPIC_NOT_FOUND, publisher.offer(hello, 0, 5));
+        assertEquals(Publisher.TOPIC_NOT_FOUND, early.offer(hello, 0, 5));
 
-        broker.topic("later", 1);
-        fixture.passMs(600, publisher::poll);
-        assertTrue(publisher.isConnected());
-        assertEquals(ErrorCode.OK, publisher.fault());
+        broker.admin().createTopic("later", 1);
+        passMs(600, early::poll);
+        assertTrue(early.isConnected());
+        assertEquals(ErrorCode.OK, early.fault());
     }
 
     @Test
     void shouldLookTheTopicUpAgainWhenItsBrokerRefusesASend()
     {
-        final Publisher publisher = connected();
-        broker.answersSends(false);
         assertTrue(publisher.topic().isWritable());
+        broker.admin().drainBroker();
         assertTrue(publisher.offer(hello, 0, 5) > 0);
-        publisher.poll();
-        broker.topics().permission(Permission.READ);
-        broker.sends().answer(1, ErrorCode.BROKER_DRAINED);
-        fixture.passMs(200, publisher::poll);
+        passMs(200, publisher::poll);
 
         assertFalse(publisher.topic().isWritable());
         assertTrue(publisher.isConnected());
-        broker.topics().permission(Permission.READ_WRITE);
-        broker.topics().queueCount("orders", 6);
-        fixture.passMs(31_000, publisher::poll);
+        broker.admin().resumeBroker();
+        broker.admin().alterTopic("orders", 6, 6, Admin.UNCHANGED);
+        passMs(31_000, publisher::poll);
         assertTrue(publisher.topic().isWritable());
         assertEquals(6, publisher.topic().queueCount());
     }
@@ -215,38 +202,38 @@ class PublisherTest
     @Test
     void shouldAskAnyBrokerForNewTopic()
     {
-        fixture.datagrams.topicStatus(ErrorCode.TOPIC_NOT_FOUND);
-        connected();
+        network.partition(broker.address(), nameServer.address(), TIMEOUT.toNanos());
+        broker.admin().createTopic("fresh", 1);
+        final Publisher early = client.addPublisher("fresh", 0);
+        passMs(200, early::poll);
 
-        assertEquals(List.of("orders", ""), fixture.datagrams.topicsAsked());
+        assertTrue(early.isConnected());
+        assertCode(ErrorCode.TOPIC_NOT_FOUND, () -> broker.admin().brokers("fresh"));
     }
 
     @Test
     void shouldSendToSeveralTopics()
     {
-        broker.topic("refunds", 2);
-        final Publisher publisher = connected();
+        broker.admin().createTopic("refunds", 2);
         final PublishedTopic refunds = publisher.addTopic("refunds");
         final OutgoingMessage message = new OutgoingMessage().topic(refunds).body(hello, 0, 5);
 
         assertSame(refunds, publisher.addTopic("refunds"));
         assertEquals(Publisher.NOT_CONNECTED, publisher.offer(message));
-        publisher.poll();
-        publisher.poll();
+        poll();
+        poll();
         assertTrue(publisher.offer(message) > 0);
-        assertEquals(2, broker.sent().get(0).topicId());
+        assertEquals(1, broker.stored("refunds").size());
         assertEquals(2, refunds.queueCount());
     }
 
     @Test
     void shouldReportUnknownOutcomesAndReconnect()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
         final long first = publisher.offer(hello, 0, 5);
         publisher.offer(hello, 0, 5);
-        broker.cutAll();
-        publisher.poll();
+        cutAll();
+        poll();
 
         assertEquals(List.of(first + "x2 OUTCOME_UNKNOWN -1@-1"), acks);
         assertEquals(0, publisher.inFlight());
@@ -258,11 +245,11 @@ class PublisherTest
     @Test
     void shouldExplainSessionEnd()
     {
-        final Publisher publisher = connected();
         assertEquals(ErrorCode.OK, publisher.lastSessionEnd());
-        broker.previousStatus(ErrorCode.SESSION_TOO_SLOW);
-        broker.cutAll();
-        publisher.poll();
+        edit(ConnectReplyEncoder.TEMPLATE_ID, 1,
+            (frame) -> new ConnectReplyEncoder().wrap(frame, 0).previousStatus(ErrorCode.SESSION_TOO_SLOW.status()));
+        cutAll();
+        poll();
         assertEquals(ErrorCode.BROKER_UNREACHABLE, publisher.lastSessionEnd());
         publisher.awaitConnected(TIMEOUT);
 
@@ -273,10 +260,9 @@ class PublisherTest
     @Test
     void shouldUseKnownRouteWithoutNameServers()
     {
-        final Publisher publisher = connected();
-        fixture.datagrams.server(9876, FakeDatagrams.Mode.REFUSES);
-        broker.cutAll();
-        publisher.poll();
+        nameServer.kill();
+        cutAll();
+        poll();
         assertFalse(publisher.isConnected());
         publisher.awaitConnected(TIMEOUT);
 
@@ -286,20 +272,20 @@ class PublisherTest
     @Test
     void shouldClaimAndCommit()
     {
-        final Publisher publisher = connected();
         final MessageClaim claim = new MessageClaim();
         final long sequence = publisher.tryClaim(2, 5, claim);
         assertEquals(0, claim.offset() % 8);
         claim.tagHash(8).userFlag(9).buffer().putBytes(claim.offset(), hello, 0, 5);
 
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
-        fixture.clock.advanceMs(1000);
+        passMs(1000);
         assertEquals(0, publisher.poll());
         assertEquals(sequence, claim.commit());
-        publisher.poll();
-        assertEquals("hello", new String(broker.sent().get(0).body()));
-        assertEquals(8, broker.sent().get(0).tagHash());
-        assertEquals(9, broker.sent().get(0).userFlag());
+        poll();
+        final RecordView sent = broker.stored("orders").get(0).record();
+        assertEquals("hello", body(sent));
+        assertEquals(8, sent.tagHash());
+        assertEquals(9, sent.userFlag());
         assertEquals(List.of(sequence + "x1 OK 2@0"), acks);
         assertThrows(IllegalStateException.class, claim::commit);
     }
@@ -307,31 +293,41 @@ class PublisherTest
     @Test
     void shouldAbortClaim()
     {
-        final Publisher publisher = connected();
         final MessageClaim claim = new MessageClaim();
         publisher.tryClaim(5, claim);
         claim.abort();
 
         assertEquals(0, publisher.inFlight());
         assertTrue(publisher.offer(hello, 0, 5) > 0);
-        assertEquals(1, broker.sent().size());
+        assertEquals(List.of("1:hello"), bodies());
+    }
+
+    @Test
+    void shouldAbortOpenClaimOnClose()
+    {
+        final MessageClaim claim = new MessageClaim();
+        assertTrue(publisher.tryClaim(5, claim) > 0);
+        publisher.close();
+        publisher.close();
+
+        assertTrue(link(Lane.REQUEST).isClosed());
+        assertEquals(Publisher.CLOSED, claim.commit());
+        assertThrows(IllegalStateException.class, claim::commit);
+        assertEquals(0, sent(SendDecoder.TEMPLATE_ID).count());
     }
 
     @Test
     void shouldSendBatchAsOneSend()
     {
-        final Publisher publisher = connected();
         final MessageBatch batch = new MessageBatch(128);
         assertTrue(batch.add(hello, 0, 5));
         assertTrue(batch.add(new OutgoingMessage().tagHash(4).keys(hello, 0, 2).body(hello, 0, 5)));
         assertFalse(batch.add(new UnsafeBuffer(new byte[64]), 0, 64));
         final long sequence = publisher.offerBatch(1, batch);
-        publisher.poll();
+        poll();
 
-        final FakeBroker.Sent sent = broker.sent().get(0);
-        final UnsafeBuffer payload = new UnsafeBuffer(sent.body());
-        assertEquals(2, sent.messageCount());
-        assertEquals(ErrorCode.OK, BatchEntry.checkAll(payload, 0, payload.capacity(), 2, 5, 2));
+        assertEquals(List.of("1:hello", "1:hello"), bodies());
+        assertEquals("he", broker.stored("orders").get(1).keys());
         assertEquals(List.of(sequence + "x1 OK 1@0"), acks);
         assertEquals(0, batch.clear().messageCount());
     }
@@ -339,20 +335,13 @@ class PublisherTest
     @Test
     void shouldSendLargeMessageInParts()
     {
-        final Publisher publisher = connected();
-        final byte[] body = new byte[10_000];
-        for (int i = 0; i < body.length; i++)
-        {
-            body[i] = (byte)(i * 31);
-        }
-        final OutgoingMessage message = new OutgoingMessage()
-            .keys(hello, 0, 5).body(new UnsafeBuffer(body), 0, body.length);
+        final String body = IntStream.range(0, 3_000).mapToObj(Integer::toString).collect(Collectors.joining());
+        final long sequence =
+            publisher.offer(new OutgoingMessage().keys(hello, 0, 5).body(bytes(body), 0, body.length()));
+        poll();
 
-        final long sequence = publisher.offer(message);
-        publisher.poll();
-        assertTrue(sequence > 0);
-        assertArrayEquals(body, broker.sent().get(0).body());
-        assertEquals("hello", broker.sent().get(0).keys());
+        assertEquals(List.of("0:" + body), bodies());
+        assertEquals("hello", broker.stored("orders").get(0).keys());
         assertEquals(List.of(sequence + "x1 OK 0@0"), acks);
         assertTrue(publisher.offer(hello, 0, 5) > sequence + 5);
     }
@@ -360,30 +349,23 @@ class PublisherTest
     @Test
     void shouldSendPartsWithoutOtherFramesBetween()
     {
-        final Publisher publisher = connected();
-        final UnsafeBuffer body = new UnsafeBuffer(new byte[5_000]);
-        assertEquals(0, broker.count(SendPartDecoder.TEMPLATE_ID));
-        final long sequence = offerWithRoomForOneFrame(publisher, body);
-
-        assertTrue(sequence > 0);
+        assertTrue(offerWithRoomForOneFrame() > 0);
         assertEquals(Publisher.BACK_PRESSURED, publisher.offer(hello, 0, 5));
-        fixture.requestLink().refuse(TransportResult.BACK_PRESSURED, 0, 1);
-        fixture.clock.advanceMs(400);
+        link(Lane.REQUEST).refuse(TransportResult.BACK_PRESSURED, 0, 1);
+        passMs(400);
         publisher.poll();
-        assertEquals(0, broker.sent().size());
-        assertEquals(0, broker.count(KeepAliveDecoder.TEMPLATE_ID));
+        assertEquals(0, sent(SendPartDecoder.TEMPLATE_ID, KeepAliveDecoder.TEMPLATE_ID).count());
         publisher.poll();
-        assertEquals(1, broker.sent().size());
+        assertEquals(1, bodies().size());
         assertTrue(publisher.offer(hello, 0, 5) > 0);
     }
 
     @Test
     void shouldDropUnsentPartsWithTheSession()
     {
-        final Publisher publisher = connected();
-        final long sequence = offerWithRoomForOneFrame(publisher, new UnsafeBuffer(new byte[5_000]));
-        broker.cutAll();
-        publisher.poll();
+        final long sequence = offerWithRoomForOneFrame();
+        cutAll();
+        poll();
 
         assertEquals(List.of(sequence + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
     }
@@ -391,16 +373,14 @@ class PublisherTest
     @Test
     void shouldRethrowHandlerFailureAfterAllResults()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
             acks.add(Long.toString(sequence));
             throw new IllegalStateException("handler");
         });
         publisher.offer(hello, 0, 5);
-        publisher.offer(hello, 0, 5);
-        broker.sends().answer(2, ErrorCode.STORAGE_FULL);
+        publisher.offer(2, hello, 0, 5);
+        passMs(10);
 
         assertThrows(IllegalStateException.class, publisher::poll);
         assertEquals(2, acks.size());
@@ -411,10 +391,9 @@ class PublisherTest
     @Test
     void shouldOfferFromTheHandler()
     {
-        final Publisher publisher = connected();
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
-            if (broker.sent().size() < 3)
+            if (sent(SendDecoder.TEMPLATE_ID).count() < 3)
             {
                 assertTrue(publisher.offer(hello, 0, 5) > sequence);
             }
@@ -422,43 +401,49 @@ class PublisherTest
         publisher.offer(hello, 0, 5);
         publisher.awaitAnswers(TIMEOUT);
 
-        assertEquals(3, broker.sent().size());
+        assertEquals(3, bodies().size());
     }
 
     @Test
     void shouldCloseFromTheHandler()
     {
-        broker.answersSends(false);
-        final Publisher publisher = connected();
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
         {
             acks.add(ErrorCode.of(status).name());
             publisher.close();
         });
         publisher.offer(hello, 0, 5);
+        passMs(10);
         publisher.offer(hello, 0, 5);
-        broker.sends().answer(1, ErrorCode.OK);
         publisher.poll();
 
         assertEquals(List.of("OK", "OUTCOME_UNKNOWN"), acks);
-        assertTrue(fixture.requestLink().isClosed());
+        assertTrue(link(Lane.REQUEST).isClosed());
         assertEquals(Publisher.CLOSED, publisher.offer(hello, 0, 5));
         assertEquals(0, publisher.poll());
     }
 
-    private long offerWithRoomForOneFrame(final Publisher publisher, final UnsafeBuffer body)
+    private long offerWithRoomForOneFrame()
     {
-        final SimulatedLink link = fixture.requestLink();
-        link.refuse(TransportResult.BACK_PRESSURED, 1, 1);
-        return publisher.offer(body, 0, body.capacity());
+        link(Lane.REQUEST).refuse(TransportResult.BACK_PRESSURED, 1, 1);
+        return publisher.offer(new UnsafeBuffer(new byte[5_000]), 0, 5_000);
     }
 
-    private Publisher connected()
+    private void restartBroker(final Consumer<BrokerContext> settings)
     {
-        final Publisher publisher = fixture.client().addPublisher("orders", 1);
-        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
-            acks.add(sequence + "x" + count + " " + ErrorCode.of(status) + " " + queueId + "@" + queueOffset));
+        broker.restart(settings);
+        publisher.poll();
         publisher.awaitConnected(TIMEOUT);
-        return publisher;
+    }
+
+    private void poll()
+    {
+        passMs(10, publisher::poll);
+    }
+
+    private List<String> bodies()
+    {
+        return broker.stored("orders").stream()
+            .map((each) -> each.record().queueId() + ":" + body(each.record())).toList();
     }
 }

@@ -1,37 +1,34 @@
 package io.perigee.client;
 
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.SendAckDecoder;
+import io.perigee.protocol.SendAckEncoder;
+import io.perigee.protocol.SendBatchDecoder;
+import io.perigee.protocol.SendDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-class IdempotentPublisherTest
+class IdempotentPublisherTest extends ClientFixture
 {
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final int LARGE_LENGTH = 10_000;
+    private static final String TEXT = "0123456789_".repeat(1_000);
 
-    private final Fixture fixture = new Fixture();
-    private final FakeBroker broker = fixture.broker;
     private final List<String> acks = new ArrayList<>();
-    private final UnsafeBuffer body = new UnsafeBuffer(new byte[LARGE_LENGTH]);
-    private final Publisher publisher = fixture.client().addIdempotentPublisher("orders", "", 1).ackHandler(
+    private final UnsafeBuffer body = bytes(TEXT);
+    private final Publisher publisher = client().addIdempotentPublisher("orders", "", 1).ackHandler(
         (sequence, count, status, queueId, queueOffset, position, length) ->
             acks.add(sequence + "x" + count + " " + ErrorCode.of(status) + " " + queueId + "@" + queueOffset));
 
     IdempotentPublisherTest()
     {
-        broker.answersSends(false);
-        for (int i = 0; i < LARGE_LENGTH; i++)
-        {
-            body.putByte(i, (byte)i);
-        }
         publisher.awaitConnected(TIMEOUT);
     }
 
@@ -39,9 +36,9 @@ class IdempotentPublisherTest
     void shouldRepeatUnansweredSendsInOrder()
     {
         final long answered = publisher.offer(body, 0, 3);
-        broker.sends().answer(1, ErrorCode.OK);
+        passMs(10);
         final long small = publisher.offer(body, 0, 5);
-        final long large = publisher.offer(body, 0, LARGE_LENGTH);
+        final long large = publisher.offer(body, 0, TEXT.length());
         publisher.poll();
         final MessageBatch messages = new MessageBatch(1000);
         messages.add(new OutgoingMessage().body(body, 0, 7));
@@ -51,53 +48,45 @@ class IdempotentPublisherTest
         final long claimed = publisher.tryClaim(6, claim);
         claim.buffer().putBytes(claim.offset(), body, 0, 6);
         claim.commit();
-        final List<FakeBroker.Sent> first = new ArrayList<>(broker.sent());
-        assertEquals(List.of(0L, 1L, 2L, 3L, 5L), broker.sends().producerSequences());
+        assertEquals(List.of(0L, 1L, 2L, 3L, 5L), producerSequences());
 
         loseConnection();
         assertEquals(4, publisher.inFlight());
-        broker.answersSends(true);
         publisher.awaitConnected(TIMEOUT);
         assertTrue(publisher.awaitAnswers(TIMEOUT));
 
-        assertEquals(List.of(0L, 1L, 2L, 3L, 5L, ~1L, ~2L, ~3L, ~5L), broker.sends().producerSequences());
-        for (int i = 1; i < first.size(); i++)
-        {
-            final FakeBroker.Sent again = broker.sent().get(first.size() + i - 1);
-            assertArrayEquals(first.get(i).body(), again.body());
-            assertEquals(first.get(i).queueId(), again.queueId());
-            assertEquals(first.get(i).messageCount(), again.messageCount());
-        }
-        assertEquals(List.of(answered + "x1 OK 1@0", small + "x1 OK 1@1", large + "x1 OK 1@2", batch + "x1 OK 2@3",
-            claimed + "x1 OK 1@5"), acks);
+        assertEquals(List.of(0L, 1L, 2L, 3L, 5L, ~1L, ~2L, ~3L, ~5L), producerSequences());
+        assertEquals(Stream.of(3, 5, TEXT.length(), 7, 8, 6).map((length) -> TEXT.substring(0, length)).toList(),
+            broker.stored("orders").stream().map((message) -> body(message.record())).toList());
+        assertEquals(List.of(answered + "x1 OK 1@0", small + "x1 OK 1@1", large + "x1 OK 1@2", batch + "x1 OK 2@0",
+            claimed + "x1 OK 1@3"), acks);
         assertTrue(publisher.offer(body, 0, 3) > claimed);
-        assertEquals(6L, broker.sends().producerSequences().get(9));
+        assertEquals(6L, producerSequences().get(9));
     }
 
     @Test
     void shouldSplitRunsOfRepeatedSends()
     {
+        broker.isSilent = true;
         final long first = publisher.offer(body, 0, 5);
-        fixture.passMs(500, publisher::poll);
+        passMs(500, publisher::poll);
         final long second = publisher.offer(body, 0, 5);
         assertTrue(second > first + 1, "a keep-alive lies between them");
+        expectRunOfTwo();
         reconnect();
-        final int last = broker.sent().size() - 1;
-        broker.sends().ack(fixture.requestLink(), broker.sent().get(last - 1).sequence(), 2, 0, 1, 40);
-        publisher.poll();
 
-        assertEquals(List.of(first + "x1 OK 1@40", second + "x1 OK 1@41"), acks);
+        assertEquals(List.of(first + "x1 OK 1@0", second + "x1 OK 1@1"), acks);
     }
 
     @Test
     void shouldReportUnknownOutcomeIfBrokerHasAnotherLog()
     {
         final long sequence = publisher.offer(body, 0, 5);
-        broker.logId(12);
+        broker.restartFrom(new SimulatedStorageIo());
         reconnect();
 
         assertEquals(List.of(sequence + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
-        assertEquals(1, broker.sent().size());
+        assertEquals(List.of(0L), producerSequences());
         assertTrue(publisher.offer(body, 0, 5) > sequence);
     }
 
@@ -112,13 +101,11 @@ class IdempotentPublisherTest
         assertEquals(List.of(first + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
         publisher.giveUp(second);
         publisher.awaitConnected(TIMEOUT);
-        publisher.poll();
+        passMs(20, publisher::poll);
 
-        assertEquals(List.of(first + "x1 OUTCOME_UNKNOWN -1@-1", second + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
-        assertEquals(List.of(0L, 1L, 2L, ~2L), broker.sends().producerSequences());
-        broker.sends().answer(1, ErrorCode.OK);
-        publisher.poll();
-        assertEquals(third + "x1 OK 1@0", acks.get(2));
+        assertEquals(List.of(first + "x1 OUTCOME_UNKNOWN -1@-1", second + "x1 OUTCOME_UNKNOWN -1@-1",
+            third + "x1 OK 1@0"), acks);
+        assertEquals(List.of(0L, 1L, 2L, ~2L), producerSequences());
     }
 
     @Test
@@ -128,27 +115,23 @@ class IdempotentPublisherTest
         final long second = publisher.offer(body, 0, 6);
         final long third = publisher.offer(body, 0, 7);
         publisher.giveUp(second);
+        expectRunOfTwo();
         reconnect();
-        acks.clear();
-        final int last = broker.sent().size() - 1;
-        broker.sends().ack(fixture.requestLink(), broker.sent().get(last - 1).sequence(), 2, 0, 1, 40);
-        publisher.poll();
 
-        assertEquals(List.of(first + "x1 OK 1@40", third + "x1 OK 1@41"), acks);
+        assertEquals(List.of(first + "x1 OK 1@0", third + "x1 OK 1@1"), acks.subList(1, acks.size()));
     }
 
     @Test
     void shouldRepeatWhatBrokerCouldNotDecide()
     {
+        edit(SendAckEncoder.TEMPLATE_ID, 2, (frame) ->
+            new SendAckEncoder().wrap(frame, 0).resultsCount(1).next().status(ErrorCode.OUTCOME_UNKNOWN.status()));
         final long sequence = publisher.offer(body, 0, 5);
-        broker.sends().answer(1, ErrorCode.OUTCOME_UNKNOWN);
-        publisher.poll();
+        passMs(10, publisher::poll);
         assertEquals(List.of(), acks);
         reconnect();
-        broker.sends().answer(1, ErrorCode.OUTCOME_UNKNOWN);
-        publisher.poll();
 
-        assertEquals(List.of(0L, ~0L), broker.sends().producerSequences());
+        assertEquals(List.of(0L, ~0L), producerSequences());
         assertEquals(List.of(sequence + "x1 OUTCOME_UNKNOWN -1@-1"), acks);
     }
 
@@ -165,15 +148,30 @@ class IdempotentPublisherTest
 
     private void loseConnection()
     {
-        broker.cutAll();
-        broker.sends().clear();
+        cutAll();
         publisher.poll();
     }
 
     private void reconnect()
     {
         loseConnection();
+        broker.isSilent = false;
         publisher.awaitConnected(TIMEOUT);
-        publisher.poll();
+        passMs(20, publisher::poll);
+    }
+
+    private void expectRunOfTwo()
+    {
+        edit(SendAckDecoder.TEMPLATE_ID, 1, (frame) -> assertEquals(2, new SendAckDecoder()
+            .wrap(frame, 0, SendAckDecoder.BLOCK_LENGTH, SendAckDecoder.SCHEMA_VERSION).results().next().runLength()));
+    }
+
+    private List<Long> producerSequences()
+    {
+        final MessageHeaderDecoder header = new MessageHeaderDecoder();
+        return sent(SendDecoder.TEMPLATE_ID, SendBatchDecoder.TEMPLATE_ID)
+            .map((frame) -> SendDecoder.TEMPLATE_ID == header.wrap(frame, 0).templateId() ?
+                new SendDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence() :
+                new SendBatchDecoder().wrapAndApplyHeader(frame, 0, header).producerSequence()).toList();
     }
 }

@@ -1,0 +1,108 @@
+package io.perigee.client;
+
+import com.sun.management.ThreadMXBean;
+import io.perigee.transport.Lane;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.lang.management.ManagementFactory;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Counts the bytes that this thread allocates in calls of the client, while the broker is paused.
+ */
+class AllocationTest extends ClientFixture
+{
+    private static final int WINDOW = 1_000;
+    private static final int WINDOWS = 20;
+
+    private final ThreadMXBean threads = (ThreadMXBean)ManagementFactory.getThreadMXBean();
+    private final UnsafeBuffer body = new UnsafeBuffer(new byte[100]);
+    private final OutgoingMessage message = new OutgoingMessage();
+    private final MessageClaim claim = new MessageClaim();
+    private final StringBuilder trace = new StringBuilder();
+    private long handled;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldPublishWithoutAllocating(final boolean isIdempotent)
+    {
+        final Publisher publisher =
+            isIdempotent ? client().addIdempotentPublisher("orders", "", 0) : client().addPublisher("orders", 0);
+        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) -> handled += count);
+        publisher.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() -> allocatedBy(() -> offerWindow(publisher)) + allocatedBy(() ->
+        {
+            while (link(Lane.REQUEST).hasUnread())
+            {
+                publisher.poll();
+            }
+        }));
+    }
+
+    @Test
+    void shouldSubscribeWithoutAllocating()
+    {
+        final Publisher publisher = other.addPublisher("orders", 0);
+        final Subscriber subscriber = client().addSubscriber(
+            new Subscription().topic("orders").queue(0).group("g").commitsDelivered(true));
+        final MessageHandler handler = (record) -> handled += record.bodyLength() > 0 ? 1 : 0;
+        publisher.awaitConnected(TIMEOUT);
+        subscriber.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() ->
+        {
+            offerWindow(publisher);
+            publisher.awaitAnswers(TIMEOUT);
+            passMs(50);
+            return allocatedBy(() ->
+            {
+                while (link(Lane.DELIVERY).hasUnread())
+                {
+                    subscriber.poll(handler, 3);
+                }
+            });
+        });
+    }
+
+    private void offerWindow(final Publisher publisher)
+    {
+        for (int i = 0; i < WINDOW; i += 4)
+        {
+            publisher.offer(body, 0, 100);
+            publisher.offer(body, 0, 100);
+            trace.setLength(0);
+            publisher.offer(message.clear().property("trace", trace.append(i)).body(body, 0, 100));
+            publisher.tryClaim(100, claim);
+            claim.commit();
+        }
+    }
+
+    /** The least of some rounds: when a method is due for the compiler, this thread loads its signature's classes. */
+    private void assertNoAllocation(final LongSupplier window)
+    {
+        network.tap((from, to, buffer, offset, length) -> {});
+        final long allocated = LongStream.generate(() -> LongStream.generate(window).limit(WINDOWS).sum())
+            .limit(4).min().orElseThrow();
+
+        assertEquals(4 * WINDOWS * WINDOW, handled);
+        assertTrue(allocated < 250, allocated + " bytes were allocated");
+    }
+
+    private long allocatedBy(final Runnable calls)
+    {
+        broker.actor().pause(1);
+        final long before = threads.getCurrentThreadAllocatedBytes();
+        calls.run();
+        final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        passMs(50);
+        return allocated;
+    }
+}
