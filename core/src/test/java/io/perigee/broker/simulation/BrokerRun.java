@@ -3,8 +3,6 @@ package io.perigee.broker.simulation;
 import io.perigee.broker.history.History;
 import io.perigee.broker.history.MessageContent;
 import io.perigee.sim.SimulatedNetwork;
-import io.perigee.sim.Simulation;
-import io.perigee.sim.Trace;
 import io.perigee.sim.server.SimulatedNameServer;
 
 import java.util.ArrayList;
@@ -18,7 +16,7 @@ import java.util.stream.IntStream;
  * One run of a seed: a broker, two NameServers, publishers and readers, first with faults, then without, until all
  * messages were read.
  */
-final class BrokerRun implements SeedRunner.Run
+final class BrokerRun extends SeedRunner.Run
 {
     private static final long MIN_EVENTS = 5_000;
     private static final long MIN_ACKNOWLEDGED = 200;
@@ -29,9 +27,7 @@ final class BrokerRun implements SeedRunner.Run
     private static final long LAST_MESSAGES = 5;
     private static final long LOOK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final Simulation simulation;
     private final SimulatedNetwork network;
-    private final BrokerSwarm swarm;
     private final History history;
     private final SimulatedBroker broker;
     private final BrokerRules rules;
@@ -46,8 +42,7 @@ final class BrokerRun implements SeedRunner.Run
 
     BrokerRun(final long seed)
     {
-        simulation = new Simulation(seed);
-        swarm = BrokerSwarm.draw(simulation.random("swarm"));
+        super(seed, BrokerSwarm::draw);
         network = new SimulatedNetwork(simulation, swarm.network());
         history = new History(swarm.isSync(), swarm.queueCount());
         final List<SimulatedNameServer> nameServers = SimulatedNameServer.launchAll(simulation, network);
@@ -62,24 +57,6 @@ final class BrokerRun implements SeedRunner.Run
         clients.addAll(consumers);
         faults = new FaultPlan(
             simulation, network, swarm, FaultPlan.OF_ONE_BROKER, List.of(broker), nameServers, clients);
-    }
-
-    @Override
-    public long seed()
-    {
-        return simulation.seed();
-    }
-
-    @Override
-    public Trace trace()
-    {
-        return simulation.trace();
-    }
-
-    @Override
-    public BrokerSwarm swarm()
-    {
-        return swarm;
     }
 
     SimulatedBroker broker()

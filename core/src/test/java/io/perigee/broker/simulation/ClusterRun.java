@@ -2,8 +2,6 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.history.History;
 import io.perigee.sim.SimulatedNetwork;
-import io.perigee.sim.Simulation;
-import io.perigee.sim.Trace;
 import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -22,7 +20,7 @@ import java.util.stream.IntStream;
  * start later, first with faults, then without, until all messages were read. In a third of the runs no fault hits a
  * broker.
  */
-final class ClusterRun implements SeedRunner.Run
+final class ClusterRun extends SeedRunner.Run
 {
     static final int BROKERS = 3;
     static final long ROUTE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -44,8 +42,6 @@ final class ClusterRun implements SeedRunner.Run
     private static final long LATE_BROKER_NS = TimeUnit.SECONDS.toNanos(4);
     private static final long NAMESERVER_DOWN_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Simulation simulation;
-    private final BrokerSwarm swarm;
     private final SimulatedNetwork network;
     private final History history;
     private final List<SimulatedBroker> brokers = new ArrayList<>();
@@ -58,8 +54,7 @@ final class ClusterRun implements SeedRunner.Run
 
     ClusterRun(final long seed)
     {
-        simulation = new Simulation(seed);
-        swarm = BrokerSwarm.drawCluster(simulation.random("swarm"));
+        super(seed, BrokerSwarm::drawCluster);
         network = new SimulatedNetwork(simulation, swarm.network());
         network.tap(this::onFrame);
         history = History.ofClassicProducers(BROKERS * swarm.queueCount());
@@ -104,24 +99,6 @@ final class ClusterRun implements SeedRunner.Run
     static int queue(final BrokerSwarm swarm, final String brokerName, final int queueId)
     {
         return Integer.parseInt(brokerName.substring(1)) * swarm.queueCount() + queueId;
-    }
-
-    @Override
-    public long seed()
-    {
-        return simulation.seed();
-    }
-
-    @Override
-    public Trace trace()
-    {
-        return simulation.trace();
-    }
-
-    @Override
-    public BrokerSwarm swarm()
-    {
-        return swarm;
     }
 
     @Override

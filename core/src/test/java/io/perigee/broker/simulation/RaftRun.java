@@ -5,8 +5,6 @@ import io.perigee.journal.storage.TwoSlotFile;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaAction;
-import io.perigee.sim.Simulation;
-import io.perigee.sim.Trace;
 import io.perigee.sim.TraceKind;
 
 import java.util.List;
@@ -19,7 +17,7 @@ import java.util.stream.IntStream;
  * One run of a seed: a Raft group under faults, from its founding on, and then without, until sends succeed, the logs
  * are equal and all messages were read. Only a minority loses data at a time.
  */
-class RaftRun implements SeedRunner.Run
+class RaftRun extends SeedRunner.Run
 {
     /** Sets the number of members; without it, every fourth seed has 5 and the others 3. */
     private static final String NODES_PROP_NAME = "perigee.sim.nodes";
@@ -33,9 +31,7 @@ class RaftRun implements SeedRunner.Run
         TRANSFER, REPLACE, DISK, VOTE_FILE
     }
 
-    private final Simulation simulation;
     private final RandomGenerator random;
-    private final BrokerSwarm swarm;
     private final RaftSet set;
     private final LinearizableReader admin;
     private final GroupHistory group;
@@ -45,9 +41,8 @@ class RaftRun implements SeedRunner.Run
 
     RaftRun(final long seed)
     {
-        simulation = new Simulation(seed);
+        super(seed, BrokerSwarm::draw);
         random = simulation.random("faults");
-        swarm = BrokerSwarm.draw(simulation.random("swarm"));
         isDurable = random.nextInt(3) > 0;
         hasRot = isDurable && !swarm.hasRetention() && random.nextBoolean();
         set = new RaftSet(simulation, swarm, Integer.getInteger(NODES_PROP_NAME, 0 == seed % 4 ? 5 : 3),
@@ -64,24 +59,6 @@ class RaftRun implements SeedRunner.Run
         {
             new SimulatedConsumer(simulation, set.network, swarm, group, Map.of(), set.nextClient++);
         }
-    }
-
-    @Override
-    public long seed()
-    {
-        return simulation.seed();
-    }
-
-    @Override
-    public Trace trace()
-    {
-        return simulation.trace();
-    }
-
-    @Override
-    public BrokerSwarm swarm()
-    {
-        return swarm;
     }
 
     @Override
@@ -104,12 +81,7 @@ class RaftRun implements SeedRunner.Run
         }
 
         set.network.settings(set.network.settings().healed());
-        final long acknowledged = set.history.acknowledgedCount();
-        set.await(() ->
-        {
-            set.publishers.forEach((publisher) -> publisher.finish(1));
-            return set.history.acknowledgedCount() > acknowledged + MESSAGES_PER_FAULT;
-        }, "no send succeeds");
+        set.awaitSends(MESSAGES_PER_FAULT);
         set.verify();
         if (null != group)
         {

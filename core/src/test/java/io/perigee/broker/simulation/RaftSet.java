@@ -2,12 +2,10 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.history.DeliveredRecords;
-import io.perigee.broker.history.History;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
@@ -16,7 +14,6 @@ import io.perigee.protocol.PeerMessageDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.sim.FrameTap;
 import io.perigee.sim.SimulatedHost;
-import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.sim.TraceKind;
 import io.perigee.sim.server.SimulatedNameServer;
@@ -24,60 +21,36 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The members of a Raft group, NameServers and clients in one simulation. */
-final class RaftSet
+final class RaftSet extends SimulatedSet
 {
     static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Numbers of agents, in the order in which a broker starts them. */
     static final int SEQUENCER = 1;
     static final int FLUSHER = 5;
     static final int HOUSEKEEPING = 6;
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
-    final Simulation simulation;
-    final SimulatedNetwork network;
-    final BrokerSwarm swarm;
-    final History history;
     final RaftRules rules;
-    final List<SimulatedNameServer> nameServers;
-    final List<SimulatedReplica> members = new ArrayList<>();
-    final List<SimulatedPublisher> publishers = new ArrayList<>();
-    final List<ReplicaReader> readers = new ArrayList<>();
-    /** Of all members, from their next start on. */
-    Consumer<BrokerContext> settings = (ctx) -> {};
+    final List<SimulatedReplica> members = replicas;
     /** Sees the frames that members send, and may change them. */
     FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
     boolean hasFullDisks;
-    int nextClient = 1;
 
     private final Map<Integer, SimulatedReplica> byActor = new HashMap<>();
     private final AckLevel level;
-    private final long[] groupOffsets;
 
     RaftSet(final Simulation simulation, final BrokerSwarm swarm, final int count, final AckLevel level)
     {
-        this.simulation = simulation;
-        this.swarm = swarm;
+        super(simulation, swarm, 5, 30);
         this.level = level;
-        network = new SimulatedNetwork(simulation, swarm.network());
-        network.makeHostsRemote();
-        network.tap(this::onFrame);
-        history = new History(true, swarm.queueCount());
         rules = new RaftRules(AckLevel.DURABLE == level, swarm.segmentLength());
-        groupOffsets = new long[swarm.queueCount()];
-        nameServers = SimulatedNameServer.launchAll(simulation, network);
         for (int i = 0; i < count; i++)
         {
             add();
@@ -93,44 +66,29 @@ final class RaftSet
     SimulatedReplica add()
     {
         final int id = byActor.size() + 1;
-        final SimulatedReplica member = new SimulatedReplica(simulation, network, id, (ctx) ->
+        final SimulatedReplica member = addReplica(id, (ctx) ->
         {
-            swarm.apply(ctx);
-            ctx.journal().set(JournalContext.SEGMENT_LENGTH, swarm.segmentLength())
-                .set(JournalContext.SCRUB_INTERVAL, TimeUnit.SECONDS.toNanos(1));
             ctx.set(BrokerContext.MEMBER_ID, id)
                 .set(BrokerContext.MEMBERS, members.stream()
                     .map((other) -> other.number + "=" + address(other)).collect(Collectors.joining(",")))
                 .set(BrokerContext.LEVEL, level)
-                .set(BrokerContext.ELECTION_TIMEOUT, ELECTION_NS)
-                .set(BrokerContext.SLAVE_READ_LAG, 2L * swarm.segmentLength());
+                .set(BrokerContext.ELECTION_TIMEOUT, ELECTION_NS);
             settings.accept(ctx);
         });
         member.afterAgent = () -> rules.check(member);
         member.actor().idleMaxNs(TimeUnit.MILLISECONDS.toNanos(8));
-        members.add(member);
         byActor.put(member.actor().id(), member);
 
         return member;
     }
 
+    @Override
     SimulatedPublisher addPublisher(final ErrorCode... allowed)
     {
-        final SimulatedPublisher publisher =
-            new SimulatedPublisher(simulation, network, swarm, history, (actor) -> false, nextClient++);
-        publisher.allow(Set.of(allowed));
+        final SimulatedPublisher publisher = super.addPublisher(allowed);
         publisher.finish(0);
-        publishers.add(publisher);
 
         return publisher;
-    }
-
-    ReplicaReader addReader(final boolean isMember)
-    {
-        readers.add(new ReplicaReader(
-            simulation, network, swarm, history, isMember ? groupOffsets : null, members, nextClient++));
-
-        return readers.get(readers.size() - 1);
     }
 
     /** The one with the highest term; null if there is none. */
@@ -186,26 +144,14 @@ final class RaftSet
         }
     }
 
+    @Override
     void pass(final long durationNs)
     {
         simulation.runUntil(() -> false, durationNs);
     }
 
-    /** Fail unless a condition soon holds. */
-    void await(final BooleanSupplier isDone, final String complaint)
-    {
-        final long endNs = simulation.nowNs() + TIMEOUT_NS;
-        while (!isDone.getAsBoolean())
-        {
-            if (simulation.nowNs() > endNs)
-            {
-                throw new AssertionError(complaint + ": " + members + " " + readers);
-            }
-            pass(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-    }
-
     /** Wait until all members count, and have committed the whole log of the leader, byte for byte. */
+    @Override
     SimulatedReplica awaitEqualLogs()
     {
         await(() ->
@@ -222,18 +168,8 @@ final class RaftSet
         return leader();
     }
 
-    /** Read all queues to their ends, and check the history. */
-    void verify()
-    {
-        await(() -> publishers.stream().allMatch(SimulatedPublisher::isDone), "a publisher still waits");
-        awaitEqualLogs();
-        addReader(false);
-        await(() -> readers.stream().allMatch(ReplicaReader::isAtEnd), "not everything was read");
-        history.verify(
-            IntStream.range(0, swarm.queueCount()).mapToLong((queue) -> history.queue(queue).length()).toArray());
-    }
-
-    private void onFrame(
+    @Override
+    void onFrame(
         final int senderId, final int receiverId, final DirectBuffer buffer, final int offset, final int length)
     {
         final SimulatedReplica sender = byActor.get(senderId);

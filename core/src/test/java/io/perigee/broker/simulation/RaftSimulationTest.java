@@ -53,7 +53,7 @@ class RaftSimulationTest
         @Override
         public void run()
         {
-            final RaftRun twin = new RaftRun(seed());
+            final RaftRun twin = new RaftRun(simulation.seed());
             final CompletableFuture<Void> end = CompletableFuture.runAsync(twin::run);
             super.run();
             end.join();

@@ -3,8 +3,6 @@ package io.perigee.broker.simulation;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
-import io.perigee.sim.Simulation;
-import io.perigee.sim.Trace;
 import io.perigee.sim.TraceKind;
 
 import java.util.Collections;
@@ -12,13 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 
 /**
  * One run of a seed: a master with one or two slaves under faults, then without, until the logs are equal and all
  * messages were read. Either the disks of slaves fail, or the master is replaced: both together may lose messages.
  */
-final class ReplicationRun implements SeedRunner.Run
+final class ReplicationRun extends SeedRunner.Run
 {
     private static final int FAULTS = 12;
     private static final long MAX_FAULT_NS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -29,17 +26,14 @@ final class ReplicationRun implements SeedRunner.Run
         DIE, DIE_IN_STORAGE, CLOSE, HANG, PARTITION, LOSE_LINK, NAMESERVER, CLIENT, ROT, FULL_DISK, NEW_DISK
     }
 
-    private final Simulation simulation;
     private final RandomGenerator random;
-    private final BrokerSwarm swarm;
     private final ReplicaSet set;
     private final boolean isPromoting;
 
     ReplicationRun(final long seed)
     {
-        simulation = new Simulation(seed);
+        super(seed, BrokerSwarm::draw);
         random = simulation.random("faults");
-        swarm = BrokerSwarm.draw(simulation.random("swarm"));
         final int slaveCount = random.nextInt(1, 3);
         set = new ReplicaSet(simulation, swarm, random.nextInt(slaveCount + 1));
         isPromoting = set.requiredSlaves > 0 && random.nextBoolean();
@@ -55,24 +49,6 @@ final class ReplicationRun implements SeedRunner.Run
             set.addReader(false);
             set.addReader(true);
         }
-    }
-
-    @Override
-    public long seed()
-    {
-        return simulation.seed();
-    }
-
-    @Override
-    public Trace trace()
-    {
-        return simulation.trace();
-    }
-
-    @Override
-    public BrokerSwarm swarm()
-    {
-        return swarm;
     }
 
     @Override
@@ -97,18 +73,8 @@ final class ReplicationRun implements SeedRunner.Run
         set.network.settings(set.network.settings().healed());
         set.pass(MAX_FAULT_NS);
         checkAccepted();
-        final long acknowledged = set.history.acknowledgedCount();
-        set.await(() ->
-        {
-            set.publishers.forEach((publisher) -> publisher.finish(1));
-            return set.history.acknowledgedCount() > acknowledged + MESSAGES_PER_FAULT;
-        }, "no send succeeds");
-        set.await(() -> set.publishers.stream().allMatch(SimulatedPublisher::isDone), "a publisher still waits");
-        set.awaitEqualLogs();
-        set.addReader(false);
-        set.await(() -> set.readers.stream().allMatch(ReplicaReader::isAtEnd), "not everything was read");
-        set.history.verify(
-            IntStream.range(0, swarm.queueCount()).mapToLong((queue) -> set.history.queue(queue).length()).toArray());
+        set.awaitSends(MESSAGES_PER_FAULT);
+        set.verify();
     }
 
     private void checkAccepted()

@@ -2,13 +2,16 @@ package io.perigee.broker.simulation;
 
 import io.perigee.sim.Occurrences;
 import io.perigee.sim.Seeds;
+import io.perigee.sim.Simulation;
 import io.perigee.sim.Trace;
 
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -28,16 +31,24 @@ final class SeedRunner
     }
 
     /** One run of a seed. */
-    interface Run
+    abstract static class Run
     {
-        long seed();
+        final Simulation simulation;
+        final BrokerSwarm swarm;
 
-        Trace trace();
+        Run(final long seed, final Function<RandomGenerator, BrokerSwarm> draw)
+        {
+            simulation = new Simulation(seed);
+            swarm = draw.apply(simulation.random("swarm"));
+        }
 
-        BrokerSwarm swarm();
+        Trace trace()
+        {
+            return simulation.trace();
+        }
 
         /** Run to the end and check everything. */
-        void run();
+        abstract void run();
     }
 
     /** Fails after the last seed if one has failed. */
@@ -89,10 +100,11 @@ final class SeedRunner
             synchronized (SeedRunner.class)
             {
                 System.out.println(run.trace().tail());
-                System.out.println(run.swarm());
+                System.out.println(run.swarm);
                 error.printStackTrace(System.out);
-                System.out.println("seed " + run.seed() + " failed: " + error.getMessage() + "\nrun it again: " +
-                    Seeds.replayCommand(test, run.seed()));
+                final long seed = run.simulation.seed();
+                System.out.println("seed " + seed + " failed: " + error.getMessage() + "\nrun it again: " +
+                    Seeds.replayCommand(test, seed));
             }
             return false;
         }
