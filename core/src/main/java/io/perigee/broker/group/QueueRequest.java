@@ -76,8 +76,8 @@ abstract class QueueRequest extends GroupRequest
     /** Whether the group has an offset in the queue already, or may get one; refuses the request if not. */
     final boolean hasRoom(final Group group)
     {
-        return null != group.offset(topicId, queueId) || groups.offsetCount() < coordinator.ctx.get(MAX_OFFSETS) ||
-            !refuse(Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS));
+        return null != group.offset(topicId, queueId) || require(
+            groups.offsetCount() < coordinator.ctx.get(MAX_OFFSETS), Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS));
     }
 
     /** Move the offset anywhere, in a new epoch, with the result of {@link #serve}. */

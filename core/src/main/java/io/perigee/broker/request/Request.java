@@ -81,7 +81,18 @@ public abstract class Request
         return finish(Limit.QUEUES_PER_TOPIC == reached ? ErrorCode.QUEUE_COUNT_INVALID : ErrorCode.LIMIT_REACHED);
     }
 
-    /** The same after a negative result of the {@link RecordWriter}; false if the append can be tried again. */
+    /** Refuse the request unless it stays within a limit of this value; returns whether it does. */
+    public final boolean require(final boolean isWithin, final Limit checked, final int value)
+    {
+        if (!isWithin)
+        {
+            refuse(checked, value);
+        }
+
+        return isWithin;
+    }
+
+    /** Refuse the request after a negative result of the {@link RecordWriter}; false if the append can be tried again. */
     public final boolean refuseAppend(final long result)
     {
         return RecordWriter.NOT_READY != result &&

@@ -69,7 +69,7 @@ final class TopicAlterRequest extends TopicRequest
     private boolean hasRoom(final Topic topic, final int queueCount)
     {
         return coordinator.hasRoomForQueues(this, queueCount - topic.storedQueueCount()) &&
-            (coordinator.readers.hasRoomForQueues(topicId, queueCount - topic.queueCount()) ||
-            !refuse(Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS)));
+            require(coordinator.readers.hasRoomForQueues(topicId, queueCount - topic.queueCount()),
+            Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS));
     }
 }

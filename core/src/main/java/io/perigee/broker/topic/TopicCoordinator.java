@@ -149,22 +149,22 @@ public final class TopicCoordinator implements Feature
     /** Refuses the request if the count is not valid. */
     boolean isQueueCount(final Request request, final int queueCount)
     {
-        return queueCount > 0 && queueCount <= ctx.get(MAX_QUEUES_PER_TOPIC) ||
-            !request.refuse(Limit.QUEUES_PER_TOPIC, ctx.get(MAX_QUEUES_PER_TOPIC));
+        final int max = ctx.get(MAX_QUEUES_PER_TOPIC);
+        return request.require(queueCount > 0 && queueCount <= max, Limit.QUEUES_PER_TOPIC, max);
     }
 
     /** Refuses the request if there is no room. */
     boolean hasRoomForTopic(final Request request, final int queueCount)
     {
-        return topics.count() + topics.created().count() < ctx.get(MAX_TOPICS) ?
-            hasRoomForQueues(request, queueCount) : !request.refuse(Limit.TOPICS, ctx.get(MAX_TOPICS));
+        final int max = ctx.get(MAX_TOPICS);
+        return request.require(topics.count() + topics.created().count() < max, Limit.TOPICS, max) &&
+            hasRoomForQueues(request, queueCount);
     }
 
     /** Refuses the request if there is no room. */
     boolean hasRoomForQueues(final Request request, final int queueCount)
     {
-        return queueCount <= 0 ||
-            topics.queueCount() + topics.created().queueCount() + queueCount <= ctx.get(MAX_QUEUES) ||
-            !request.refuse(Limit.QUEUES, ctx.get(MAX_QUEUES));
+        final int total = topics.queueCount() + topics.created().queueCount() + queueCount;
+        return request.require(queueCount <= 0 || total <= ctx.get(MAX_QUEUES), Limit.QUEUES, ctx.get(MAX_QUEUES));
     }
 }
