@@ -88,10 +88,15 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     @Override
     public boolean beginTerm(final long nowNs)
     {
+        standIn(nowNs);
+        return true;
+    }
+
+    @Override
+    public void standIn(final long nowNs)
+    {
         termStartNs = nowNs;
         members.begin(writer.term());
-
-        return true;
     }
 
     @Override

@@ -5,10 +5,15 @@ public interface Feature
 {
     void addRequests(RequestTable requests);
 
-    /** The broker begins to lead, or to stand in for its master. Called until all features return true. */
+    /** The broker begins to lead. Called until all features return true. */
     default boolean beginTerm(final long nowNs)
     {
         return true;
+    }
+
+    /** A slave begins to stand in for its lost master. Nothing can be appended. */
+    default void standIn(final long nowNs)
+    {
     }
 
     /** Append what only the memory holds, as far as the log takes it: the broker stops or hands over. */

@@ -160,7 +160,7 @@ public final class LogSequencer
     {
         writer.readClock();
         hasTermRecord = hasTermRecord || writer.appendMetadata(RecordType.TERM, 0, termBody, termBody.capacity()) >= 0;
-        if (hasTermRecord && beginFeatures(nowNs))
+        if (hasTermRecord && Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
         {
             term.begin(writer.appendPosition());
         }
@@ -169,10 +169,9 @@ public final class LogSequencer
         return 1;
     }
 
-    /** Returns false if a feature must be called again. */
-    public boolean beginFeatures(final long nowNs)
+    public void standIn(final long nowNs)
     {
-        return Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs));
+        Stream.of(features).forEach((feature) -> feature.standIn(nowNs));
     }
 
     /** Take events and do the features' work, after the first records of the term. */

@@ -56,7 +56,7 @@ public final class SlaveSequencer implements Duty
         if (isLost && !isMasterLost)
         {
             // The members of groups at the master keep their queues for their timeouts.
-            sequencer.beginFeatures(nowNs);
+            sequencer.standIn(nowNs);
         }
         isMasterLost = isLost;
         return workCount + commit() + sequencer.follow(isLost ? Server.STAND_IN : Server.SLAVE, nowNs);
