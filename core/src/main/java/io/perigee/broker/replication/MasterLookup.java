@@ -66,8 +66,7 @@ final class MasterLookup implements SourceLookup
     @Override
     public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
     {
-        return hasName && (0 == handshake.sessionId() || 0 == handshake.brokerId()) ?
-            ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
+        return hasName && 0 == handshake.brokerId() ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
     }
 
     @Override

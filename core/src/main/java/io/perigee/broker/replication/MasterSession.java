@@ -216,7 +216,7 @@ public final class MasterSession implements AutoCloseable
     private void onAnswer(final SessionHandshake handshake)
     {
         final boolean isGranted = 0 != handshake.sessionId();
-        isMaster = isGranted && 0 == handshake.brokerId();
+        isMaster = 0 == handshake.brokerId();
         final ErrorCode status = lookup.check(ctx.get(BrokerContext.NAME).equals(handshake.brokerName()), handshake);
         if (ErrorCode.OK != status)
         {

@@ -48,8 +48,7 @@ public final class MemberLookup implements SourceLookup
     @Override
     public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
     {
-        return hasName && (0 == handshake.sessionId() || handshake.memberCount() > 0) ?
-            ErrorCode.OK : ErrorCode.MEMBERS_DISAGREE;
+        return hasName && handshake.memberCount() > 0 ? ErrorCode.OK : ErrorCode.MEMBERS_DISAGREE;
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ConnectEncoder;
+import io.perigee.protocol.ConnectReplyDecoder;
+import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -23,8 +25,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReplicationTest extends ReplicationFixture
@@ -71,6 +75,24 @@ class ReplicationTest extends ReplicationFixture
         send(1_000);
 
         assertTrue(master.endPosition() < SEGMENT_LENGTH, master.toString());
+    }
+
+    @Test
+    void shouldNotTakeTheRefusalOfAnotherSlaveForThatOfItsMaster()
+    {
+        final SimulatedReplica slave = addSlave();
+        set.network.tap((senderId, receiverId, buffer, offset, length) ->
+        {
+            if (ConnectReplyDecoder.TEMPLATE_ID == FrameGuard.check(buffer, offset, length))
+            {
+                new ConnectReplyEncoder().wrap(new UnsafeBuffer(buffer), offset + MessageHeaderEncoder.ENCODED_LENGTH)
+                    .status(ErrorCode.VERSION_UNSUPPORTED.status()).brokerId(2);
+            }
+        });
+        slave.close();
+        set.pass(2 * SECOND_NS);
+
+        assertNull(slave.refusal);
     }
 
     @Test

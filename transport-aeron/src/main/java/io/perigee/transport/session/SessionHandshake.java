@@ -125,6 +125,8 @@ public final class SessionHandshake
         }
 
         final int version = replyDecoder.protocolVersion();
+        brokerId = Math.max(0, replyDecoder.brokerId());
+        memberCount = Math.max(0, replyDecoder.memberCount());
         refusal = ErrorCode.of(replyDecoder.status());
         if (ErrorCode.OK != refusal)
         {
@@ -289,9 +291,7 @@ public final class SessionHandshake
         logId = replyDecoder.logId();
         term = replyDecoder.term();
         protocolVersion = replyDecoder.protocolVersion();
-        brokerId = Math.max(0, replyDecoder.brokerId());
         schemaVersion = headerDecoder.version();
-        memberCount = Math.max(0, replyDecoder.memberCount());
         leaderId = Math.max(0, replyDecoder.leaderId());
         traceInterval = Math.max(0, replyDecoder.traceInterval());
         brokerMaxInFlight = Math.max(1, replyDecoder.maxInFlight());
