@@ -1,5 +1,4 @@
 /**
- * What all parts of the broker share: settings, positions in the log, the term, counters.
+ * The settings of a broker, and the context that hands them and the shared state to its parts.
  */
 package io.perigee.broker.config;
-

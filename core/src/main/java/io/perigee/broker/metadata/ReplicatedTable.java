@@ -9,8 +9,9 @@ import io.perigee.journal.record.RecordView;
 public interface ReplicatedTable
 {
     /**
-     * Apply a committed record; other tables' records are ignored. The tables that this one builds on have not applied
-     * it yet. A leader's table does not get the messages that its sequencer has entered when it appended them.
+     * Apply a committed record; other tables' records are ignored. Tables apply it in reverse order, so that one still
+     * finds a deleted topic or group in the table that it builds on. A leader's table does not get the messages that
+     * its sequencer has entered when it appended them.
      */
     void apply(RecordView record, long position);
 

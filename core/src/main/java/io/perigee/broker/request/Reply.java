@@ -1,6 +1,9 @@
 package io.perigee.broker.request;
 
-/** The answer to a request, or to a run of sends. Preallocated and reused by {@link ReplyRing}. */
+/**
+ * The answer to a run of sends, or the place of a {@link Request} among those.
+ * Preallocated and reused by {@link ReplyRing}.
+ */
 public final class Reply
 {
     /** Null for sends. */
