@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 import static io.perigee.testkit.TestkitError.Code.BROKER_FAILED;
 
-/** A simulated broker, or a member of its Raft group. It has the timeouts of a real one, and reports its activity to the time. */
+/** A process of a broker. It has the timeouts of a real one, and reports its activity to the time. */
 final class SimulatedMember extends SimulatedServer
 {
     private static final long IDLE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -50,7 +50,7 @@ final class SimulationExtension implements
         }
     }
 
-    /** JUnit would close the run itself once more. */
+    // JUnit would close a run in its store once more.
     private record Held(SimulationRun run)
     {
     }

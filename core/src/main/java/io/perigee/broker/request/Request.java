@@ -92,7 +92,7 @@ public abstract class Request
         return isWithin;
     }
 
-    /** Refuse the request after a negative result of the {@link RecordWriter}; false if the append can be tried again. */
+    /** Refuse the request after a negative result of the {@link RecordWriter}; false if it can be tried again. */
     public final boolean refuseAppend(final long result)
     {
         return RecordWriter.NOT_READY != result &&
