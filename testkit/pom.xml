@@ -30,10 +30,6 @@
       <!-- Only the command line needs these. -->
       <exclusions>
         <exclusion>
-          <groupId>info.picocli</groupId>
-          <artifactId>picocli</artifactId>
-        </exclusion>
-        <exclusion>
           <groupId>com.typesafe</groupId>
           <artifactId>config</artifactId>
         </exclusion>

@@ -101,7 +101,7 @@ public final class PerigeeServer implements AutoCloseable
             server.start();
             return server;
         }
-        catch (final RuntimeException ex)
+        catch (final RuntimeException | Error ex)
         {
             server.close();
             throw ex;
