@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import static io.perigee.protocol.ErrorCode.ADDRESS_IN_USE;
 import static io.perigee.testkit.TestkitError.Code.BROKER_FAILED;
@@ -49,7 +50,10 @@ public final class EmbeddedBroker implements AutoCloseable
             IoUtil.delete(directory.toFile(), true);
             throw ex;
         }
-        clients = new OpenClients((context) -> List.of(context.nameServers().split("[,; ]+")).contains(nameServer()));
+        // A client may name the host in another way.
+        final Pattern port = Pattern.compile(nameServer().substring(nameServer().lastIndexOf(':')) + "\\b");
+        clients = new OpenClients(
+            (context) -> port.matcher(context.nameServers()).find(), () -> directory.resolve("clients"));
     }
 
     /**

@@ -8,10 +8,12 @@ import io.perigee.client.consumer.MQPushConsumer;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.producer.MQProducer;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The clients that were started for one broker or cluster, and where. Thread-safe. */
@@ -28,10 +30,12 @@ final class OpenClients implements ClientObserver
 
     private final List<Started> started = new CopyOnWriteArrayList<>();
     private final Predicate<ClientContext> isOurs;
+    private final Supplier<Path> directory;
 
-    OpenClients(final Predicate<ClientContext> isOurs)
+    OpenClients(final Predicate<ClientContext> isOurs, final Supplier<Path> directory)
     {
         this.isOurs = isOurs;
+        this.directory = directory;
         ClientObserver.ALL.add(this);
     }
 
@@ -45,6 +49,12 @@ final class OpenClients implements ClientObserver
                 context == other.context && (client == other.client || other.client instanceof PerigeeClient));
             started.add(new Started(client, context, isOpen, new Throwable("the client was started here")));
         }
+    }
+
+    @Override
+    public Path directory(final ClientContext context)
+    {
+        return isOurs.test(context) ? directory.get() : null;
     }
 
     /** Of the last start of a client; null if there was none. */

@@ -41,6 +41,7 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
     private final List<IntSupplier> duties = new ArrayList<>();
     private final List<BooleanSupplier> wishes = new ArrayList<>();
     private final List<Runnable> heldTasks = new ArrayList<>();
+    private final List<Runnable> killActions = new ArrayList<>();
     private boolean isWanted;
     private boolean isStepping;
     private long readNs;
@@ -140,6 +141,12 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
     }
 
     @Override
+    public void onKill(final Runnable action)
+    {
+        killActions.add(action);
+    }
+
+    @Override
     public void onClose()
     {
         actor.stop();
@@ -234,5 +241,6 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
     {
         actor.stop();
         host.crash();
+        killActions.forEach(Runnable::run);
     }
 }

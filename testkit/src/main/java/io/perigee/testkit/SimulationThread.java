@@ -98,13 +98,6 @@ final class SimulationThread extends SimulatorThread
     }
 
     @Override
-    public Path directory()
-    {
-        directory = null == directory ? EmbeddedBroker.newDirectory() : directory;
-        return directory;
-    }
-
-    @Override
     public void fail(final Throwable failure)
     {
         time.fail(failure);
@@ -112,7 +105,7 @@ final class SimulationThread extends SimulatorThread
 
     void startCluster(final Setup setup)
     {
-        topology = new Topology(time, setup);
+        topology = new Topology(time, setup, this::directory);
         cluster = new SimulatedCluster(time, topology);
         topology.start();
     }
@@ -171,5 +164,11 @@ final class SimulationThread extends SimulatorThread
         {
             Thread.yield();
         }
+    }
+
+    private Path directory()
+    {
+        directory = null == directory ? EmbeddedBroker.newDirectory() : directory;
+        return directory;
     }
 }

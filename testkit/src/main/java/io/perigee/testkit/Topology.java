@@ -6,8 +6,10 @@ import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.server.SimulatedNameServer;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The processes of a simulated cluster, and the network between them. */
 final class Topology
@@ -24,7 +26,7 @@ final class Topology
     private final String nameServerAddress;
     private final int replicas;
 
-    Topology(final VirtualTime time, final Setup setup)
+    Topology(final VirtualTime time, final Setup setup, final Supplier<Path> directory)
     {
         this.time = time;
         replicas = setup.replicas;
@@ -43,7 +45,7 @@ final class Topology
         }
 
         final Thread thread = Thread.currentThread();
-        started = new OpenClients((context) -> thread == Thread.currentThread());
+        started = new OpenClients((context) -> thread == Thread.currentThread(), directory);
         time.follow(this::checkClients, this::nextRetryNs);
     }
 

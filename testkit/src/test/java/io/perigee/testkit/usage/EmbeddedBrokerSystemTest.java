@@ -82,7 +82,7 @@ class EmbeddedBrokerSystemTest
     {
         final Set<Thread> before = Thread.getAllStackTraces().keySet();
         final EmbeddedBroker broker = EmbeddedBroker.start(Shop.TOPIC);
-        new Shop(broker.nameServer()).consume((message) -> true);
+        new Shop(broker.nameServer().replace("127.0.0.1", "localhost")).consume((message) -> true);
         try (Shop sharing = new Shop(broker.nameServer()))
         {
             sharing.send("a");
@@ -116,6 +116,7 @@ class EmbeddedBrokerSystemTest
         {
             try (Shop shop = new Shop(broker.nameServer()))
             {
+                shop.broadcast((message) -> true);
                 ALL_RUNNING.await(30, TimeUnit.SECONDS);
                 assertEquals(0, shop.send(body).getQueueOffset());
                 ALL_RUNNING.await(30, TimeUnit.SECONDS);

@@ -8,6 +8,7 @@ import io.perigee.client.producer.SendResult;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
+import io.perigee.remoting.protocol.heartbeat.MessageModel;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,14 @@ final class Shop implements AutoCloseable
     DefaultMQPushConsumer consume(final Predicate<MessageExt> isDone) throws MQClientException
     {
         return start(newConsumer("billing", TOPIC), isDone);
+    }
+
+    DefaultMQPushConsumer broadcast(final Predicate<MessageExt> isDone) throws MQClientException
+    {
+        final DefaultMQPushConsumer consumer = newConsumer("screens", TOPIC);
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.setInstanceName("screen");
+        return start(consumer, isDone);
     }
 
     static DefaultMQPushConsumer start(final DefaultMQPushConsumer consumer, final Predicate<MessageExt> isDone)

@@ -108,6 +108,19 @@ class SimulatedClusterTest
         }
     }
 
+    @PerigeeSimulation(topics = Shop.TOPIC)
+    void shouldReplaceKilledBroadcastingConsumer(final SimulatedCluster cluster) throws Exception
+    {
+        final List<String> got = new ArrayList<>();
+        try (Shop shop = new Shop(cluster.nameServer()))
+        {
+            cluster.kill(cluster.node(shop.broadcast((message) -> true)));
+            shop.broadcast((message) -> got.add(Shop.text(message)));
+            shop.send("a");
+            cluster.await(() -> got.contains("a"));
+        }
+    }
+
     @PerigeeSimulation(topics = "orders")
     void shouldTimeSendsOutInVirtualTime()
     {

@@ -1,9 +1,11 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.Subscriber;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.common.message.MessageQueue;
 import org.agrona.CloseHelper;
 
@@ -22,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,11 +79,12 @@ final class LocalOffsets implements AutoCloseable
      *
      * @throws MQClientException if another consumer has the same client id and group, or the directory cannot be used.
      */
-    static synchronized LocalOffsets open(final String clientId, final String group) throws MQClientException
+    static synchronized LocalOffsets open(final ClientContext context, final String clientId, final String group)
+        throws MQClientException
     {
-        final SimulatorThread simulator = SimulatorThread.current();
-        final String root = null != simulator ? simulator.directory().toString() : System.getProperty(
-            DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString());
+        final String root = ClientObserver.ALL.stream().map((observer) -> observer.directory(context))
+            .filter(Objects::nonNull).findFirst().map(Path::toString).orElse(System.getProperty(
+            DIRECTORY_PROPERTY, Path.of(System.getProperty("user.home"), ".perigee_offsets").toString()));
         FileChannel lock = null;
         try
         {
@@ -90,7 +94,12 @@ final class LocalOffsets implements AutoCloseable
                 directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             if (null != lock && null != lock.tryLock())
             {
-                return new LocalOffsets(group, directory, lock);
+                final LocalOffsets offsets = new LocalOffsets(group, directory, lock);
+                if (context.nanoClock() instanceof SimulatedProcess process)
+                {
+                    process.onKill(offsets::unlock);
+                }
+                return offsets;
             }
         }
         catch (final OverlappingFileLockException ignored)
@@ -183,6 +192,11 @@ final class LocalOffsets implements AutoCloseable
     public synchronized void close()
     {
         store();
+        unlock();
+    }
+
+    private synchronized void unlock()
+    {
         if (lock.isOpen())
         {
             CloseHelper.quietClose(lock);

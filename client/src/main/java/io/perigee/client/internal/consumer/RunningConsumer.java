@@ -85,7 +85,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         {
             this.group = new GroupSubscription(settings, client.context(), background, this::execute);
             this.localOffsets = !settings.isBroadcasting() ? null :
-                LocalOffsets.open(settings.buildMQClientId(), settings.getConsumerGroup());
+                LocalOffsets.open(client.context(), settings.buildMQClientId(), settings.getConsumerGroup());
         }
         catch (final MQClientException | RuntimeException ex)
         {

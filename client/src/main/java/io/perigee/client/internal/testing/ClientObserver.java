@@ -2,6 +2,7 @@ package io.perigee.client.internal.testing;
 
 import io.perigee.client.ClientContext;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
@@ -19,4 +20,7 @@ public interface ClientObserver
      * @param isOpen false once it is closed or shut down.
      */
     void onStarted(Object client, ClientContext context, BooleanSupplier isOpen);
+
+    /** Where a client keeps its files instead of the home directory; null if this observer does not own the client. */
+    Path directory(ClientContext context);
 }

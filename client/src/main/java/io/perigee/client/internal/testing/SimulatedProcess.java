@@ -21,6 +21,9 @@ public interface SimulatedProcess extends NanoClock
     /** The client has set a timer, which must not be skipped. */
     void onTimer(long delayNs);
 
+    /** Run an action if the process is killed, in the place of the operating system. */
+    void onKill(Runnable action);
+
     /** The client is closed. */
     void onClose();
 }

@@ -2,7 +2,6 @@ package io.perigee.client.internal.testing;
 
 import io.perigee.client.ClientContext;
 
-import java.nio.file.Path;
 import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -78,9 +77,6 @@ public abstract class SimulatorThread extends Thread
 
     /** The time of day. */
     public abstract long epochMs();
-
-    /** For the files of clients; it is deleted with the simulation. */
-    public abstract Path directory();
 
     /** End the test, whatever the application catches. */
     public abstract void fail(Throwable failure);

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.Subscriber;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.TestOptions;
@@ -345,7 +346,7 @@ class BrokerConsumerTest
     {
         try
         {
-            localOffsets = LocalOffsets.open("client", "group");
+            localOffsets = LocalOffsets.open(new ClientContext(), "client", "group");
             final BrokerConsumer first = agent();
             subscriber.records.add(TestRecords.record(0, 10, "x"));
             subscriber.records.add(TestRecords.record(0, 11, "x"));
@@ -360,7 +361,7 @@ class BrokerConsumerTest
             localOffsets.close();
             assertEquals(Map.of(), subscriber.commits);
 
-            localOffsets = LocalOffsets.open("client", "group");
+            localOffsets = LocalOffsets.open(new ClientContext(), "client", "group");
             agent();
             subscriber.listener.onConnected();
             localOffsets.close();

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.Subscriber;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
@@ -130,12 +131,12 @@ class LocalOffsetsTest
     {
         store(TestRecords.TOPIC_ID);
         Files.setLastModifiedTime(directory.resolve("127.0.0.1@a_b/group/offsets"), FileTime.fromMillis(0));
-        try (LocalOffsets offsets = LocalOffsets.open("172.17.0.1@a/b", "group"))
+        try (LocalOffsets offsets = LocalOffsets.open(new ClientContext(), "172.17.0.1@a/b", "group"))
         {
             assertEquals(42, offsets.offset(QUEUE));
             offsets.put(subscriber, new QueueWindow(QUEUE, TestRecords.TOPIC_ID, () -> true, (failed) -> {}), 50);
         }
-        try (LocalOffsets third = LocalOffsets.open("fd00::1@a/b", "group"); LocalOffsets first = open())
+        try (LocalOffsets third = LocalOffsets.open(new ClientContext(), "fd00::1@a/b", "group"); LocalOffsets first = open())
         {
             assertEquals(50, third.offset(QUEUE));
             assertEquals(42, first.offset(QUEUE));
@@ -146,9 +147,9 @@ class LocalOffsetsTest
     void shouldNotTakeTheOffsetsOfAnotherInstanceOrOfARunningConsumer() throws Exception
     {
         store(TestRecords.TOPIC_ID);
-        try (LocalOffsets named = LocalOffsets.open("10.0.0.1@c", "group");
+        try (LocalOffsets named = LocalOffsets.open(new ClientContext(), "10.0.0.1@c", "group");
             LocalOffsets running = open();
-            LocalOffsets other = LocalOffsets.open("10.0.0.1@a/b", "group"))
+            LocalOffsets other = LocalOffsets.open(new ClientContext(), "10.0.0.1@a/b", "group"))
         {
             assertEquals(-1, named.offset(QUEUE));
             assertEquals(42, running.offset(QUEUE));
@@ -158,7 +159,7 @@ class LocalOffsetsTest
 
     private LocalOffsets open() throws MQClientException
     {
-        return LocalOffsets.open(CLIENT, "group");
+        return LocalOffsets.open(new ClientContext(), CLIENT, "group");
     }
 
     private void store(final int topicId) throws MQClientException
