@@ -73,7 +73,7 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
     {
         duties.add(() ->
         {
-            final int workCount = duty.getAsInt();
+            final int workCount = time.runAs(node, duty);
             time.keepBusy(workCount > 0 ? VirtualTime.QUIET_NS : 0);
             return workCount;
         });
@@ -125,7 +125,11 @@ final class SimulatedClient implements SimulatedProcess, IdleStrategy
         {
             if (node.isRunning())
             {
-                task.run();
+                time.runAs(node, () ->
+                {
+                    task.run();
+                    return 0;
+                });
             }
             else
             {

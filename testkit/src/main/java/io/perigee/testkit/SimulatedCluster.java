@@ -19,8 +19,9 @@ import java.util.random.RandomGenerator;
  * exactly.
  * <p>
  * Time passes only while the test waits: in {@link #advance}, in {@link #await}, and in blocking calls of clients.
- * Listeners and callbacks run during these waits, and may use all methods here. Faults take effect at once, and last
- * until they are undone. No other thread may use the cluster or its clients.
+ * Listeners and callbacks run during these waits, and may use all methods here. If they wait themselves, the earlier
+ * wait does not end before theirs. Faults take effect at once, and last until they are undone. No other thread may use
+ * the cluster or its clients.
  */
 public final class SimulatedCluster
 {
@@ -110,11 +111,12 @@ public final class SimulatedCluster
 
     /**
      * End a process as {@code kill -9} does. A broker keeps its disk. A client commits nothing more, its listeners are
-     * not called again, and it need not be shut down.
+     * not called again, and it need not be shut down. A listener that is waiting ends with an {@link Error}.
      */
     public void kill(final Node node)
     {
         apply("kill", node).kill();
+        time.holdCaller();
     }
 
     /** Start a broker or the NameServer again, after a kill if it still runs. Does not wait until it is ready. */
@@ -127,6 +129,7 @@ public final class SimulatedCluster
     public void pause(final Node node)
     {
         apply("pause", node).actor.pause(VirtualTime.FOREVER_NS);
+        time.holdCaller();
     }
 
     /** Let a paused process continue. */

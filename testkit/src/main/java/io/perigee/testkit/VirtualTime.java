@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
 import static io.perigee.testkit.TestkitError.Code.NEVER_HAPPENED;
@@ -55,6 +56,9 @@ final class VirtualTime
     private long busyUntilNs;
     private long eventCount;
     private long linkCount;
+    /** The client whose listener or duty is running or waiting on top of the stack; null for the test. */
+    private Node caller;
+    private int depth;
 
     VirtualTime(final long seed, final Thread thread)
     {
@@ -127,38 +131,52 @@ final class VirtualTime
         {
             if (nowNs() >= endNs)
             {
-                throw new TestkitError(NEVER_HAPPENED, problem + " within " +
-                    limit.toString().substring(2).toLowerCase(Locale.ROOT) + " of virtual time, at " +
-                    TestkitError.callerIn(new Throwable().getStackTrace()), fix);
+                throw neverHappened(problem, limit, fix);
             }
             step(endNs, true);
+        }
+    }
+
+    /** Run code of the application that belongs to a process. It ends in its next wait if that is killed. */
+    int runAs(final Node process, final IntSupplier code)
+    {
+        caller = process;
+        try
+        {
+            return code.getAsInt();
+        }
+        catch (final Killed ignored)
+        {
+            return 0;
+        }
+        finally
+        {
+            caller = null;
         }
     }
 
     /** One event or one skip, not past a virtual time. Events run code of the application, which may call this. */
     void step(final long endNs, final boolean maySkip)
     {
-        progress.lazySet(progress.getPlain() + 1);
-        // An interrupt of the application is none of the brokers.
-        final boolean isInterrupted = Thread.interrupted();
-        try
+        runEvent(endNs, maySkip);
+        holdCaller();
+    }
+
+    /** Keep the code of a process that does not run from going on. */
+    void holdCaller()
+    {
+        final long endNs = after(DEFAULT_LIMIT.toNanos());
+        while (null != caller && !caller.isRunning())
         {
-            if (null == failure.get())
+            if (caller.isKilled())
             {
-                runNext(Math.min(endNs, timers.nextNs()), maySkip);
+                throw new Killed(caller);
             }
-        }
-        catch (final RuntimeException | Error ex)
-        {
-            fail(ex);
-        }
-        if (isInterrupted)
-        {
-            thread.interrupt();
-        }
-        if (null != failure.get())
-        {
-            throw new AssertionError("the simulation has failed", failure.get());
+            if (nowNs() >= endNs)
+            {
+                fail(neverHappened("A listener of " + caller + " was not resumed", DEFAULT_LIMIT, ""));
+            }
+            runEvent(endNs, true);
         }
     }
 
@@ -213,6 +231,45 @@ final class VirtualTime
         return history.isEmpty() ? "" : "\n  " + String.join("\n  ", history);
     }
 
+    private TestkitError neverHappened(final String problem, final Duration limit, final String fix)
+    {
+        return new TestkitError(NEVER_HAPPENED, problem + " within " +
+            limit.toString().substring(2).toLowerCase(Locale.ROOT) + " of virtual time, at " +
+            TestkitError.callerIn(new Throwable().getStackTrace()), 0 == depth ? fix :
+            "the test stands still while a listener or task waits, so end such a wait with cluster.schedule");
+    }
+
+    private void runEvent(final long endNs, final boolean maySkip)
+    {
+        progress.lazySet(progress.getPlain() + 1);
+        // An interrupt of the application is none of the brokers.
+        final boolean isInterrupted = Thread.interrupted();
+        final Node waiting = caller;
+        caller = null;
+        depth++;
+        try
+        {
+            if (null == failure.get())
+            {
+                runNext(Math.min(endNs, timers.nextNs()), maySkip);
+            }
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            fail(ex);
+        }
+        depth--;
+        caller = waiting;
+        if (isInterrupted)
+        {
+            thread.interrupt();
+        }
+        if (null != failure.get())
+        {
+            throw new AssertionError("the simulation has failed", failure.get());
+        }
+    }
+
     private void runNext(final long limitNs, final boolean maySkip)
     {
         if (timers.nextNs() <= nowNs())
@@ -245,6 +302,17 @@ final class VirtualTime
             eventCount = simulation.trace().eventCount();
             keepBusy(linkCount == simulation.trace().count(TraceKind.LINK_OPENED) ? SILENCE_NS : QUIET_NS);
             linkCount = simulation.trace().count(TraceKind.LINK_OPENED);
+        }
+    }
+
+    /** Unwinds the code of a killed process. */
+    private static final class Killed extends Error
+    {
+        private static final long serialVersionUID = 1L;
+
+        Killed(final Node process)
+        {
+            super(process + " was killed", null, false, false);
         }
     }
 }

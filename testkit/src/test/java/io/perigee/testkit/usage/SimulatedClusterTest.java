@@ -109,6 +109,34 @@ class SimulatedClusterTest
     }
 
     @PerigeeSimulation(topics = Shop.TOPIC)
+    void shouldStopListenerWithItsProcess(final SimulatedCluster cluster) throws Exception
+    {
+        final List<String> steps = new ArrayList<>();
+        try (Shop shop = new Shop(cluster.nameServer()))
+        {
+            final Node consumer = cluster.node(shop.consume((message) ->
+            {
+                steps.add("debit");
+                cluster.advance(Duration.ofSeconds(2));
+                steps.add(steps.contains("resume") ? "credit" : "credit in a pause");
+                cluster.advance(Duration.ofSeconds(2));
+                return steps.add("done");
+            }));
+            cluster.schedule(Duration.ofSeconds(1), () -> cluster.pause(consumer));
+            cluster.schedule(Duration.ofSeconds(3), () ->
+            {
+                steps.add("resume");
+                cluster.resume(consumer);
+            });
+            cluster.schedule(Duration.ofSeconds(4), () -> cluster.kill(consumer));
+            shop.send("a");
+            cluster.advance(Duration.ofSeconds(10));
+        }
+
+        assertEquals(List.of("debit", "resume", "credit"), steps);
+    }
+
+    @PerigeeSimulation(topics = Shop.TOPIC)
     void shouldReplaceKilledBroadcastingConsumer(final SimulatedCluster cluster) throws Exception
     {
         final List<String> got = new ArrayList<>();
