@@ -16,6 +16,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import static io.perigee.testkit.TestkitError.Code.SETUP_INVALID;
@@ -70,7 +71,7 @@ final class SimulationExtension implements
             throw new TestkitError(SETUP_INVALID, "The test has " + test.seeds() + " seeds", "give it 1 or more");
         }
 
-        return Seeds.all(test.seeds()).mapToObj((seed) -> new Seeded(test, seed));
+        return seeds(test).mapToObj((seed) -> new Seeded(test, seed));
     }
 
     @Override
@@ -84,7 +85,7 @@ final class SimulationExtension implements
                 throw new TestkitError(SETUP_INVALID, "A class has " + test.seeds() + " seeds, but can have only one",
                     "put @PerigeeSimulation on its methods, in the place of @Test");
             }
-            new Seeded(test, Long.getLong(Seeds.SEED_PROP_NAME, 1)).beforeEach(context);
+            new Seeded(test, seeds(test).findFirst().orElseThrow()).beforeEach(context);
         }
     }
 
@@ -154,6 +155,22 @@ final class SimulationExtension implements
     {
         final Held held = context.getStore(NAMESPACE).get(Held.class, Held.class);
         return null == held ? null : held.run;
+    }
+
+    private static LongStream seeds(final PerigeeSimulation test)
+    {
+        check(Seeds.SEED_PROP_NAME, "0|-?[1-9]\\d{0,17}", "the number that a failure has printed");
+        check(Seeds.SEEDS_PROP_NAME, "[1-9]\\d{0,8}", "a number from 1 on");
+        return Seeds.all(test.seeds());
+    }
+
+    private static void check(final String property, final String pattern, final String expected)
+    {
+        final String value = System.getProperty(property);
+        if (null != value && !value.matches(pattern))
+        {
+            throw new TestkitError(SETUP_INVALID, property + " is '" + value + "'", "set it to " + expected);
+        }
     }
 
     private static boolean isSeeded(final ExtensionContext context)

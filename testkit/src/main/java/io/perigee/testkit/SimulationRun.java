@@ -9,6 +9,8 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import static io.perigee.testkit.TestkitError.Code.NEVER_HAPPENED;
+import static io.perigee.testkit.TestkitError.Code.SETUP_INVALID;
 import static io.perigee.testkit.TestkitError.Code.THREAD_BLOCKED;
 
 /**
@@ -19,12 +21,15 @@ final class SimulationRun implements AutoCloseable
 {
     private static final Setting<Long> MAX_BLOCKED = Setting.duration(
         "perigee.sim.max.blocked", "2s", "10ms", "24h", "Real time that a simulated test may sleep or wait.");
+    private static final Setting<Long> MAX_DURATION = Setting.duration(
+        "perigee.sim.max.duration", "60s", "10ms", "24h", "Real time that a simulated test may take.");
     /** A thread that computes, or waits in native code, gets this many times as long between two events. */
     private static final int BUSY_FACTOR = 15;
     private static final long SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long UNWIND_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final long maxBlockedNs = MAX_BLOCKED.parse(System.getProperty(MAX_BLOCKED.name(), "2s"));
+    private final long maxBlockedNs = valueOf(MAX_BLOCKED);
+    private final long maxDurationNs = valueOf(MAX_DURATION);
     private final long seed;
     private final SimulationThread thread;
     private boolean isStuck;
@@ -97,6 +102,7 @@ final class SimulationRun implements AutoCloseable
     private Throwable watch(final CountDownLatch end)
     {
         long busyNs = 0;
+        long totalNs = 0;
         long progress = thread.progress();
         while (!isDone(end, SAMPLE_NS))
         {
@@ -117,6 +123,14 @@ final class SimulationRun implements AutoCloseable
             {
                 return abort(end, blocked(blockedNs >= maxBlockedNs ? blockedStack : thread.getStackTrace()));
             }
+            totalNs += SAMPLE_NS;
+            if (totalNs >= maxDurationNs && !isDebugged())
+            {
+                return abort(end, new TestkitError(NEVER_HAPPENED, "The test still runs after " +
+                    TimeUnit.NANOSECONDS.toMillis(maxDurationNs) + " ms of real time, at " +
+                    TestkitError.outerCallerIn(thread.getStackTrace()),
+                    "end its loop, or raise -D" + MAX_DURATION.name()));
+            }
         }
 
         return thread.outcome();
@@ -135,6 +149,18 @@ final class SimulationRun implements AutoCloseable
         }
 
         return failure;
+    }
+
+    private static long valueOf(final Setting<Long> setting)
+    {
+        try
+        {
+            return setting.parse(System.getProperty(setting.name(), setting.defaultText()));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new TestkitError(SETUP_INVALID, ex.getMessage(), "correct this system property", ex);
+        }
     }
 
     private static boolean isDone(final CountDownLatch end, final long timeoutNs)

@@ -1,5 +1,7 @@
 package io.perigee.testkit;
 
+import java.util.Arrays;
+
 /** A failure that the kit has detected. Its message has the cause, the fix and the code. */
 public final class TestkitError extends AssertionError
 {
@@ -58,5 +60,17 @@ public final class TestkitError extends AssertionError
         }
 
         return "an unknown place";
+    }
+
+    /** The same for the outermost wait, without the events that run in it. */
+    static String outerCallerIn(final StackTraceElement[] stack)
+    {
+        int start = 0;
+        for (int i = 0; i < stack.length; i++)
+        {
+            start = VirtualTime.class.getName().equals(stack[i].getClassName()) ? i : start;
+        }
+
+        return callerIn(Arrays.copyOfRange(stack, start, stack.length));
     }
 }

@@ -38,6 +38,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class MisuseTest
 {
     private static final String MAX_BLOCKED = "perigee.sim.max.blocked";
+    private static final String MAX_DURATION = "perigee.sim.max.duration";
+    private static final String SEED = "perigee.sim.seed";
     private static final String HERE = "at io.perigee.testkit.usage.MisuseTest";
 
     /** In a JVM without the flag. */
@@ -50,7 +52,7 @@ class MisuseTest
     @AfterEach
     void restoreLimit()
     {
-        System.clearProperty(MAX_BLOCKED);
+        List.of(MAX_BLOCKED, MAX_DURATION, SEED).forEach(System::clearProperty);
     }
 
     @Test
@@ -178,6 +180,30 @@ class MisuseTest
                 count = subscriber.poll((message) -> {}, 1);
             }
         });
+    }
+
+    @Test
+    void shouldEndLoopThatLetsTimePassForEver()
+    {
+        run((cluster) -> {});
+        System.setProperty(MAX_DURATION, "2s");
+
+        assertTrue(assertFails(NEVER_HAPPENED, (cluster) ->
+        {
+            while (cluster.leader().isRunning())
+            {
+                cluster.advance(Duration.ofSeconds(1));
+            }
+        }).contains(HERE));
+    }
+
+    @Test
+    void shouldRefuseMistypedSeed()
+    {
+        System.setProperty(SEED, "abc");
+
+        final Throwable failure = Launch.failuresOf(LedgerExample.class, 0).get(0);
+        assertEquals(SETUP_INVALID, assertInstanceOf(TestkitError.class, failure).code());
     }
 
     @Test
