@@ -44,11 +44,11 @@ class LocalOffsetsTest
     @Test
     void shouldRefuseASecondConsumerWithTheSameName() throws Exception
     {
-        final LocalOffsets offsets = open();
-        assertTrue(assertThrows(MQClientException.class, this::open).getMessage().contains("setInstanceName"));
+        final LocalOffsets offsets = open(CLIENT);
+        assertTrue(assertThrows(MQClientException.class, () -> open(CLIENT)).getMessage().contains("setInstanceName"));
         offsets.close();
 
-        open().close();
+        open(CLIENT).close();
     }
 
     @Test
@@ -60,13 +60,13 @@ class LocalOffsetsTest
         for (final String damaged : new String[]{"", text.replace("42", "43"), text.substring(1), "x"})
         {
             Files.writeString(file, damaged);
-            try (LocalOffsets offsets = open())
+            try (LocalOffsets offsets = open(CLIENT))
             {
                 assertEquals(-1, offsets.offset(QUEUE));
             }
         }
         Files.writeString(file, text);
-        try (LocalOffsets offsets = open())
+        try (LocalOffsets offsets = open(CLIENT))
         {
             assertEquals(42, offsets.offset(QUEUE));
         }
@@ -76,7 +76,7 @@ class LocalOffsetsTest
     void shouldReadATopicThatWasCreatedAgainFromItsStart() throws Exception
     {
         store(TestRecords.TOPIC_ID - 1);
-        try (LocalOffsets offsets = open())
+        try (LocalOffsets offsets = open(CLIENT))
         {
             offsets.resume(subscriber, QUEUE);
         }
@@ -88,7 +88,7 @@ class LocalOffsetsTest
     void shouldReadAQueueThatWasAddedFromItsStart() throws Exception
     {
         store(TestRecords.TOPIC_ID);
-        try (LocalOffsets offsets = open())
+        try (LocalOffsets offsets = open(CLIENT))
         {
             offsets.resume(subscriber, new MessageQueue(FakeSubscriber.TOPIC, "broker-a", 4));
             offsets.resume(subscriber, new MessageQueue("Other", "broker-a", 5));
@@ -100,7 +100,7 @@ class LocalOffsetsTest
     @Test
     void shouldStartAsANewGroupAtABrokerThatConnectsLater() throws Exception
     {
-        try (LocalOffsets offsets = open())
+        try (LocalOffsets offsets = open(CLIENT))
         {
             offsets.put(subscriber, new QueueWindow(QUEUE, TestRecords.TOPIC_ID, () -> true, (failed) -> {}), 42);
             offsets.resume(subscriber, new MessageQueue(FakeSubscriber.TOPIC, "broker-b", 0));
@@ -114,13 +114,13 @@ class LocalOffsetsTest
     {
         final Path locks = Path.of("/proc/locks");
         assumeTrue(Files.isReadable(locks));
-        final LocalOffsets offsets = open();
+        final LocalOffsets offsets = open(CLIENT);
         try (offsets)
         {
             final String inode =
                 ":" + Files.getAttribute(directory.resolve("127.0.0.1@a_b/group/lock"), "unix:ino") + " ";
             assumeTrue(Files.readString(locks).contains(inode));
-            assertThrows(MQClientException.class, this::open);
+            assertThrows(MQClientException.class, () -> open(CLIENT));
 
             assertTrue(Files.readString(locks).contains(inode));
         }
@@ -131,12 +131,12 @@ class LocalOffsetsTest
     {
         store(TestRecords.TOPIC_ID);
         Files.setLastModifiedTime(directory.resolve("127.0.0.1@a_b/group/offsets"), FileTime.fromMillis(0));
-        try (LocalOffsets offsets = LocalOffsets.open(new ClientContext(), "172.17.0.1@a/b", "group"))
+        try (LocalOffsets offsets = open("172.17.0.1@a/b"))
         {
             assertEquals(42, offsets.offset(QUEUE));
             offsets.put(subscriber, new QueueWindow(QUEUE, TestRecords.TOPIC_ID, () -> true, (failed) -> {}), 50);
         }
-        try (LocalOffsets third = LocalOffsets.open(new ClientContext(), "fd00::1@a/b", "group"); LocalOffsets first = open())
+        try (LocalOffsets third = open("fd00::1@a/b"); LocalOffsets first = open(CLIENT))
         {
             assertEquals(50, third.offset(QUEUE));
             assertEquals(42, first.offset(QUEUE));
@@ -147,9 +147,9 @@ class LocalOffsetsTest
     void shouldNotTakeTheOffsetsOfAnotherInstanceOrOfARunningConsumer() throws Exception
     {
         store(TestRecords.TOPIC_ID);
-        try (LocalOffsets named = LocalOffsets.open(new ClientContext(), "10.0.0.1@c", "group");
-            LocalOffsets running = open();
-            LocalOffsets other = LocalOffsets.open(new ClientContext(), "10.0.0.1@a/b", "group"))
+        try (LocalOffsets named = open("10.0.0.1@c");
+            LocalOffsets running = open(CLIENT);
+            LocalOffsets other = open("10.0.0.1@a/b"))
         {
             assertEquals(-1, named.offset(QUEUE));
             assertEquals(42, running.offset(QUEUE));
@@ -157,14 +157,14 @@ class LocalOffsetsTest
         }
     }
 
-    private LocalOffsets open() throws MQClientException
+    private LocalOffsets open(final String clientId) throws MQClientException
     {
-        return LocalOffsets.open(new ClientContext(), CLIENT, "group");
+        return LocalOffsets.open(new ClientContext(), clientId, "group");
     }
 
     private void store(final int topicId) throws MQClientException
     {
-        try (LocalOffsets offsets = open())
+        try (LocalOffsets offsets = open(CLIENT))
         {
             offsets.put(subscriber, new QueueWindow(QUEUE, topicId, () -> true, (failed) -> {}), 42);
         }
