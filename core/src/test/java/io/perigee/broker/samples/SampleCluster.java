@@ -17,8 +17,8 @@ import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.transport.HeapCounters;
-import org.agrona.concurrent.IdleStrategy;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -78,7 +78,7 @@ public final class SampleCluster
             .nanoClock(() -> nowNs)
             .epochClock(this::timeMs)
             .random(random)
-            .idleStrategy(Stepping::new));
+            .idleStrategy(() -> new SteppingIdleStrategy(this::cycle)));
     }
 
     /** Start a standalone broker, and wait until clients can find it. */
@@ -229,27 +229,6 @@ public final class SampleCluster
                 broker.invoke();
                 registration.doWork();
             }
-        }
-    }
-
-    /** Steps everything else while the client waits. */
-    private final class Stepping implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            cycle();
-        }
-
-        @Override
-        public void idle()
-        {
-            cycle();
-        }
-
-        @Override
-        public void reset()
-        {
         }
     }
 }

@@ -7,9 +7,9 @@ import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.sim.TraceKind;
 import io.perigee.sim.server.SimulatedNameServer;
-import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -24,6 +24,7 @@ import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
 import static io.perigee.client.ClientContext.RECONNECT_MAX;
 import static io.perigee.client.ClientContext.RECONNECT_MIN;
 import static io.perigee.client.ClientContext.SESSION_TIMEOUT;
+import static org.junit.jupiter.api.Assertions.fail;
 
 /**
  * A client process that dies and restarts.
@@ -164,31 +165,9 @@ final class ClientProcess
             .nanoClock(clock)
             .epochClock(clock)
             .random(random)
-            .idleStrategy(Waiting::new);
+            .idleStrategy(() -> new SteppingIdleStrategy(() -> fail("a client waits, which would stop the time")));
         program.configure(context);
         program.start(PerigeeClient.connect(context));
         actor.wake();
-    }
-
-    /** Waiting would stop the time of the simulation. */
-    private static final class Waiting implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            throw new AssertionError("a client waits");
-        }
-
-        @Override
-        public void reset()
-        {
-            throw new AssertionError("a client waits");
-        }
     }
 }

@@ -76,7 +76,7 @@ class DirectReadTest extends SubscriberCluster
         assertReceived(sent);
         assertEquals(100, subscriber.directMessages() - directBefore);
         final List<Long> counts = new ArrayList<>();
-        node.broker.monitor().sentMessages((group, topic, queueId, count) -> counts.add(count));
+        node.broker().monitor().sentMessages((group, topic, queueId, count) -> counts.add(count));
         assertEquals(sent.size(), counts.stream().mapToLong(Long::longValue).sum());
     }
 
@@ -100,9 +100,9 @@ class DirectReadTest extends SubscriberCluster
     {
         subscribeActive(UnaryOperator.identity());
         member.limit = 0;
-        final long position = node.broker.commitPosition();
+        final long position = node.broker().commitPosition();
         send(4 * ReplicationFixture.SEGMENT_LENGTH / PADDING.length(), (i) -> message(i % 2, i + PADDING));
-        assertTrue(node.broker.commitPosition() - position > 3 * ReplicationFixture.SEGMENT_LENGTH);
+        assertTrue(node.broker().commitPosition() - position > 3 * ReplicationFixture.SEGMENT_LENGTH);
 
         member.limit = 10;
         await(() -> DirectReadState.BEHIND == subscriber.directReadState());
@@ -119,7 +119,7 @@ class DirectReadTest extends SubscriberCluster
         member.limit = 0;
         send(20);
         node.stop();
-        node.start();
+        node.restart();
         mapper.followRestart();
 
         member.limit = 10;

@@ -61,7 +61,7 @@ class GroupStartTest extends SubscriberCluster
     {
         member().connect(first).stop();
         first.stop();
-        first.start();
+        first.restart();
         final Node added = new Node("b3");
         send("new", first, second, added);
         member().connect(added, second, first);
@@ -90,7 +90,7 @@ class GroupStartTest extends SubscriberCluster
         await(() -> member.subscribers.get(0).isConnected());
         send("new", first);
         member.stop();
-        second.start();
+        second.restart();
         send("new", second);
         member().connect(first, second);
 
@@ -109,7 +109,7 @@ class GroupStartTest extends SubscriberCluster
         send("new", second);
         assertReceived(expected);
 
-        first.start();
+        first.restart();
         // The queue without a missed message stays where it is.
         expected.addAll(List.of("missed", "new@b2/0"));
         assertReceived(expected);

@@ -15,10 +15,10 @@ import io.perigee.protocol.RecordsDecoder;
 import io.perigee.sim.FrameTap;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.sim.TraceKind;
 import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.IdleStrategy;
 
 import java.time.Duration;
 import java.util.Comparator;
@@ -127,7 +127,8 @@ final class RaftSet extends SimulatedSet
             .set(ClientContext.RECONNECT_MAX, 2 * ELECTION_NS)
             .transport(host.clientTransport()).datagrams(host.datagramTransport())
             .nanoClock(simulation.clock("operator")).epochClock(simulation.clock("operator"))
-            .random(simulation.random("operator" + simulation.nowNs())).idleStrategy(Passing::new));
+            .random(simulation.random("operator" + simulation.nowNs()))
+            .idleStrategy(() -> new SteppingIdleStrategy(() -> pass(TimeUnit.MICROSECONDS.toNanos(500)))));
     }
 
     /** Make a request as an operator, and return its status. */
@@ -192,25 +193,5 @@ final class RaftSet extends SimulatedSet
             sender.record(TraceKind.BATCH_RECORD_DELIVERED);
         }
         tap.onFrame(senderId, receiverId, buffer, offset, length);
-    }
-
-    private final class Passing implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            pass(TimeUnit.MICROSECONDS.toNanos(500));
-        }
-
-        @Override
-        public void reset()
-        {
-        }
     }
 }

@@ -1,6 +1,5 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.Broker;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
@@ -15,23 +14,19 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 import io.perigee.journal.storage.SimulatedStorageIo;
-import io.perigee.nameserver.RegistrationAgent;
-import io.perigee.nameserver.RegistrationContext;
-import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.SimulatedActor;
 import io.perigee.sim.SimulatedClock;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
-import io.perigee.sim.server.SimulatedCounters;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.sim.server.SimulatedNameServer;
-import io.perigee.transport.ServerTransport;
-import org.agrona.concurrent.IdleStrategy;
+import io.perigee.sim.server.SimulatedServer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Assertions;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,72 +96,57 @@ abstract class SubscriberCluster
             .set(ClientContext.SESSION_TIMEOUT, TimeUnit.MILLISECONDS.toNanos(600))
             .transport(host.clientTransport()).datagrams(host.datagramTransport())
             .nanoClock(clock).epochClock(clock).random(simulation.random("client" + hostCount))
-            .idleStrategy(Passing::new);
+            .idleStrategy(() -> new SteppingIdleStrategy(() -> passMs(1)));
     }
 
     /** A broker with two queues of the topic. */
-    final class Node
+    final class Node extends SimulatedServer
     {
         final String name;
         final SimulatedClock clock = newClock();
         final SimulatedStorageIo storage = new SimulatedStorageIo();
         final PerigeeClient client;
-        Broker broker;
-        private final String address = "10.0.0." + hostCount;
-        private final SimulatedActor actor;
-        private SimulatedHost host;
-        private RegistrationAgent registration;
-        private long lives;
 
         Node(final String name)
         {
+            super(SubscriberCluster.this.simulation, network, hostCount + 1, SimulatedNameServer.addresses());
             this.name = name;
-            actor = simulation.actor(name, () -> null == broker ? 0 : broker.invoke() + registration.doWork())
-                .idleMaxNs(TimeUnit.MILLISECONDS.toNanos(2));
             client = PerigeeClient.connect(newContext(simulation.actor(name + " client", () -> 0)));
-            start();
+            restart();
         }
 
-        void start()
+        void restart()
         {
-            host = network.host(address, actor);
-            final ServerTransport transport = host.serverTransport(SimulatedReplica.PORT);
-            final BrokerContext ctx = new BrokerContext()
-                .journal(new JournalContext().storageIo(storage).epochClock(clock)
-                    .set(JournalContext.DIRECTORY, Path.of("/data"))
-                    .set(JournalContext.SEGMENT_LENGTH, ReplicationFixture.SEGMENT_LENGTH)
-                    .set(JournalContext.NEW_LOG_ID, 1_000L + actor.id()))
-                .transport(transport).counterFactory(new SimulatedCounters()).nanoClock(clock).epochClock(clock)
-                .errorHandler(SubscriberCluster::onError)
-                .terminationHook((code) -> fail(name + " has ended: " + code))
-                .set(BrokerContext.THREADING, ThreadingMode.INVOKER)
-                .set(BrokerContext.NAME, name)
-                .set(BrokerContext.INCARNATION, ++lives);
-            ReplicationFixture.CALM.apply(ctx);
-            settings.accept(ctx);
-            broker = Broker.launch(ctx);
-            registration = new RegistrationAgent(new RegistrationContext()
-                .nanoClock(clock).transport(host.datagramTransport()).nameServers(SimulatedNameServer.addresses())
-                .topics(broker.topics()).address(transport.address()).brokerName(name).incarnation(lives)
-                .term(() -> broker.isReady() ? broker.term() : 0)
-                .set(RegistrationContext.BEAT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(300))
-                .set(RegistrationContext.RESEND_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20))
-                .errorHandler(SubscriberCluster::onError));
-            actor.wake();
-            await(broker::isReady);
+            start();
+            await(this::isReady);
         }
 
         /** The next start begins at a snapshot. */
         void stop()
         {
-            broker.close();
-            broker = null;
-            host.crash();
+            broker().close();
+            crash(false);
         }
 
         void hangMs(final long durationMs)
         {
-            actor.pause(TimeUnit.MILLISECONDS.toNanos(durationMs));
+            actor().pause(TimeUnit.MILLISECONDS.toNanos(durationMs));
+        }
+
+        @Override
+        protected int step()
+        {
+            return doWork();
+        }
+
+        @Override
+        protected void configure(final BrokerContext ctx)
+        {
+            ctx.journal().storageIo(storage).epochClock(clock)
+                .set(JournalContext.SEGMENT_LENGTH, ReplicationFixture.SEGMENT_LENGTH);
+            ReplicationFixture.CALM.apply(ctx.epochClock(clock).set(BrokerContext.NAME, name)
+                .errorHandler(Assertions::fail).terminationHook((code) -> fail(name + " has ended: " + code)));
+            settings.accept(ctx);
         }
 
         void administer(final Consumer<Admin> request)
@@ -282,30 +262,5 @@ abstract class SubscriberCluster
     {
         final byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         return new OutgoingMessage().queueId(queueId).body(new UnsafeBuffer(bytes), 0, bytes.length);
-    }
-
-    private static void onError(final Throwable error)
-    {
-        throw new AssertionError("a broker reported an error", error);
-    }
-
-    private final class Passing implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            passMs(1);
-        }
-
-        @Override
-        public void reset()
-        {
-        }
     }
 }

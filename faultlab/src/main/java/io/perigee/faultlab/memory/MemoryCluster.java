@@ -12,8 +12,8 @@ import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.SimulatedHost;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.transport.DatagramTransport;
-import org.agrona.concurrent.IdleStrategy;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ final class MemoryCluster
             .nanoClock(server::nowNs)
             .epochClock(server::epochMs)
             .random(new SplittableRandom(nowNs))
-            .idleStrategy(Stepping::new)
+            .idleStrategy(() -> new SteppingIdleStrategy(() -> cycle(CYCLE_NS)))
             .set(SESSION_TIMEOUT, NEVER_NS));
     }
 
@@ -201,26 +201,5 @@ final class MemoryCluster
         server.cycle(durationNs);
         registration.doWork();
         nameServer.doWork();
-    }
-
-    /** Steps everything else while a client waits. */
-    private final class Stepping implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            cycle(CYCLE_NS);
-        }
-
-        @Override
-        public void reset()
-        {
-        }
     }
 }
