@@ -1,24 +1,16 @@
 package io.perigee.client;
 
-import io.perigee.broker.Broker;
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.broker.state.BrokerCounters;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
-import io.perigee.nameserver.NameServer;
-import io.perigee.nameserver.NameServerContext;
-import io.perigee.nameserver.RegistrationAgent;
-import io.perigee.nameserver.RegistrationContext;
-import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.transport.DatagramPort;
+import io.perigee.server.FreePorts;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.transport.aeron.AeronClientContext;
-import io.perigee.transport.aeron.AeronServerContext;
-import io.perigee.transport.aeron.AeronServerTransport;
 import io.perigee.transport.aeron.ChannelPreference;
-import io.perigee.transport.udp.UdpDatagramTransport;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -28,27 +20,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 import static io.perigee.broker.config.BrokerContext.FLUSH_MODE;
-import static io.perigee.broker.config.BrokerContext.INCARNATION;
-import static io.perigee.broker.config.BrokerContext.THREADING;
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
-import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Clients and a broker with real Aeron. The test steps everything except the media drivers.
+ * Clients and a broker with real Aeron.
  */
 @Tag("system")
 @Timeout(60)
@@ -58,26 +44,17 @@ class ClientBrokerTest
 
     @TempDir
     private Path directory;
-    private final UdpDatagramTransport datagrams = new UdpDatagramTransport();
-    private final DatagramPort nameServerPort = datagrams.bind(new InetSocketAddress("127.0.0.1", 0));
     private final List<String> bodies = new ArrayList<>();
     private final List<String> acks = new ArrayList<>();
-    private final List<Throwable> errors = Collections.synchronizedList(new ArrayList<>());
-    private final NameServer nameServer = new NameServer(
-        new NameServerContext().port(nameServerPort).random(new SplittableRandom(42)).errorHandler(errors::add));
-    private AeronServerTransport transport;
-    private Broker broker;
-    private RegistrationAgent registration;
+    private final int port = FreePorts.find("127.0.0.1", 3);
+    private PerigeeServer server;
     private PerigeeClient client;
-    private int requestPort;
 
     @AfterEach
     void close()
     {
-        CloseHelper.closeAll(client);
+        client.close();
         stopServer();
-        nameServerPort.close();
-        assertEquals(List.of(), errors);
     }
 
     @ParameterizedTest
@@ -274,69 +251,29 @@ class ClientBrokerTest
     {
         startServer();
         client = PerigeeClient.connect(new ClientContext()
-            .nameServers("127.0.0.1:" + nameServerPort.localAddress().getPort())
-            .aeronContext(new AeronClientContext().set(CHANNEL, channel))
-            .idleStrategy(StepServer::new));
+            .nameServers(server.nameServer())
+            .aeronContext(new AeronClientContext().set(CHANNEL, channel)));
     }
 
     private void startServer()
     {
-        requestPort = 0 == requestPort ? freePort() : requestPort;
-        transport = AeronServerTransport.launch(new AeronServerContext()
-            .set(REQUEST_PORT, requestPort)
-            .errorHandler(errors::add));
-        broker = Broker.launch(new BrokerContext()
-            .journal(new JournalContext()
-                .set(JournalContext.DIRECTORY, directory).set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024))
-            .transport(transport)
-            .counterFactory(transport.counters())
-            .errorHandler(errors::add)
-            .terminationHook((code) -> errors.add(new AssertionError("the broker stopped: " + code)))
-            .set(THREADING, ThreadingMode.INVOKER)
-            .set(FLUSH_MODE, FlushMode.ASYNC)
-            .set(INCARNATION, System.nanoTime() >>> 20));
-        registration = new RegistrationAgent(new RegistrationContext()
-            .transport(datagrams)
-            .nameServers(List.of(nameServerPort.localAddress()))
-            .topics(broker.topics())
-            .term(() -> broker.isReady() ? broker.term() : 0)
-            .brokerName("b0")
-            .incarnation(System.nanoTime())
-            .address(transport.address())
-            .errorHandler(errors::add));
-        stepUntil(() -> broker.isReady() && registration.registeredCount() > 0);
+        server = Servers.launch(Servers.context(directory).set(PerigeeServerContext.PORT, port)
+            .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024).set(FLUSH_MODE, FlushMode.ASYNC));
     }
 
     private void stopServer()
     {
-        if (null != registration)
+        try (PerigeeServer stopped = server)
         {
-            registration.onClose();
-            registration = null;
-            CloseHelper.closeAll(broker, transport);
-            broker = null;
+            assertEquals(0, Servers.counter(stopped, BrokerCounters.TYPE_ERRORS));
         }
-    }
-
-    private int step()
-    {
-        int workCount = nameServer.doWork();
-        if (null != registration)
-        {
-            workCount += registration.doWork() + broker.invoke();
-        }
-
-        return workCount;
     }
 
     private void stepUntil(final BooleanSupplier condition)
     {
         while (!condition.getAsBoolean())
         {
-            if (0 == step())
-            {
-                Thread.yield();
-            }
+            Thread.yield();
             if (Thread.currentThread().isInterrupted())
             {
                 throw new AssertionError("took too long: " + bodies.size() + " messages, acks " + acks);
@@ -408,36 +345,5 @@ class ClientBrokerTest
     private static UnsafeBuffer bytes(final String text)
     {
         return new UnsafeBuffer(text.getBytes());
-    }
-
-    private int freePort()
-    {
-        try (DatagramPort port = datagrams.bind(new InetSocketAddress("127.0.0.1", 0)))
-        {
-            return port.localAddress().getPort();
-        }
-    }
-
-    /**
-     * Idles by stepping the server.
-     */
-    private final class StepServer implements IdleStrategy
-    {
-        @Override
-        public void idle(final int workCount)
-        {
-            idle();
-        }
-
-        @Override
-        public void idle()
-        {
-            step();
-        }
-
-        @Override
-        public void reset()
-        {
-        }
     }
 }

@@ -12,7 +12,6 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.aeron.AeronClientContext;
-import io.perigee.transport.aeron.AeronCounters;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +40,7 @@ import static io.perigee.broker.config.BrokerContext.THREADING;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
 import static io.perigee.journal.JournalContext.QUEUE_PAGE_POOL;
 import static io.perigee.server.PerigeeServerContext.PORT;
+import static io.perigee.server.Servers.counter;
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -95,9 +95,8 @@ class DedicatedSystemTest
             .set(QUEUE_FILE_ENTRIES, 2000)
             .topic(TOPIC, QUEUES)
             .topic(PASSING_TOPIC, 1);
-        try (PerigeeServer server = PerigeeServer.launch(context))
+        try (PerigeeServer server = Servers.launch(context))
         {
-            assertTrue(server.awaitReady(TIMEOUT));
             try (PerigeeClient client = PerigeeClient.connect(new ClientContext()
                 .nameServers(server.nameServer())
                 .aeronContext(new AeronClientContext().set(CHANNEL, channel))))
@@ -250,20 +249,6 @@ class DedicatedSystemTest
             throw new AssertionError("the server or another client failed: " + server.fault());
         }
         Thread.yield();
-    }
-
-    private static long counter(final PerigeeServer server, final int typeId)
-    {
-        final AtomicLong found = new AtomicLong();
-        AeronCounters.forEach(server.driverDirectory(), (counterTypeId, label, value) ->
-        {
-            if (counterTypeId == typeId)
-            {
-                found.set(value);
-            }
-        });
-
-        return found.get();
     }
 
     private Thread run(final Runnable loop)

@@ -50,7 +50,7 @@ class DirectReadSystemTest
     @Test
     void shouldReadEveryMessageOnceWhetherItKeepsUpOrIsOvertaken()
     {
-        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+        try (PerigeeServer server = Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, directory)
             .set(PerigeeServerContext.PORT, 0)
             .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
@@ -58,7 +58,6 @@ class DirectReadSystemTest
             .set(BrokerContext.MAX_MESSAGE_LENGTH, 128 * 1024)
             .topic(TOPIC, QUEUES)))
         {
-            assertTrue(server.awaitReady(TIMEOUT));
             try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
                 Publisher publisher = client.addPublisher(TOPIC, 0);
                 Subscriber subscriber = client.addSubscriber(

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +37,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import static io.perigee.server.PerigeeServerContext.BROKER_PORT;
 import static io.perigee.server.PerigeeServerContext.NAMESERVERS;
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -266,15 +264,14 @@ class ManyBrokersSystemTest
 
     private NameServerProcess nameServer()
     {
-        final NameServerProcess nameServer =
-            NameServerProcess.launch(new PerigeeServerContext().set(PORT, 0), Writer.nullWriter());
+        final NameServerProcess nameServer = Servers.nameServer();
         launched.add(nameServer);
         return nameServer;
     }
 
     private PerigeeServer broker(final String name, final String nameServers)
     {
-        final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+        final PerigeeServer server = Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, directory.resolve(name))
             .set(NAMESERVERS, nameServers)
             .set(BROKER_PORT, 0)
@@ -283,7 +280,6 @@ class ManyBrokersSystemTest
             .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
             .topic(TOPIC, QUEUES));
         launched.add(server);
-        assertTrue(server.awaitReady(TIMEOUT));
         return server;
     }
 }

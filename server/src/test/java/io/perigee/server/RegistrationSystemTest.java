@@ -3,8 +3,6 @@ package io.perigee.server;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
-import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.protocol.BrokerRegisterEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.transport.DatagramPort;
@@ -22,7 +20,6 @@ import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.server.PerigeeServerContext.BROKER_PORT;
 import static io.perigee.server.PerigeeServerContext.NAMESERVERS;
 import static io.perigee.server.PerigeeServerContext.PORT;
@@ -44,9 +41,8 @@ class RegistrationSystemTest
     @Test
     void shouldKeepNameOfRunningBroker()
     {
-        try (PerigeeServer server = PerigeeServer.launch(context("only")))
+        try (PerigeeServer server = Servers.launch(context("only")))
         {
-            assertTrue(server.awaitReady(TIMEOUT));
             final InetSocketAddress nameServer =
                 new InetSocketAddress(AeronServerContext.BIND_HOST.defaultText(), server.context().get(PORT));
             try (DatagramPort stranger = new UdpDatagramTransport().connect(nameServer))
@@ -69,9 +65,8 @@ class RegistrationSystemTest
     void shouldWarnWhenClientsCannotFindTheBroker() throws InterruptedException
     {
         final BlockingQueue<String> warnings = new LinkedBlockingQueue<>();
-        try (PerigeeServer first = PerigeeServer.launch(context("first")))
+        try (PerigeeServer first = Servers.launch(context("first")))
         {
-            assertTrue(first.awaitReady(TIMEOUT));
             // The check of the name at the start queries the first NameServer only.
             try (PerigeeServer second = PerigeeServer.launch(context("second")
                 .set(NAMESERVERS, "127.0.0.1:1," + first.nameServer()).warningHandler(warnings::add)))
@@ -89,9 +84,7 @@ class RegistrationSystemTest
 
     private PerigeeServerContext context(final String name)
     {
-        return new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve(name)).set(PORT, 0).set(BROKER_PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF).topic("demo", 1);
+        return Servers.context(directory.resolve(name)).set(BROKER_PORT, 0).topic("demo", 1);
     }
 
     private static void claimName(final DatagramPort stranger, final InetSocketAddress nameServer)

@@ -108,8 +108,6 @@ class ClusterSystemTest
 
     private static Commands.Result run(final int exitCode, final String... arguments)
     {
-        final Commands.Result result = Commands.run(arguments);
-        assertEquals(exitCode, result.exitCode(), result.out() + result.err());
-        return result;
+        return Commands.run(arguments).expect(exitCode);
     }
 }

@@ -1,9 +1,7 @@
 package io.perigee.server.command;
 
-import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Terminal;
@@ -29,13 +27,11 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -53,13 +49,8 @@ class CommandSystemTest
     @BeforeAll
     static void launch()
     {
-        server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve("data"))
-            .set(PORT, 0)
-            .set(SEGMENT_LENGTH, 16 * 1024 * 1024)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
+        server = Servers.launch(Servers.context(directory.resolve("data")).set(SEGMENT_LENGTH, 16 * 1024 * 1024)
             .topic(DevCommand.TOPIC, DevCommand.QUEUE_COUNT));
-        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
     }
 
     @AfterAll
@@ -403,9 +394,7 @@ class CommandSystemTest
 
     private static Commands.Result run(final int expectedExitCode, final String... args)
     {
-        final Commands.Result result = Commands.run(with(args, "--nameserver", server.nameServer()));
-        assertEquals(expectedExitCode, result.exitCode(), result.err());
-        return result;
+        return Commands.run(with(args, "--nameserver", server.nameServer())).expect(expectedExitCode);
     }
 
     private static String[] with(final String[] args, final String... more)

@@ -8,7 +8,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
@@ -22,6 +24,12 @@ final class Commands
         {
             return out.lines().toList();
         }
+
+        Result expect(final int expectedCode)
+        {
+            assertEquals(expectedCode, exitCode, out + err);
+            return this;
+        }
     }
 
     private Commands()
@@ -34,6 +42,11 @@ final class Commands
         assertFalse(Thread.currentThread().isInterrupted(), "the test was interrupted");
 
         return runWithInput("", args);
+    }
+
+    static Result runAt(final String nameServer, final String... args)
+    {
+        return run(Stream.concat(Stream.of(args), Stream.of("-n", nameServer)).toArray(String[]::new));
     }
 
     static Result runWithInput(final String input, final String... args)

@@ -2,7 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -74,8 +73,7 @@ class DataDirectorySystemTest
         demo();
         final String position = Long.toString(damageSecondRecord());
 
-        try (NameServerProcess nameServer = NameServerProcess.launch(
-            new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter()))
+        try (NameServerProcess nameServer = Servers.nameServer())
         {
             final List<String> command = new ArrayList<>(
                 List.of("broker", "--nameserver", nameServer.address(), "--port", "0", "--data", data.toString()));
@@ -124,8 +122,7 @@ class DataDirectorySystemTest
 
     private void demo()
     {
-        final Commands.Result result = Commands.run("demo", "--data", data.toString(), "--file", "pom.xml");
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        Commands.run("demo", "--data", data.toString(), "--file", "pom.xml").expect(ExitCode.OK);
     }
 
     private String assertRefused(final String code, final String text, final String... options) throws IOException
@@ -133,8 +130,7 @@ class DataDirectorySystemTest
         final Map<String, Integer> before = files();
         final String[] command = Stream.concat(
             Stream.of("dev", "--data", data.toString(), "--port", "0"), Arrays.stream(options)).toArray(String[]::new);
-        final Commands.Result result = Commands.run(command);
-        assertEquals(ExitCode.FAILED, result.exitCode(), result.out() + result.err());
+        final Commands.Result result = Commands.run(command).expect(ExitCode.FAILED);
         assertTrue(result.err().startsWith("error " + code + ": "), result.err());
         assertTrue(result.err().contains(text), result.err());
         assertEquals(2, result.err().lines().count(), result.err());

@@ -1,9 +1,8 @@
 package io.perigee.server.command;
 
 import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,11 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,14 +27,10 @@ class FirstVersionScriptSystemTest
     @Test
     void shouldRunScriptOfFirstVersion(@TempDir final Path data) throws IOException
     {
-        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, data)
+        try (PerigeeServer server = Servers.launch(Servers.context(data)
             .set(JournalContext.SEGMENT_LENGTH, 8 * 1024 * 1024)
-            .set(PerigeeServerContext.PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
             .topic("orders", 1)))
         {
-            assertTrue(server.awaitReady(Duration.ofSeconds(30)));
             final String json = " -o json -n " + server.nameServer();
             run(ExitCode.OK, "pub orders buy --key AAPL --tag new" + json);
 
@@ -64,9 +56,7 @@ class FirstVersionScriptSystemTest
 
     private static String run(final int exitCode, final String line)
     {
-        final Commands.Result result = Commands.run(line.split(" "));
-        assertEquals(exitCode, result.exitCode(), () -> line + "\n" + result.out() + result.err());
-        return result.out();
+        return Commands.run(line.split(" ")).expect(exitCode).out();
     }
 
     private static void assertContains(final String text, final String part)

@@ -10,11 +10,10 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageQueue;
-import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
 import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -201,10 +198,7 @@ class GroupSystemTest
 
     private void launch() throws Exception
     {
-        server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve("data")).set(PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF).topic(TOPIC, QUEUES));
-        assertTrue(server.awaitReady(Duration.ofSeconds(10)));
+        server = Servers.launch(Servers.context(directory.resolve("data")).topic(TOPIC, QUEUES));
         producer.setNamesrvAddr(server.nameServer());
         producer.start();
     }

@@ -5,6 +5,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.protocol.Obstacle;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.Tag;
@@ -32,13 +33,12 @@ class HealthSystemTest
     @Test
     void shouldNameEveryReasonInBothChecks() throws IOException
     {
-        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+        try (PerigeeServer server = Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, directory)
             .set(JournalContext.SEGMENT_LENGTH, 8 * 1024 * 1024)
             .set(PORT, 0)
             .set(HTTP_ADDRESS, ":0")))
         {
-            assertTrue(server.awaitReady(Duration.ofSeconds(30)));
             final String name = server.context().get(BrokerContext.NAME);
             run(server, ExitCode.OK, "cluster drain " + name);
             run(server, ExitCode.OK, "broker require " + name + " --slaves 1");
@@ -72,9 +72,6 @@ class HealthSystemTest
 
     private static List<String> run(final PerigeeServer server, final int exitCode, final String command)
     {
-        final Commands.Result result = Commands.run((command + " -n " + server.nameServer()).split(" "));
-        assertEquals(exitCode, result.exitCode(), result.err());
-
-        return result.lines();
+        return Commands.run((command + " -n " + server.nameServer()).split(" ")).expect(exitCode).lines();
     }
 }

@@ -65,8 +65,7 @@ class JournalCommandTest
     @Test
     void shouldVerifyWholeDirectory()
     {
-        final Commands.Result result = Commands.run("journal", "verify", data.toString(), "--deep");
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        final Commands.Result result = Commands.run("journal", "verify", data.toString(), "--deep").expect(ExitCode.OK);
         assertTrue(result.out().contains(data + " is whole: "), result.out());
         assertTrue(result.out().contains("log from 0 to " + RECORDS * RECORD_LENGTH + ", checked from 0 on: " +
             RECORDS + " records"), result.out());

@@ -1,9 +1,8 @@
 package io.perigee.server.command;
 
 import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,13 +10,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs the verbs that inspect data directories next to a running broker.
@@ -83,19 +78,11 @@ class JournalSystemTest
 
     private static Commands.Result run(final String... args)
     {
-        final Commands.Result result = Commands.run(args);
-        assertEquals(ExitCode.OK, result.exitCode(), () -> String.join(" ", args) + "\n" + result.out() + result.err());
-        return result;
+        return Commands.run(args).expect(ExitCode.OK);
     }
 
     private static PerigeeServer launch(final Path data)
     {
-        final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, data)
-            .set(PORT, 0)
-            .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF));
-        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
-        return server;
+        return Servers.launch(Servers.context(data).set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH));
     }
 }

@@ -10,6 +10,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Await;
 import org.agrona.IoUtil;
@@ -24,7 +25,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
@@ -189,9 +189,8 @@ class LogChangeSystemTest
         {
             lines.append(prefix).append(' ').append(i).append('\n');
         }
-        final Commands.Result result = Commands.runWithInput(
-            lines.toString(), "pub", TOPIC, "--lines", "-", "--quiet", "-n", server.nameServer());
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        Commands.runWithInput(
+            lines.toString(), "pub", TOPIC, "--lines", "-", "--quiet", "-n", server.nameServer()).expect(ExitCode.OK);
     }
 
     /** Waits for this many messages of each kind. */
@@ -235,19 +234,15 @@ class LogChangeSystemTest
 
     private PerigeeServer launch(final int port)
     {
-        final PerigeeServer launched = PerigeeServer.launch(new PerigeeServerContext()
+        return Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, data)
             .set(PORT, port)
             .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
             .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF));
-        assertTrue(launched.awaitReady(Duration.ofSeconds(30)));
-        return launched;
     }
 
     private static Commands.Result run(final String... args)
     {
-        final Commands.Result result = Commands.run(args);
-        assertEquals(ExitCode.OK, result.exitCode(), () -> String.join(" ", args) + "\n" + result.out() + result.err());
-        return result;
+        return Commands.run(args).expect(ExitCode.OK);
     }
 }

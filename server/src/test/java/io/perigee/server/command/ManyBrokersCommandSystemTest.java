@@ -1,7 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -11,13 +11,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,7 +34,7 @@ class ManyBrokersCommandSystemTest
     @BeforeEach
     void launch() throws Exception
     {
-        nameServer = NameServerProcess.launch(new PerigeeServerContext().set(PORT, 0), Writer.nullWriter());
+        nameServer = Servers.nameServer();
         first = broker("b1");
         second = broker("b2");
         first.awaitLine("ready in ");
@@ -231,11 +228,7 @@ class ManyBrokersCommandSystemTest
 
     private Commands.Result run(final int exitCode, final String... arguments)
     {
-        final List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--nameserver", nameServer.address()));
-        final Commands.Result result = Commands.run(all.toArray(new String[0]));
-        assertEquals(exitCode, result.exitCode(), result.out() + result.err());
-        return result;
+        return Commands.runAt(nameServer.address(), arguments).expect(exitCode);
     }
 
     private ChildCommand broker(final String name) throws IOException

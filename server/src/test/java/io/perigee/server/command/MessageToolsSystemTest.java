@@ -7,9 +7,9 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Terminal;
@@ -27,7 +27,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -53,17 +52,13 @@ class MessageToolsSystemTest
     @BeforeAll
     static void launch()
     {
-        final PerigeeServerContext context = new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory)
-            .set(PerigeeServerContext.PORT, 0)
+        final PerigeeServerContext context = Servers.context(directory)
             .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
-            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC)
-            .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.BACKOFF);
+            .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);
         List.of("headers", "timed", "future", "merged", "replayed").forEach((topic) -> context.topic(topic, 1));
         List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
         context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("wide", 1024);
-        server = PerigeeServer.launch(context);
-        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
+        server = Servers.launch(context);
     }
 
     @AfterAll
@@ -243,8 +238,7 @@ class MessageToolsSystemTest
     private static String run(final String input, final String command)
     {
         final Commands.Result result =
-            Commands.runWithInput(input, (command + " -n " + server.nameServer()).split(" "));
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+            Commands.runWithInput(input, (command + " -n " + server.nameServer()).split(" ")).expect(ExitCode.OK);
         return result.out();
     }
 }

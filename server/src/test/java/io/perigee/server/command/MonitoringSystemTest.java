@@ -15,6 +15,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.metrics.HttpAnswer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -264,14 +265,13 @@ class MonitoringSystemTest
 
     private void launch(final int traceInterval)
     {
-        server = PerigeeServer.launch(new PerigeeServerContext()
+        server = Servers.launch(new PerigeeServerContext()
             .set(JournalContext.DIRECTORY, directory)
             .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
             .set(PORT, 0)
             .set(HTTP_ADDRESS, ":0")
             .set(BrokerContext.TRACE_INTERVAL, traceInterval)
             .topic(TOPIC, 1));
-        assertTrue(server.awaitReady(TIMEOUT));
     }
 
     private void publish(final String lines)
@@ -281,10 +281,7 @@ class MonitoringSystemTest
 
     private Commands.Result run(final String... args)
     {
-        final Commands.Result result =
-            Commands.run((String.join(" ", args) + " -n " + server.nameServer()).split(" "));
-        assertEquals(0, result.exitCode(), result.err());
-        return result;
+        return Commands.run((String.join(" ", args) + " -n " + server.nameServer()).split(" ")).expect(0);
     }
 
     private HttpAnswer scrape() throws IOException

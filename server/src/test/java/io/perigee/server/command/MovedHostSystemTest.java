@@ -2,7 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,8 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 @Timeout(180)
 class MovedHostSystemTest
 {
-    private final NameServerProcess nameServer =
-        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final NameServerProcess nameServer = Servers.nameServer();
     private final List<ChildCommand> children = new ArrayList<>();
     private final int port = FreePorts.find("127.0.0.1", 4);
 

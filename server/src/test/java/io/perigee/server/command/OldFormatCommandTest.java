@@ -10,6 +10,7 @@ import io.perigee.journal.storage.StorageLock;
 import io.perigee.journal.storage.TwoSlotFile;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.command.machine.DiskChecks;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.Failures;
@@ -25,7 +26,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -137,9 +137,8 @@ class OldFormatCommandTest
     void shouldUpgradeAtStartAndResolveOldOffsetIds() throws IOException
     {
         final List<String> notices = new ArrayList<>();
-        try (PerigeeServer server = PerigeeServer.launch(context().noticeHandler(notices::add)))
+        try (PerigeeServer server = Servers.launch(context().noticeHandler(notices::add)))
         {
-            assertTrue(server.awaitReady(Duration.ofSeconds(30)));
             final int port = server.address().requestPort();
             assertSays(query(server, port), true, "order 0");
             assertSays(query(server, port + 1), false, "and this one is at 127.0.0.1:" + port, "the same address");

@@ -6,7 +6,7 @@ import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -23,7 +22,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
@@ -41,8 +39,7 @@ class ProducerRestartSystemTest
 
     @TempDir
     private Path directory;
-    private final NameServerProcess nameServer =
-        NameServerProcess.launch(new PerigeeServerContext().set(PORT, 0), Writer.nullWriter());
+    private final NameServerProcess nameServer = Servers.nameServer();
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
     private final Semaphore room = new Semaphore(IN_FLIGHT);
     private final Map<Integer, Long> offsets = new ConcurrentSkipListMap<>();

@@ -3,7 +3,7 @@ package io.perigee.server.command;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,8 +29,7 @@ class RaftSystemTest
 {
     @TempDir
     private Path directory;
-    private final NameServerProcess nameServer =
-        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final NameServerProcess nameServer = Servers.nameServer();
     private final Map<Integer, ChildCommand> members = new HashMap<>();
     private final int firstPort = FreePorts.find("127.0.0.1", 8);
 
@@ -106,15 +103,11 @@ class RaftSystemTest
 
     private Commands.Result succeed(final String... args)
     {
-        final Commands.Result result = run(args);
-        assertEquals(ExitCode.OK, result.exitCode(), result.out() + result.err());
-
-        return result;
+        return run(args).expect(ExitCode.OK);
     }
 
     private Commands.Result run(final String... args)
     {
-        return Commands.run(
-            Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
+        return Commands.runAt(nameServer.address(), args);
     }
 }

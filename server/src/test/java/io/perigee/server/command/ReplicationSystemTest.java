@@ -5,7 +5,7 @@ import io.perigee.client.producer.SendStatus;
 import io.perigee.common.message.Message;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -35,8 +34,7 @@ class ReplicationSystemTest
 {
     @TempDir
     private Path directory;
-    private final NameServerProcess nameServer =
-        NameServerProcess.launch(new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
+    private final NameServerProcess nameServer = Servers.nameServer();
     private final List<ChildCommand> brokers = new ArrayList<>();
 
     @AfterEach
@@ -60,8 +58,7 @@ class ReplicationSystemTest
 
         start("second", "--of", "b1");
         Await.until(() -> run("cluster", "--interval", "1ms").out().contains("no master"));
-        final Commands.Result promotion = run("broker", "promote", "b1");
-        assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
+        run("broker", "promote", "b1").expect(ExitCode.OK);
         assertEquals(ExitCode.OK, run("pub", "orders", "later").exitCode());
         assertEquals(List.of("in both", "later"), messages());
         assertFound(id, "in both");
@@ -85,8 +82,7 @@ class ReplicationSystemTest
 
         assertTrue(run("broker", "promote", "b1").err().contains("only mirrors"));
         final String id = Files.readString(directory.resolve("second/data/role")).split(" ")[1];
-        final Commands.Result promotion = run("broker", "promote", "b1", "--id", id);
-        assertEquals(ExitCode.OK, promotion.exitCode(), promotion.err());
+        run("broker", "promote", "b1", "--id", id).expect(ExitCode.OK);
     }
 
     @Test
@@ -168,8 +164,7 @@ class ReplicationSystemTest
     /** Returns the offset message id. */
     private String publish(final String body)
     {
-        final Commands.Result result = run("pub", "orders", body, "-o", "json");
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        final Commands.Result result = run("pub", "orders", body, "-o", "json").expect(ExitCode.OK);
         return result.out().split("\"id\":\"|\"}")[1];
     }
 
@@ -181,14 +176,12 @@ class ReplicationSystemTest
 
     private List<String> messages()
     {
-        final Commands.Result read = run("sub", "orders", "--until", "end", "--raw");
-        assertEquals(ExitCode.OK, read.exitCode(), read.err());
+        final Commands.Result read = run("sub", "orders", "--until", "end", "--raw").expect(ExitCode.OK);
         return read.lines();
     }
 
     private Commands.Result run(final String... args)
     {
-        return Commands.run(
-            Stream.concat(Stream.of(args), Stream.of("-n", nameServer.address())).toArray(String[]::new));
+        return Commands.runAt(nameServer.address(), args);
     }
 }

@@ -7,7 +7,7 @@ import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.server.NameServerProcess;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.io.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,8 +42,7 @@ class RetrySystemTest
 
     @TempDir
     private Path directory;
-    private final NameServerProcess nameServer =
-        NameServerProcess.launch(new PerigeeServerContext().set(PORT, 0), Writer.nullWriter());
+    private final NameServerProcess nameServer = Servers.nameServer();
     private final DefaultMQProducer producer = new DefaultMQProducer("producers");
     private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("desk");
     private final Map<String, Integer> calls = new ConcurrentHashMap<>();

@@ -9,10 +9,9 @@ import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.remoting.protocol.ResponseCode;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,15 +24,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,13 +55,9 @@ class SearchSystemTest
     void launch() throws MQClientException
     {
         System.setProperty("perigee.broker.max.message.length", "64k");
-        server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve("data"))
-            .set(PORT, 0)
+        server = Servers.launch(Servers.context(directory.resolve("data"))
             .set(JournalContext.SEGMENT_LENGTH, SEGMENT_LENGTH)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF)
             .topic(TOPIC, 2));
-        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
         producer = new DefaultMQProducer("search-group");
         producer.setNamesrvAddr(server.nameServer());
         producer.start();
@@ -212,8 +204,6 @@ class SearchSystemTest
     {
         final List<String> all = new ArrayList<>(List.of("query", "--nameserver", server.nameServer()));
         all.addAll(List.of(arguments));
-        final Commands.Result result = Commands.run(all.toArray(new String[0]));
-        assertEquals(exitCode, result.exitCode(), result.out() + result.err());
-        return result;
+        return Commands.run(all.toArray(new String[0])).expect(exitCode);
     }
 }

@@ -75,8 +75,7 @@ class ServerSystemTest
         assertTrue(second.err().startsWith("error PG-3001: " + data), second.err());
 
         shutdownSignal.request();
-        final Commands.Result result = dev.get(20, TimeUnit.SECONDS);
-        assertEquals(ExitCode.OK, result.exitCode(), result.err());
+        final Commands.Result result = dev.get(20, TimeUnit.SECONDS).expect(ExitCode.OK);
         assertTrue(result.out().startsWith("ready in "), result.out());
         final List<String> log = Files.readAllLines(data.resolve("logs").resolve("server.log"));
         assertEquals(1, log.stream().filter((line) -> line.contains("perigee.journal.directory=" + data)).count());

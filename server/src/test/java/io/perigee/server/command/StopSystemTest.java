@@ -5,12 +5,10 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -120,10 +116,7 @@ class StopSystemTest
 
     private void launch()
     {
-        server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory.resolve("data")).set(PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF).topic("demo", 2));
-        assertTrue(server.awaitReady(TIMEOUT));
+        server = Servers.launch(Servers.context(directory.resolve("data")).topic("demo", 2));
         client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
         publisher = client.addPublisher("demo", 0).ackHandler(
             (sequence, count, status, queueId, queueOffset, position, length) ->

@@ -8,13 +8,11 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
-import io.perigee.journal.JournalContext;
-import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ProtocolVersion;
 import io.perigee.server.PerigeeServer;
-import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
@@ -31,8 +29,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import java.nio.file.Path;
 import java.time.Duration;
 
-import static io.perigee.broker.config.BrokerContext.IDLE_STRATEGY;
-import static io.perigee.server.PerigeeServerContext.PORT;
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -55,11 +51,8 @@ class VersionSystemTest
     void shouldRejectClientOfOtherVersion(
         final ChannelPreference preference, final OtherVersionTransport.Difference difference, final String counter)
     {
-        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory).set(PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF).topic("demo", 1)))
+        try (PerigeeServer server = Servers.launch(Servers.context(directory).topic("demo", 1)))
         {
-            assertTrue(server.awaitReady(TIMEOUT));
             final String nameServer = server.nameServer();
             try (OtherVersionTransport transport = new OtherVersionTransport(
                     AeronClientTransport.launch(new AeronClientContext().set(CHANNEL, preference)), difference);
@@ -84,11 +77,8 @@ class VersionSystemTest
     @Test
     void shouldUnderstandPeersOfThePreviousSchemaVersion()
     {
-        try (PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(JournalContext.DIRECTORY, directory).set(PORT, 0)
-            .set(IDLE_STRATEGY, IdleStrategyKind.BACKOFF).topic("demo", 2)))
+        try (PerigeeServer server = Servers.launch(Servers.context(directory).topic("demo", 2)))
         {
-            assertTrue(server.awaitReady(TIMEOUT));
             try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer())
                     .transport(new OtherVersionTransport(
                         AeronClientTransport.launch(new AeronClientContext()),

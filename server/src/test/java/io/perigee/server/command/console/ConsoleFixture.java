@@ -13,6 +13,7 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.Servers;
 import org.agrona.CloseHelper;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -52,9 +53,8 @@ final class ConsoleFixture implements AutoCloseable
 
     ConsoleFixture(final Path directory, final PerigeeServerContext context) throws Exception
     {
-        server = PerigeeServer.launch(
+        server = Servers.launch(
             context.set(JournalContext.DIRECTORY, directory.resolve("data")).set(PerigeeServerContext.PORT, 0));
-        assertTrue(server.awaitReady(TIMEOUT));
         client = PerigeeClient.connect(new ClientContext().nameServers(server.nameServer()));
         producer.setNamesrvAddr(server.nameServer());
         producer.setCompressMsgBodyOverHowmuch(Integer.MAX_VALUE);
