@@ -137,7 +137,7 @@ final class SimulatedMember extends SimulatedServer
 
     private void reportActivity()
     {
-        final long current = context().positions().append().get() + broker().dispatchPosition() +
+        final long current = broker().monitor().logLengthBytes() + broker().dispatchPosition() +
             broker().monitor().nextRetryMs();
         if (current != activity)
         {
