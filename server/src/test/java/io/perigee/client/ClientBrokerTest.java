@@ -113,7 +113,7 @@ class ClientBrokerTest
             final List<byte[]> received = new ArrayList<>();
             try (Subscriber subscriber = client.addSubscriber(new Subscription().topic("orders").queue(0)))
             {
-                stepUntil(() ->
+                await(() ->
                 {
                     publisher.poll();
                     subscriber.poll((message) -> received.add(bodyOf(message)), 10);
@@ -180,7 +180,7 @@ class ClientBrokerTest
             {
                 publisher.awaitConnected(TIMEOUT);
                 send(publisher, 1, "m1");
-                stepUntil(() ->
+                await(() ->
                 {
                     publisher.poll();
                     return 0 == publisher.inFlight();
@@ -213,7 +213,7 @@ class ClientBrokerTest
                 }
                 pollUntil(publisher, subscriber, 10, () -> bodies.size() >= 50 && 0 == publisher.inFlight());
                 stopServer();
-                stepUntil(() ->
+                await(() ->
                 {
                     publisher.poll();
                     subscriber.poll(this::collect, 10);
@@ -269,7 +269,7 @@ class ClientBrokerTest
         }
     }
 
-    private void stepUntil(final BooleanSupplier condition)
+    private void await(final BooleanSupplier condition)
     {
         while (!condition.getAsBoolean())
         {
@@ -284,7 +284,7 @@ class ClientBrokerTest
     private void pollUntil(
         final Publisher publisher, final Subscriber subscriber, final int limit, final BooleanSupplier condition)
     {
-        stepUntil(() ->
+        await(() ->
         {
             publisher.poll();
             subscriber.poll(this::collect, limit);
@@ -295,7 +295,7 @@ class ClientBrokerTest
     /** The broker can detect late that the last member has left. */
     private void awaitGroup(final Subscriber subscriber)
     {
-        stepUntil(() ->
+        await(() ->
         {
             subscriber.poll(this::collect, 0);
             return subscriber.isConnected();
@@ -322,7 +322,7 @@ class ClientBrokerTest
 
     private void offerUntilTaken(final Publisher publisher, final java.util.function.LongSupplier offer)
     {
-        stepUntil(() ->
+        await(() ->
         {
             final long result = offer.getAsLong();
             publisher.poll();

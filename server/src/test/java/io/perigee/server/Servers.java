@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 /** Servers in the test's process. The test kit builds on this module, so its tests cannot use the kit. */
 public final class Servers
@@ -26,7 +26,11 @@ public final class Servers
     public static PerigeeServer launch(final PerigeeServerContext context)
     {
         final PerigeeServer server = PerigeeServer.launch(context);
-        assertTrue(server.awaitReady(Duration.ofSeconds(30)));
+        if (!server.awaitReady(Duration.ofSeconds(30)))
+        {
+            server.close();
+            fail("the server is not ready");
+        }
         return server;
     }
 
@@ -36,9 +40,10 @@ public final class Servers
             new PerigeeServerContext().set(PerigeeServerContext.PORT, 0), Writer.nullWriter());
     }
 
+    /** Returns -1 if there is no such counter. */
     public static long counter(final PerigeeServer server, final int typeId)
     {
-        final AtomicLong found = new AtomicLong();
+        final AtomicLong found = new AtomicLong(-1);
         AeronCounters.forEach(server.driverDirectory(), (counterTypeId, label, value) ->
         {
             if (counterTypeId == typeId)
