@@ -25,6 +25,7 @@ public class ClientConfig
     private String clientIP = HostAddress.text();
     private String instanceName = System.getProperty(INSTANCE_NAME_PROPERTY, DEFAULT_INSTANCE_NAME);
     private String unitName;
+    private String namespace;
     private int clientCallbackExecutorThreads = Runtime.getRuntime().availableProcessors();
     private int persistConsumerOffsetInterval = 5_000;
     private int mqClientApiTimeout = 3_000;
@@ -81,6 +82,7 @@ public class ClientConfig
         this.clientIP = other.clientIP;
         this.instanceName = other.instanceName;
         this.unitName = other.unitName;
+        this.namespace = other.namespace;
         this.clientCallbackExecutorThreads = other.clientCallbackExecutorThreads;
         this.persistConsumerOffsetInterval = other.persistConsumerOffsetInterval;
         this.mqClientApiTimeout = other.mqClientApiTimeout;
@@ -165,6 +167,33 @@ public class ClientConfig
     public void setUnitName(final String unitName)
     {
         this.unitName = unitName;
+    }
+
+    public String getNamespaceV2()
+    {
+        return namespace;
+    }
+
+    /**
+     * Keep the topics and groups of this client apart from those of other namespaces. Their names at the brokers are
+     * {@code NAMESPACE%NAME}; the application uses and gets them without the namespace.
+     *
+     * @param namespaceV2 up to 100 letters, digits, '|', '-' and '_'; null or empty for none.
+     */
+    public void setNamespaceV2(final String namespaceV2)
+    {
+        this.namespace = namespaceV2;
+    }
+
+    public String getNamespace()
+    {
+        return getNamespaceV2();
+    }
+
+    /** RocketMQ's older name for {@link #setNamespaceV2(String)}. */
+    public void setNamespace(final String namespace)
+    {
+        setNamespaceV2(namespace);
     }
 
     public int getClientCallbackExecutorThreads()

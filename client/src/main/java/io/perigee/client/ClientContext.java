@@ -92,6 +92,9 @@ public class ClientContext extends Settings<ClientContext>
     /** A search of an {@link Admin} is cut when the messages that it has read are this long together. */
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
+    /** Of the topics and groups of a producer or consumer; empty for none. */
+    @Internal
+    public static final Setting<String> NAMESPACE = internal("");
 
     /** Thread-safe, and good enough for ids that no two clients may share. */
     private static final String ID_RANDOM = "SecureRandom";

@@ -22,7 +22,8 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(90)
 abstract class ClassicApiSuite
-    implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour
+    implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
+    NamespaceBehaviour
 {
     private static final String PROBE = "probe";
 

@@ -50,7 +50,8 @@ class SimulatedTest
     }
 
     abstract static class Suite
-        implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour
+        implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
+        NamespaceBehaviour
     {
         private SimulatedCluster cluster;
         private Application app;

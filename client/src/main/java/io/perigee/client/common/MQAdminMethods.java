@@ -12,6 +12,7 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.Validators;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.thread.SharedAdmins;
@@ -44,6 +45,7 @@ import java.util.function.UnaryOperator;
 public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    private static final int MAX_NAMESPACE_LENGTH = 100;
     private static final long MIN_ROUTE_INTERVAL_MS = 10;
     private static final long MAX_ROUTE_INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
 
@@ -217,6 +219,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         try
         {
             final ClientContext context = settings.apply(new ClientContext().transportLauncher(SharedTransport::lease));
+            context.set(ClientContext.NAMESPACE, checkedNamespace().name());
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())
             {
@@ -232,6 +235,26 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         {
             throw failure(ex);
         }
+    }
+
+    /**
+     * The namespace of the settings.
+     *
+     * @throws MQClientException if its name is not valid.
+     */
+    protected final Namespace checkedNamespace() throws MQClientException
+    {
+        final String name = getNamespaceV2();
+        if (null == name || name.isEmpty())
+        {
+            return Namespace.NONE;
+        }
+        if (!name.matches("[|a-zA-Z0-9_-]{1," + MAX_NAMESPACE_LENGTH + "}"))
+        {
+            throw failure(new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the namespace is '" + name +
+                "', but must have 1 to " + MAX_NAMESPACE_LENGTH + " letters, digits, '|', '-' and '_'"));
+        }
+        return new Namespace(name);
     }
 
     /** This producer or consumer has started to use a client. */

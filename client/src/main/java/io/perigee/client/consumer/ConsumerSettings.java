@@ -6,6 +6,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.consumer.ConsumerOptions;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.consumer.ConsumeFromWhere;
@@ -17,6 +18,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -241,6 +243,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     void checkSettings() throws MQClientException
     {
         Validators.checkGroup(consumerGroup);
+        Validators.checkGroup(checkedNamespace().qualify(consumerGroup));
         if (DEFAULT_CONSUMER_GROUP.equals(consumerGroup))
         {
             throw new MQClientException("consumerGroup can not equal " + consumerGroup +
@@ -273,6 +276,12 @@ abstract class ConsumerSettings extends MQAdminMethods
         public String getConsumerGroup()
         {
             return ConsumerSettings.this.getConsumerGroup();
+        }
+
+        @Override
+        public Namespace namespace()
+        {
+            return new Namespace(Objects.requireNonNullElse(getNamespaceV2(), ""));
         }
 
         @Override

@@ -28,8 +28,8 @@ import java.util.concurrent.ExecutorService;
  * The messages of one thread to one queue are stored in the order in which they were sent, unless one was refused.
  * <p>
  * Producers of one process share their connections to brokers and their I/O thread, as long as they have the same
- * NameServers, {@link #setMaxMessageSize(int) maximum message size}, interval of route queries, settings for slow
- * brokers and {@link #setCallbackOnPollingThread(boolean) thread for callbacks}. They take turns in sending.
+ * NameServers, namespace, {@link #setMaxMessageSize(int) maximum message size}, interval of route queries, settings for
+ * slow brokers and {@link #setCallbackOnPollingThread(boolean) thread for callbacks}. They take turns in sending.
  * <p>
  * Selectors and {@link #fetchPublishMessageQueues(String)} get all queues of the topic's route, sorted by broker name,
  * also those of a broker that does not answer. They wait while the route is incomplete; an asynchronous send waits

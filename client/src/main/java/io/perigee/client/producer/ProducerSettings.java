@@ -372,7 +372,8 @@ abstract class ProducerSettings extends MQAdminMethods
         // In a simulation each producer is a process, which can be killed alone.
         final Object process = null == SimulatorThread.current() ? getNamesrvAddr() : new Object();
         return Arrays.asList(process, maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
-            Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval());
+            Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval(),
+            getNamespaceV2());
     }
 
     final void checkSettings() throws MQClientException

@@ -2,6 +2,7 @@ package io.perigee.client.internal.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.BrokerAlterEncoder;
@@ -39,9 +40,9 @@ final class AdminProxy extends RequestProxy
     private final GroupQueryEncoder groupQueryEncoder = new GroupQueryEncoder();
     private final OffsetResetEncoder offsetResetEncoder = new OffsetResetEncoder();
 
-    AdminProxy(final BrokerSession session)
+    AdminProxy(final BrokerSession session, final Namespace namespace)
     {
-        super(session);
+        super(session, namespace);
     }
 
     long authorize(final String token)
@@ -52,7 +53,8 @@ final class AdminProxy extends RequestProxy
 
     long topicCreate(final String topic, final int queueCount)
     {
-        topicCreateEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).queueCount(queueCount).topicName(topic);
+        topicCreateEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .queueCount(queueCount).topicName(namespace.qualify(topic));
         return write(topicCreateEncoder.encodedLength());
     }
 
@@ -67,13 +69,13 @@ final class AdminProxy extends RequestProxy
             .readQueueCount(readQueueCount)
             .writeQueueCount(writeQueueCount)
             .permission(permission)
-            .topicName(topic);
+            .topicName(namespace.qualify(topic));
         return write(topicAlterEncoder.encodedLength());
     }
 
     long topicDelete(final String topic)
     {
-        topicDeleteEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).topicName(topic);
+        topicDeleteEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).topicName(namespace.qualify(topic));
         return write(topicDeleteEncoder.encodedLength());
     }
 
@@ -93,19 +95,19 @@ final class AdminProxy extends RequestProxy
     long groupQuery(final String group, final int groupId, final int firstRow)
     {
         groupQueryEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .groupId(groupId).firstRow(firstRow).groupName(group);
+            .groupId(groupId).firstRow(firstRow).groupName(namespace.qualify(group));
         return write(groupQueryEncoder.encodedLength());
     }
 
     long groupDelete(final String group)
     {
-        groupDeleteEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).groupName(group);
+        groupDeleteEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).groupName(namespace.qualify(group));
         return write(groupDeleteEncoder.encodedLength());
     }
 
     long groupDescribe(final String group)
     {
-        groupDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).groupName(group);
+        groupDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).groupName(namespace.qualify(group));
         return write(groupDescribeEncoder.encodedLength());
     }
 

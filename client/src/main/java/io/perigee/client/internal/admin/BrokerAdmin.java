@@ -71,7 +71,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         this.context = context;
         this.connection = new Connection(context, "", brokerName, brokerId, this);
         this.session = connection.session();
-        this.requests = new AdminProxy(session);
+        this.requests = new AdminProxy(session, connection.namespace());
         this.pending = new PendingRequests(session);
         this.groups = new GroupRequests(requests, this::send);
         this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);

@@ -5,6 +5,7 @@ import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.protocol.ErrorCode;
@@ -86,7 +87,9 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     public String explanation(final String topic)
     {
         final Creation creation = creations.get(topic);
-        return null == creation ? "" : creation.refusal;
+        final String refusal = null == creation ? "" : creation.refusal;
+        final String qualified = Namespace.of(context).qualify(topic);
+        return qualified.equals(topic) ? refusal : ("Its name at the brokers is " + qualified + ". " + refusal).trim();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.ErrorCode;
@@ -131,7 +132,9 @@ final class MessageSearches
         final MessageLocation location = check(found, detail).locations().get(0);
         final String topic =
             check(admin.send(() -> requests.topicDescribe("", location.topicId())), detail).topic().name();
-        final List<StoredMessage> messages = fetch(topic, List.of(location)).get(admin.timeout());
+        final Namespace namespace = connection.namespace();
+        final List<StoredMessage> messages = !topic.equals(namespace.qualify(topic)) ? List.of() :
+            fetch(namespace.strip(topic), List.of(location)).get(admin.timeout());
         if (messages.isEmpty())
         {
             throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, detail);

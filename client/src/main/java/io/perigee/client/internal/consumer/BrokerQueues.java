@@ -36,7 +36,7 @@ final class BrokerQueues implements MessageHandler
     private final int batchMaxSize;
     private final int runLimit;
     private final ToIntFunction<QueueIntake> handOver = this::handOver;
-    private final QueueReader reader = new QueueReader();
+    private final QueueReader reader;
     private final List<CachedMessage> run = new ArrayList<>();
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
     /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
@@ -54,6 +54,7 @@ final class BrokerQueues implements MessageHandler
         final Consumer<FailedMessage> failedMessages)
     {
         this.settings = settings;
+        this.reader = new QueueReader(settings.namespace());
         this.subscriber = subscriber;
         this.dispatcher = dispatcher;
         this.limits = limits;

@@ -2,6 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.MessageQueueListener;
+import io.perigee.client.internal.Namespace;
 import io.perigee.common.consumer.ConsumeFromWhere;
 
 /**
@@ -38,6 +39,11 @@ public interface ConsumerOptions
     int getMqClientApiTimeout();
 
     long getAwaitTerminationMillisWhenShutdown();
+
+    default Namespace namespace()
+    {
+        return Namespace.NONE;
+    }
 
     /** Largest number of messages that are dispatched at once. */
     default int dispatchLimit()

@@ -3,6 +3,7 @@ package io.perigee.client.internal.consumer;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.consumer.dispatch.DecimalText;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
@@ -24,11 +25,17 @@ final class QueueReader
     private final DecimalText maxOffsetText = new DecimalText();
     private final UnsafeBuffer head = new UnsafeBuffer(0, 0);
     private final RecordView view = new RecordView();
+    private final Namespace namespace;
     private BrokerInfo broker;
     private String topic;
     private boolean isRetryTopic;
     private long minOffset;
     private long maxOffset;
+
+    QueueReader(final Namespace namespace)
+    {
+        this.namespace = namespace;
+    }
 
     /** The next records are of this queue. */
     void begin(final Subscriber subscriber, final QueueWindow window)
@@ -50,7 +57,7 @@ final class QueueReader
         final String originalTopic = isRetryTopic ? message.getProperty(MessageConst.PROPERTY_RETRY_TOPIC) : null;
         if (null != originalTopic)
         {
-            message.setTopic(originalTopic);
+            message.setTopic(namespace.strip(originalTopic));
         }
         return new CachedMessage(message, queueOffset, record.lengthBytes(), record.whenDone());
     }

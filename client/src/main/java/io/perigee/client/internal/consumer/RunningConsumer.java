@@ -84,8 +84,8 @@ public final class RunningConsumer implements Agent, AutoCloseable
         try
         {
             this.group = new GroupSubscription(settings, client.context(), background, this::execute);
-            this.localOffsets = !settings.isBroadcasting() ? null :
-                LocalOffsets.open(client.context(), settings.buildMQClientId(), settings.getConsumerGroup());
+            this.localOffsets = !settings.isBroadcasting() ? null : LocalOffsets.open(client.context(),
+                settings.buildMQClientId(), settings.namespace().qualify(settings.getConsumerGroup()));
         }
         catch (final MQClientException | RuntimeException ex)
         {

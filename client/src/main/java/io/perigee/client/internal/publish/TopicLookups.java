@@ -43,7 +43,7 @@ final class TopicLookups
     TopicLookups(final Connection connection, final long intervalNs, final long nowNs)
     {
         this.connection = connection;
-        this.requests = new RequestProxy(connection.session());
+        this.requests = new RequestProxy(connection.session(), connection.namespace());
         this.intervalNs = intervalNs;
         this.nextLookupNs = nowNs + intervalNs;
     }

@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.session.BrokerSession;
@@ -154,7 +155,7 @@ final class BrokerChoice
     private void query(final String name, final long nowNs)
     {
         isQueryForAll = name.isEmpty();
-        query.begin(name, nowNs);
+        query.begin(Namespace.of(context).qualify(name), nowNs);
     }
 
     private void onRoute(final long nowNs)

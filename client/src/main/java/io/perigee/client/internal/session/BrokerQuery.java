@@ -3,6 +3,7 @@ package io.perigee.client.internal.session;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
 import io.perigee.transport.session.NameServerQuery;
@@ -40,11 +41,12 @@ public final class BrokerQuery
     /**
      * Send the queries, and wait for the answers.
      *
-     * @param topic empty for all brokers.
+     * @param name of a topic; empty for all brokers.
      * @throws PerigeeException if no NameServer answered, no broker is registered, or the answers stay partial.
      */
-    public List<BrokerInfo> await(final String topic, final Duration timeout)
+    public List<BrokerInfo> await(final String name, final Duration timeout)
     {
+        final String topic = Namespace.of(context).qualify(name);
         final Deadline patience = new Deadline(context, Math.min(Deadline.nanos(timeout), PARTIAL_NS));
         ErrorCode status = ask(topic, timeout);
         while (ErrorCode.ROUTE_INCOMPLETE == status && !patience.isOver())

@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Transitions;
@@ -113,6 +114,11 @@ public final class Connection
     public BrokerSession session()
     {
         return session;
+    }
+
+    public Namespace namespace()
+    {
+        return Namespace.of(context);
     }
 
     /** The broker that was connected to last, as the NameServer described it; null if there was none. */

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.session;
 
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.MessageQueryEncoder;
 import io.perigee.protocol.OffsetQueryEncoder;
@@ -32,15 +33,17 @@ public class RequestProxy
 
     protected final UnsafeBuffer scratch = new UnsafeBuffer(new byte[SCRATCH_LENGTH]);
     protected final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    protected final Namespace namespace;
 
     private final TopicDescribeEncoder topicDescribeEncoder = new TopicDescribeEncoder();
     private final OffsetQueryEncoder offsetQueryEncoder = new OffsetQueryEncoder();
     private final MessageQueryEncoder messageQueryEncoder = new MessageQueryEncoder();
     private final BrokerSession session;
 
-    public RequestProxy(final BrokerSession session)
+    public RequestProxy(final BrokerSession session, final Namespace namespace)
     {
         this.session = session;
+        this.namespace = namespace;
     }
 
     /**
@@ -49,7 +52,8 @@ public class RequestProxy
      */
     public final long topicDescribe(final String topic, final int topicId)
     {
-        topicDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).topicId(topicId).topicName(topic);
+        topicDescribeEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .topicId(topicId).topicName(namespace.qualify(topic));
         return write(topicDescribeEncoder.encodedLength());
     }
 

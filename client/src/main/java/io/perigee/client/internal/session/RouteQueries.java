@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.RouteScope;
@@ -33,6 +34,7 @@ public final class RouteQueries implements TopicRoutes
     private final TreeSet<Route> schedule = new TreeSet<>(
         Comparator.<Route>comparingLong((route) -> route.dueNs).thenComparingLong((route) -> route.number));
     private final NameServerQuery<BrokerInfo> query;
+    private final Namespace namespace;
     private final Listener listener;
     private final NanoClock clock;
     private final long startNs;
@@ -45,6 +47,7 @@ public final class RouteQueries implements TopicRoutes
     public RouteQueries(final ClientContext context, final Listener listener)
     {
         this.query = Sessions.newQuery(context, RouteScope.REPLICAS);
+        this.namespace = Namespace.of(context);
         this.listener = listener;
         this.clock = context.nanoClock();
         this.startNs = clock.nanoTime();
@@ -117,7 +120,7 @@ public final class RouteQueries implements TopicRoutes
             queried = first;
             unschedule(queried);
             queried.isStale = false;
-            query.begin(queried.topic, nowNs);
+            query.begin(namespace.qualify(queried.topic), nowNs);
         }
         if (null == queried)
         {

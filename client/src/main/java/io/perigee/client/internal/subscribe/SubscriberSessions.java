@@ -59,7 +59,7 @@ final class SubscriberSessions implements ConnectionHandler
         this.connection = new Connection(context, topics.topics()[0].name(), subscription.broker(), ANY_REPLICA, this);
         this.session = connection.session();
         this.nextRequestPollNs = context.nanoClock().nanoTime();
-        final SubscriberProxy requests = new SubscriberProxy(session);
+        final SubscriberProxy requests = new SubscriberProxy(session, connection.namespace());
         this.membership = new GroupMembership(null != subscription.assignment() ? subscription.assignment() :
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         this.commits =

@@ -2,6 +2,7 @@ package io.perigee.client.internal.session;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientFixture;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ConnectReplyEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.KeepAliveDecoder;
@@ -196,8 +197,8 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
     void shouldRedeliverAbortedFrame()
     {
         open();
-        new RequestProxy(session).topicDescribe("orders", 0);
-        new RequestProxy(session).topicDescribe("refunds", 0);
+        new RequestProxy(session, Namespace.NONE).topicDescribe("orders", 0);
+        new RequestProxy(session, Namespace.NONE).topicDescribe("refunds", 0);
         action = FrameAction.ABORT;
         poll();
         poll();

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.GroupAssignment;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
@@ -38,9 +39,15 @@ public final class SubscriberProxy extends RequestProxy
     private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
     private final DirectReportEncoder directReportEncoder = new DirectReportEncoder();
 
+    /** For the delivery lane, whose frames have no names. */
     public SubscriberProxy(final BrokerSession session)
     {
-        super(session);
+        this(session, Namespace.NONE);
+    }
+
+    public SubscriberProxy(final BrokerSession session, final Namespace namespace)
+    {
+        super(session, namespace);
     }
 
     public long groupJoin(final String group, final GroupAssignment assignment)
@@ -49,7 +56,7 @@ public final class SubscriberProxy extends RequestProxy
             .memberId(assignment.memberId())
             .subscriptionHash(assignment.subscriptionHash())
             .tagsHash(assignment.tagsHash())
-            .groupName(group);
+            .groupName(namespace.qualify(group));
         return write(groupJoinEncoder.encodedLength());
     }
 
