@@ -27,6 +27,7 @@ class AllocationTest extends ClientFixture
     private final OutgoingMessage message = new OutgoingMessage();
     private final MessageClaim claim = new MessageClaim();
     private final StringBuilder trace = new StringBuilder();
+    private final TraceParent parent = new TraceParent();
     private long handled;
 
     @ParameterizedTest
@@ -63,6 +64,36 @@ class AllocationTest extends ClientFixture
             publisher.awaitAnswers(TIMEOUT);
             passMs(50);
             return allocatedBy(() ->
+            {
+                while (link(Lane.DELIVERY).hasUnread())
+                {
+                    subscriber.poll(handler, 3);
+                }
+            });
+        });
+    }
+
+    @Test
+    void shouldCarryATraceParentWithoutAllocating()
+    {
+        final Publisher publisher = other.addPublisher("orders", 0);
+        final Subscriber subscriber = client().addSubscriber(new Subscription().topic("orders").queue(0));
+        final MessageHandler handler =
+            (record) -> handled += parent.readFrom(record) && 1 + handled % WINDOW == parent.parentId() ? 1 : 0;
+        publisher.awaitConnected(TIMEOUT);
+        subscriber.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() ->
+        {
+            final long offering = allocatedBy(() ->
+            {
+                for (int i = 1; i <= WINDOW; i++)
+                {
+                    publisher.offer(parent.set(1, 2, i, 0).writeTo(message.clear()).body(body, 0, 100));
+                }
+            });
+            publisher.awaitAnswers(TIMEOUT);
+            return offering + allocatedBy(() ->
             {
                 while (link(Lane.DELIVERY).hasUnread())
                 {
