@@ -12,7 +12,7 @@
     checks="ParameterNumberCheck$"/>
 
   <!-- One of getter and setter is documented. -->
-  <suppress files="[/\\]io[/\\]perigee[/\\](client[/\\](producer|consumer|exception)|common|remoting)[/\\]"
+  <suppress files="[/\\]io[/\\]perigee[/\\](client[/\\](producer|consumer|exception|hook)|common|remoting)[/\\]"
     checks="MissingJavadocMethodCheck$"/>
   <suppress files="[/\\]client[/\\]ClientConfig\.java$" checks="MissingJavadocMethodCheck$"/>
 

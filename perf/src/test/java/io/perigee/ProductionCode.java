@@ -25,6 +25,7 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> ROCKETMQ_SHAPED = resideInAnyPackage(
         "io.perigee.client.common..", "io.perigee.client.consumer..", "io.perigee.client.exception..",
         "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..",
+        "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..", "io.perigee.client.internal.thread..")
         .or(topLevelNames("io.perigee.client.", Set.of("ClientConfig", "MQAdmin", "QueryResult", "Validators")))

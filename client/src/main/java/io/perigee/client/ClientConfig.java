@@ -40,6 +40,9 @@ public class ClientConfig
     private boolean isStartDetectorEnable;
     private boolean isUseHeartbeatV2;
     private boolean isEnableStreamRequestType;
+    private boolean isEnableTrace;
+    private String traceTopic;
+    private int traceMsgBatchNum = 10;
 
     /**
      * Settings with their defaults.
@@ -97,6 +100,9 @@ public class ClientConfig
         this.isStartDetectorEnable = other.isStartDetectorEnable;
         this.isUseHeartbeatV2 = other.isUseHeartbeatV2;
         this.isEnableStreamRequestType = other.isEnableStreamRequestType;
+        this.isEnableTrace = other.isEnableTrace;
+        this.traceTopic = other.traceTopic;
+        this.traceMsgBatchNum = other.traceMsgBatchNum;
     }
 
     /**
@@ -368,6 +374,43 @@ public class ClientConfig
         isEnableStreamRequestType = isEnabled;
     }
 
+    public boolean isEnableTrace()
+    {
+        return isEnableTrace;
+    }
+
+    /** Set whether each send and each consumed message is recorded in the {@link #setTraceTopic trace topic}. */
+    public void setEnableTrace(final boolean isEnabled)
+    {
+        isEnableTrace = isEnabled;
+    }
+
+    public String getTraceTopic()
+    {
+        return traceTopic;
+    }
+
+    /**
+     * Set the topic of the message trace.
+     *
+     * @param traceTopic null or blank for {@code RMQ_SYS_TRACE_TOPIC}.
+     */
+    public void setTraceTopic(final String traceTopic)
+    {
+        this.traceTopic = traceTopic;
+    }
+
+    public int getTraceMsgBatchNum()
+    {
+        return traceMsgBatchNum;
+    }
+
+    /** Accepted from programs written for RocketMQ; has no effect. */
+    public void setTraceMsgBatchNum(final int count)
+    {
+        traceMsgBatchNum = count;
+    }
+
     @Override
     public String toString()
     {
@@ -375,6 +418,15 @@ public class ClientConfig
             instanceName + ", unitName=" + unitName + ", clientCallbackExecutorThreads=" +
             clientCallbackExecutorThreads + ", persistConsumerOffsetInterval=" + persistConsumerOffsetInterval +
             ", mqClientApiTimeout=" + mqClientApiTimeout + "]";
+    }
+
+    /** For constructors, which must not call setters that a subclass may override. */
+    @Internal
+    protected final void initialise(final String newNamespace, final boolean isTraced, final String newTraceTopic)
+    {
+        namespace = newNamespace;
+        isEnableTrace = isTraced;
+        traceTopic = newTraceTopic;
     }
 
     /** Log that a setter has no effect, where the application may rely on one. */

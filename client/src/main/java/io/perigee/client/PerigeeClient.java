@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.BorrowedTransport;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.RecordCaches;
 import io.perigee.client.internal.TopicRoutes;
@@ -41,6 +42,9 @@ import java.util.random.RandomGenerator;
  */
 public final class PerigeeClient implements AutoCloseable
 {
+    /** Buffers only grow to the length of the messages that come. */
+    private static final int LONGEST_MESSAGE_BYTES = 64 * 1024 * 1024;
+
     private final ClientContext context;
     private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
     private volatile boolean isClosed;
@@ -232,6 +236,19 @@ public final class PerigeeClient implements AutoCloseable
     public <C extends ClientContext> C context()
     {
         return (C)context;
+    }
+
+    /**
+     * A client for the traces and replies of this one. It has the same transport and clocks, and takes messages of any
+     * length. It needs no close, and ends with this client.
+     */
+    @Internal
+    public PerigeeClient auxiliary()
+    {
+        return new PerigeeClient(new ClientContext().setAll(context).maxMessageLengthBytes(LONGEST_MESSAGE_BYTES)
+            .transport(new BorrowedTransport(context.transport())).datagrams(context.datagrams())
+            .nanoClock(context.nanoClock()).epochClock(context.epochClock()).random(context.random())
+            .idleStrategy(context.idleStrategy()).conclude());
     }
 
     /**

@@ -13,6 +13,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.thread.SharedAdmins;
@@ -255,6 +256,19 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
                 "', but must have 1 to " + MAX_NAMESPACE_LENGTH + " letters, digits, '|', '-' and '_'"));
         }
         return new Namespace(name);
+    }
+
+    /**
+     * Check the name of the trace topic, if there is a trace.
+     *
+     * @throws MQClientException if it is not valid.
+     */
+    protected final void checkTraceTopic() throws MQClientException
+    {
+        if (isEnableTrace())
+        {
+            Validators.checkTopic(checkedNamespace().qualify(MessageTrace.topicOf(this)));
+        }
     }
 
     /** This producer or consumer has started to use a client. */

@@ -4,13 +4,21 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.rebalance.AllocateMessageQueueAveragely;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.hook.ConsumeMessageContext;
+import io.perigee.client.hook.ConsumeMessageHook;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.consumer.ConsumerOptions;
+import io.perigee.client.internal.hook.ConsumeHooks;
+import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.consumer.ConsumeFromWhere;
+import io.perigee.common.message.MessageExt;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
 
 import java.time.Instant;
@@ -18,8 +26,12 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Settings of all consumers, with RocketMQ's names and defaults. Changes after the start have no effect, except for
@@ -49,6 +61,9 @@ abstract class ConsumerSettings extends MQAdminMethods
     private volatile int pullThresholdSizeForQueue = 100;
     private int pullBatchSize;
     private long awaitTerminationMillisWhenShutdown = 3000;
+    private final AtomicReference<ConsumeHooks> hooks = new AtomicReference<>(ConsumeHooks.NONE);
+    private volatile EpochClock epochClock;
+    private volatile MessageTrace trace;
 
     ConsumerSettings(final String consumerGroup, final int pullBatchSize)
     {
@@ -214,6 +229,63 @@ abstract class ConsumerSettings extends MQAdminMethods
         this.awaitTerminationMillisWhenShutdown = awaitTerminationMillisWhenShutdown;
     }
 
+    /** Run a hook around each call of the listener, or at each pull or poll with messages, from now on. */
+    public void registerConsumeMessageHook(final ConsumeMessageHook hook)
+    {
+        hooks.updateAndGet((current) -> current.with(hook));
+    }
+
+    /** Start the trace, if it is enabled. */
+    final void startHooks(final PerigeeClient client)
+    {
+        epochClock = client.context().epochClock();
+        trace = MessageTrace.start(this, client);
+        hooks.updateAndGet((current) -> current.withTrace(trace));
+    }
+
+    /** Called before the client is closed. */
+    final void closeTrace()
+    {
+        if (null != trace)
+        {
+            trace.close();
+        }
+    }
+
+    final boolean hasHooks()
+    {
+        return ConsumeHooks.NONE != hooks.get();
+    }
+
+    /** See {@link ConsumeHooks#around}. */
+    final <S extends Enum<S>> S callWithHooks(
+        final MessageQueue queue,
+        final List<MessageExt> messages,
+        final Supplier<S> listener,
+        final S failed,
+        final long timeoutMs)
+    {
+        final ConsumeMessageContext context = new ConsumeMessageContext();
+        context.setConsumerGroup(consumerGroup);
+        context.setNamespace(getNamespaceV2());
+        context.setMq(queue);
+        context.setMsgList(messages);
+        return hooks.get().around(context, listener, failed, timeoutMs, epochClock);
+    }
+
+    /** Run the hooks for the messages of a pull or poll, which are of one queue. */
+    final List<MessageExt> onPulled(final List<MessageExt> messages)
+    {
+        if (hasHooks() && !messages.isEmpty())
+        {
+            final MessageExt first = messages.get(0);
+            callWithHooks(new MessageQueue(first.getTopic(), first.getBrokerName(), first.getQueueId()),
+                Collections.unmodifiableList(messages), () -> ConsumeConcurrentlyStatus.CONSUME_SUCCESS,
+                ConsumeConcurrentlyStatus.RECONSUME_LATER, Long.MAX_VALUE);
+        }
+        return messages;
+    }
+
     /** What the machinery reads of this consumer. */
     abstract ConsumerOptions options();
 
@@ -244,6 +316,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     {
         Validators.checkGroup(consumerGroup);
         Validators.checkGroup(checkedNamespace().qualify(consumerGroup));
+        checkTraceTopic();
         if (DEFAULT_CONSUMER_GROUP.equals(consumerGroup))
         {
             throw new MQClientException("consumerGroup can not equal " + consumerGroup +

@@ -77,6 +77,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         final Executor checks = consumer.threadOnDemand("MonitorMessageQueueChangeThread_");
         consumer.every(getTopicMetadataCheckIntervalMillis(), () -> monitor.check(checks));
         select(consumer);
+        startHooks(consumer.client());
         // Listeners may use it before the start is over.
         running = consumer;
         try
@@ -86,6 +87,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         catch (final MQClientException | RuntimeException ex)
         {
             running = null;
+            closeTrace();
             consumer.close();
             throw ex;
         }
@@ -100,6 +102,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
             running = null;
             isShutDown = true;
             messages.close();
+            closeTrace();
             consumer.close();
         }
     }
@@ -205,7 +208,7 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         {
             throw new IllegalArgumentException("Timeout must not be negative");
         }
-        return messages.poll(getPullBatchSize(), isAutoCommit, TimeUnit.MILLISECONDS.toNanos(timeout));
+        return onPulled(messages.poll(getPullBatchSize(), isAutoCommit, TimeUnit.MILLISECONDS.toNanos(timeout)));
     }
 
     @Override

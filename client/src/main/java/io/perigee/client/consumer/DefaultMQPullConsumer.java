@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.impl.consumer.DefaultMQPullConsumerImpl;
 import io.perigee.client.internal.consumer.ConsumerOptions;
 import io.perigee.client.internal.consumer.MessageReturn;
 import io.perigee.client.internal.consumer.RunningConsumer;
@@ -69,6 +70,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         checkSettings();
         final RunningConsumer consumer = new RunningConsumer(options(), messages, connect());
         consumer.start();
+        startHooks(consumer.client());
         running = consumer;
     }
 
@@ -81,6 +83,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             running = null;
             isShutDown = true;
             messages.close();
+            closeTrace();
             consumer.close();
         }
     }
@@ -167,6 +170,12 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     public Set<MessageQueue> fetchSubscribeMessageQueues(final String topic) throws MQClientException
     {
         return readableQueues(topic);
+    }
+
+    /** RocketMQ's way to {@link #registerConsumeMessageHook}. */
+    public DefaultMQPullConsumerImpl getDefaultMQPullConsumerImpl()
+    {
+        return new DefaultMQPullConsumerImpl(this::registerConsumeMessageHook);
     }
 
     public long getBrokerSuspendMaxTimeMillis()
@@ -281,7 +290,12 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         checkInterrupt();
         try
         {
-            return pullChecked(queue, expression, offset, maxCount, timeoutMs, waitMs);
+            final PullResult result = pullChecked(queue, expression, offset, maxCount, timeoutMs, waitMs);
+            if (PullStatus.FOUND == result.getPullStatus())
+            {
+                onPulled(result.getMsgFoundList());
+            }
+            return result;
         }
         catch (final MQClientException ex)
         {

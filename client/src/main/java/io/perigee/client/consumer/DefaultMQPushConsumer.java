@@ -2,10 +2,13 @@ package io.perigee.client.consumer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
+import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
+import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.impl.consumer.DefaultMQPushConsumerImpl;
 import io.perigee.client.internal.consumer.MessageReturn;
 import io.perigee.client.internal.consumer.RunningConsumer;
 import io.perigee.client.internal.consumer.SubscriptionExpression;
@@ -22,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Passes messages to a listener: create it, {@link #setNamesrvAddr(String) set} the NameServers,
@@ -74,7 +78,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     /**
      * A consumer with a strategy, as programs for RocketMQ create it.
      *
-     * @param rpcHook must be null: there are no hooks.
+     * @param rpcHook must be null: there are no hooks for frames.
      */
     public DefaultMQPushConsumer(
         final String consumerGroup,
@@ -82,6 +86,18 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         final AllocateMessageQueueStrategy allocateMessageQueueStrategy)
     {
         this(consumerGroup, allocateMessageQueueStrategy);
+    }
+
+    /**
+     * A consumer with a {@link #setEnableTrace(boolean) message trace}.
+     *
+     * @param customizedTraceTopic null for the default.
+     */
+    public DefaultMQPushConsumer(
+        final String consumerGroup, final boolean enableMsgTrace, final String customizedTraceTopic)
+    {
+        super(consumerGroup);
+        initialise(null, enableMsgTrace, customizedTraceTopic);
     }
 
     @Override
@@ -106,7 +122,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         }
         catch (final MQClientException | RuntimeException ex)
         {
-            CloseHelper.closeAll(threads, running);
+            CloseHelper.closeAll(threads, this::closeTrace, running);
             threads = null;
             running = null;
             throw ex;
@@ -118,6 +134,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     {
         threads = listenerThreads;
         final RunningConsumer prepared = new RunningConsumer(options(), dispatcher(), client);
+        startHooks(client);
         prepared.suspend(isSuspended);
         prepared.subscribe(subscription);
         return prepared;
@@ -145,6 +162,7 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
                 consumer.suspend(true);
                 threads.close();
                 running = null;
+                closeTrace();
                 consumer.close();
             }
         }
@@ -191,6 +209,12 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         {
             onSubscriptionChanged();
         }
+    }
+
+    /** RocketMQ's older way to {@link #registerConsumeMessageHook}. */
+    public DefaultMQPushConsumerImpl getDefaultMQPushConsumerImpl()
+    {
+        return new DefaultMQPushConsumerImpl(this::registerConsumeMessageHook);
     }
 
     /**
@@ -331,8 +355,24 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
     private MessageDispatcher dispatcher()
     {
         return isConsumeOrderly() ?
-            new OrderlyDispatcher((MessageListenerOrderly)getMessageListener(), threads,
+            new OrderlyDispatcher(orderlyWithHooks((MessageListenerOrderly)getMessageListener()), threads,
                 getConsumeMessageBatchMaxSize(), getSuspendCurrentQueueTimeMillis(), getMaxReconsumeTimes()) :
-            new ConcurrentDispatcher((MessageListenerConcurrently)getMessageListener(), threads);
+            new ConcurrentDispatcher(concurrentWithHooks((MessageListenerConcurrently)getMessageListener()), threads);
+    }
+
+    private MessageListenerOrderly orderlyWithHooks(final MessageListenerOrderly listener)
+    {
+        final long timeoutMs = TimeUnit.MINUTES.toMillis(getConsumeTimeout());
+        return (messages, context) -> !hasHooks() ? listener.consumeMessage(messages, context) :
+            callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
+            ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT, timeoutMs);
+    }
+
+    private MessageListenerConcurrently concurrentWithHooks(final MessageListenerConcurrently listener)
+    {
+        final long timeoutMs = TimeUnit.MINUTES.toMillis(getConsumeTimeout());
+        return (messages, context) -> !hasHooks() ? listener.consumeMessage(messages, context) :
+            callWithHooks(context.getMessageQueue(), messages, () -> listener.consumeMessage(messages, context),
+            ConsumeConcurrentlyStatus.RECONSUME_LATER, timeoutMs);
     }
 }

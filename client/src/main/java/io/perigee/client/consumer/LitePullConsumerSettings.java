@@ -134,6 +134,28 @@ abstract class LitePullConsumerSettings extends ConsumerSettings
         this.consumerTimeoutMillisWhenSuspend = consumerTimeoutMillisWhenSuspend;
     }
 
+    public boolean isEnableMsgTrace()
+    {
+        return isEnableTrace();
+    }
+
+    /** Another name for {@link #setEnableTrace(boolean)}. */
+    public void setEnableMsgTrace(final boolean enableMsgTrace)
+    {
+        setEnableTrace(enableMsgTrace);
+    }
+
+    public String getCustomizedTraceTopic()
+    {
+        return getTraceTopic();
+    }
+
+    /** Another name for {@link #setTraceTopic(String)}. */
+    public void setCustomizedTraceTopic(final String customizedTraceTopic)
+    {
+        setTraceTopic(customizedTraceTopic);
+    }
+
     @Override
     final ConsumerOptions options()
     {

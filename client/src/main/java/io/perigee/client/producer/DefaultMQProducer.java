@@ -4,6 +4,9 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.hook.SendMessageHook;
+import io.perigee.client.impl.producer.DefaultMQProducerImpl;
+import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.producer.ClientInstance;
 import io.perigee.client.internal.producer.Destination;
 import io.perigee.client.internal.producer.MessageSender;
@@ -41,6 +44,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     public static final String DEFAULT_PRODUCER_GROUP = "DEFAULT_PRODUCER";
 
     private ExecutorService callbackExecutor;
+    private SendHooks hooks = SendHooks.NONE;
     private boolean isShutDown;
     private volatile MessageSender sender;
 
@@ -62,6 +66,27 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         super(producerGroup);
     }
 
+    /**
+     * A producer in a {@link #setNamespaceV2(String) namespace}.
+     */
+    public DefaultMQProducer(final String namespace, final String producerGroup)
+    {
+        super(producerGroup);
+        initialise(namespace, false, null);
+    }
+
+    /**
+     * A producer with a {@link #setEnableTrace(boolean) message trace}.
+     *
+     * @param customizedTraceTopic null for the default.
+     */
+    public DefaultMQProducer(
+        final String producerGroup, final boolean enableMsgTrace, final String customizedTraceTopic)
+    {
+        super(producerGroup);
+        initialise(null, enableMsgTrace, customizedTraceTopic);
+    }
+
     @Override
     public synchronized void start() throws MQClientException
     {
@@ -76,6 +101,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         final MessageSender newSender = new MessageSender(this, instance, instance.client().context().nanoClock());
         onConnected(instance.client());
         newSender.callbackExecutor(callbackExecutor);
+        newSender.hooks(hooks);
         sender = newSender;
     }
 
@@ -103,6 +129,22 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         {
             sender.callbackExecutor(callbackExecutor);
         }
+    }
+
+    /** Run a hook around each send from now on, after the hooks that were registered before. */
+    public synchronized void registerSendMessageHook(final SendMessageHook hook)
+    {
+        hooks = hooks.with(hook);
+        if (null != sender)
+        {
+            sender.hooks(hooks);
+        }
+    }
+
+    /** RocketMQ's way to {@link #registerSendMessageHook(SendMessageHook)}. */
+    public DefaultMQProducerImpl getDefaultMQProducerImpl()
+    {
+        return new DefaultMQProducerImpl(this::registerSendMessageHook);
     }
 
     @Override

@@ -379,6 +379,7 @@ abstract class ProducerSettings extends MQAdminMethods
     final void checkSettings() throws MQClientException
     {
         Validators.checkGroup(producerGroup);
+        checkTraceTopic();
         checkRange("sendMsgTimeout", sendMsgTimeout, 1, 86_400_000);
         checkRange("sendMsgMaxTimeoutPerRequest", sendMsgMaxTimeoutPerRequest, -1, 86_400_000);
         checkRange("backPressureForAsyncSendNum", backPressureForAsyncSendNum, 1, 1_000_000);

@@ -5,6 +5,9 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.impl.CommunicationMode;
+import io.perigee.client.internal.hook.MessageTrace;
+import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -50,7 +53,11 @@ public final class MessageSender implements AutoCloseable
     private final TaskThreads callbackThreads;
     /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
     private final List<Runnable> stored = new ArrayList<>();
+    /** Null without a trace. */
+    private final MessageTrace trace;
     private volatile Executor callbackExecutor;
+    /** Null without hooks and trace. */
+    private volatile SendHooks hooks;
 
     /**
      * @param instance that this producer has joined, and leaves at its end.
@@ -72,6 +79,7 @@ public final class MessageSender implements AutoCloseable
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
+        this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
         {
             callbackThreads.pollWith(instance.pollingTurn());
@@ -84,6 +92,10 @@ public final class MessageSender implements AutoCloseable
     {
         instance.pollingTurn().leave();
         limit.awaitEmpty(settings.getSendMsgTimeout());
+        if (null != trace)
+        {
+            trace.close();
+        }
         instance.leave();
         // Sends with a longer timeout than that of the producer may still call back.
         callbackThreads.close();
@@ -97,6 +109,13 @@ public final class MessageSender implements AutoCloseable
     public void callbackExecutor(final ExecutorService executor)
     {
         callbackExecutor = null == executor ? callbackThreads : executor;
+    }
+
+    /** Run these hooks of the application from now on, and the trace if there is one. */
+    public void hooks(final SendHooks registered)
+    {
+        final SendHooks all = registered.withTrace(trace);
+        hooks = SendHooks.NONE == all ? null : all;
     }
 
     /**
@@ -134,6 +153,27 @@ public final class MessageSender implements AutoCloseable
     public SendResult send(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
+        return null == hooks ? sendAndWait(msg, destination, timeoutMs) : sendWithHooks(msg, destination, timeoutMs);
+    }
+
+    private SendResult sendWithHooks(final Message msg, final Destination destination, final long timeoutMs)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        final HookedSend hooked = beginHooks(msg, destination, timeoutMs, CommunicationMode.SYNC);
+        try
+        {
+            return hooked.onResult(sendAndWait(msg, hooked.destination(), hooked.remainingMs()));
+        }
+        catch (final Exception ex)
+        {
+            hooked.onFailure(ex);
+            throw ex;
+        }
+    }
+
+    private SendResult sendAndWait(final Message msg, final Destination destination, final long timeoutMs)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
         final SendOperation send =
             prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
         send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
@@ -158,10 +198,44 @@ public final class MessageSender implements AutoCloseable
     public void sendOneway(final Message msg, final Destination destination, final long timeoutMs)
         throws MQClientException, RemotingException, InterruptedException
     {
-        instance.send(releasing(prepare(msg, destination, timeoutMs, 1, true)));
+        if (null == hooks)
+        {
+            instance.send(releasing(prepare(msg, destination, timeoutMs, 1, true)));
+            return;
+        }
+        final HookedSend hooked = beginHooks(msg, destination, timeoutMs, CommunicationMode.ONEWAY);
+        try
+        {
+            instance.send(releasing(prepare(msg, hooked.destination(), hooked.remainingMs(), 1, true)));
+            hooked.onResult(null);
+        }
+        catch (final Exception ex)
+        {
+            hooked.onFailure(ex);
+            throw ex;
+        }
     }
 
     public void sendAsync(
+        final Message msg, final Destination destination, final long timeoutMs, final SendCallback callback)
+    {
+        if (null == hooks)
+        {
+            startAsync(msg, destination, timeoutMs, callback);
+            return;
+        }
+        try
+        {
+            final HookedSend hooked = beginHooks(msg, destination, timeoutMs, CommunicationMode.ASYNC);
+            startAsync(msg, hooked.destination(), hooked.remainingMs(), hooked.before(callback));
+        }
+        catch (final MQClientException | InterruptedException ex)
+        {
+            failAsync(callback, ex);
+        }
+    }
+
+    private void startAsync(
         final Message msg, final Destination destination, final long timeoutMs, final SendCallback callback)
     {
         try
@@ -173,12 +247,32 @@ public final class MessageSender implements AutoCloseable
         }
         catch (final MQClientException | RemotingException | InterruptedException ex)
         {
-            if (ex instanceof InterruptedException)
-            {
-                Thread.currentThread().interrupt();
-            }
-            execute(() -> callBack(callback, null, ex));
+            failAsync(callback, ex);
         }
+    }
+
+    private void failAsync(final SendCallback callback, final Exception failure)
+    {
+        if (failure instanceof InterruptedException)
+        {
+            Thread.currentThread().interrupt();
+        }
+        execute(() -> callBack(callback, null, failure));
+    }
+
+    /** As in RocketMQ, no hook runs for a message that is not valid, or whose route or selector fails at once. */
+    private HookedSend beginHooks(
+        final Message msg, final Destination destination, final long timeoutMs, final CommunicationMode mode)
+        throws MQClientException, InterruptedException
+    {
+        final HookedSend hooked = new HookedSend(settings, client().context(), msg, mode, timeoutMs);
+        final TopicRoute route = instance.route(msg.getTopic());
+        if (CommunicationMode.ASYNC != mode)
+        {
+            await(route, destination, TimeUnit.MILLISECONDS.toNanos(timeoutMs), true);
+        }
+        hooked.begin(hooks, route, destination, NEXT_QUEUE.get().get());
+        return hooked;
     }
 
     private SendOperation prepare(

@@ -4,6 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.HostPort;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ final class TopicRoute implements ProducerCommand
     /** Guarded by the lock. */
     private boolean isWarm;
     private volatile String explanation = "";
+    private volatile List<BrokerInfo> lastBrokers = List.of();
     private volatile KnownQueues known = KnownQueues.NONE;
 
     TopicRoute(final String topic)
@@ -73,6 +75,19 @@ final class TopicRoute implements ProducerCommand
     String explanation()
     {
         return explanation;
+    }
+
+    /** HOST:PORT of a broker in the last route; null if it is not in there. Called by any thread. */
+    String address(final String brokerName)
+    {
+        for (final BrokerInfo broker : lastBrokers)
+        {
+            if (broker.name().equals(brokerName))
+            {
+                return HostPort.text(broker.address().host(), broker.address().requestPort());
+            }
+        }
+        return null;
     }
 
     /** The sends that wait for these queues, of each producer that has some. */
@@ -215,6 +230,7 @@ final class TopicRoute implements ProducerCommand
         }
 
         explanation = "";
+        lastBrokers = found;
         final List<BrokerTopic> newTargets = new ArrayList<>();
         for (final BrokerInfo info : found)
         {

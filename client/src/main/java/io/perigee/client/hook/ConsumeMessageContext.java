@@ -1,0 +1,113 @@
+package io.perigee.client.hook;
+
+import io.perigee.common.message.MessageExt;
+import io.perigee.common.message.MessageQueue;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One call of a listener, as a {@link ConsumeMessageHook} gets it. The setters do not change the call.
+ */
+public class ConsumeMessageContext
+{
+    private String consumerGroup;
+    private List<MessageExt> msgList;
+    private MessageQueue mq;
+    private boolean success;
+    private String status;
+    private Object mqTraceContext;
+    private Map<String, String> props = new HashMap<>();
+    private String namespace;
+
+    /** An empty context. */
+    public ConsumeMessageContext()
+    {
+    }
+
+    public String getConsumerGroup()
+    {
+        return consumerGroup;
+    }
+
+    public void setConsumerGroup(final String consumerGroup)
+    {
+        this.consumerGroup = consumerGroup;
+    }
+
+    /** The list cannot be changed. */
+    public List<MessageExt> getMsgList()
+    {
+        return msgList;
+    }
+
+    public void setMsgList(final List<MessageExt> msgList)
+    {
+        this.msgList = msgList;
+    }
+
+    public MessageQueue getMq()
+    {
+        return mq;
+    }
+
+    public void setMq(final MessageQueue mq)
+    {
+        this.mq = mq;
+    }
+
+    public boolean isSuccess()
+    {
+        return success;
+    }
+
+    public void setSuccess(final boolean success)
+    {
+        this.success = success;
+    }
+
+    /** The name of the listener's status; null before its call. */
+    public String getStatus()
+    {
+        return status;
+    }
+
+    public void setStatus(final String status)
+    {
+        this.status = status;
+    }
+
+    /** What a hook has kept for its second call. All hooks of the client share this field. */
+    public Object getMqTraceContext()
+    {
+        return mqTraceContext;
+    }
+
+    public void setMqTraceContext(final Object mqTraceContext)
+    {
+        this.mqTraceContext = mqTraceContext;
+    }
+
+    /** After a listener it has {@link io.perigee.common.MixAll#CONSUME_CONTEXT_TYPE}. */
+    public Map<String, String> getProps()
+    {
+        return props;
+    }
+
+    public void setProps(final Map<String, String> props)
+    {
+        this.props = props;
+    }
+
+    /** Null without one. */
+    public String getNamespace()
+    {
+        return namespace;
+    }
+
+    public void setNamespace(final String namespace)
+    {
+        this.namespace = namespace;
+    }
+}

@@ -1,0 +1,161 @@
+package io.perigee.client.hook;
+
+import io.perigee.client.impl.CommunicationMode;
+import io.perigee.client.producer.SendResult;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.common.message.MessageType;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * One send, as a {@link SendMessageHook} gets it. The setters do not change the send.
+ */
+public class SendMessageContext
+{
+    private String producerGroup;
+    private Message message;
+    private MessageQueue mq;
+    private String brokerAddr;
+    private String bornHost;
+    private CommunicationMode communicationMode;
+    private SendResult sendResult;
+    private Exception exception;
+    private MessageType msgType = MessageType.Normal_Msg;
+    private Object mqTraceContext;
+    private Map<String, String> props = new HashMap<>();
+    private String namespace;
+
+    /** An empty context. */
+    public SendMessageContext()
+    {
+    }
+
+    public String getProducerGroup()
+    {
+        return producerGroup;
+    }
+
+    public void setProducerGroup(final String producerGroup)
+    {
+        this.producerGroup = producerGroup;
+    }
+
+    /** With its unique id. That of a batch is a {@link io.perigee.common.message.MessageBatch}. */
+    public Message getMessage()
+    {
+        return message;
+    }
+
+    public void setMessage(final Message message)
+    {
+        this.message = message;
+    }
+
+    /** The first choice, and with a result the queue that has the message. Null while the route is not known. */
+    public MessageQueue getMq()
+    {
+        return mq;
+    }
+
+    public void setMq(final MessageQueue mq)
+    {
+        this.mq = mq;
+    }
+
+    /** HOST:PORT of the broker of {@link #getMq()} in the last route; null while that is not known. */
+    public String getBrokerAddr()
+    {
+        return brokerAddr;
+    }
+
+    public void setBrokerAddr(final String brokerAddr)
+    {
+        this.brokerAddr = brokerAddr;
+    }
+
+    public String getBornHost()
+    {
+        return bornHost;
+    }
+
+    public void setBornHost(final String bornHost)
+    {
+        this.bornHost = bornHost;
+    }
+
+    public CommunicationMode getCommunicationMode()
+    {
+        return communicationMode;
+    }
+
+    public void setCommunicationMode(final CommunicationMode communicationMode)
+    {
+        this.communicationMode = communicationMode;
+    }
+
+    /** Null before the send, after a failure, and for a one-way send. */
+    public SendResult getSendResult()
+    {
+        return sendResult;
+    }
+
+    public void setSendResult(final SendResult sendResult)
+    {
+        this.sendResult = sendResult;
+    }
+
+    /** Null unless the send has failed. */
+    public Exception getException()
+    {
+        return exception;
+    }
+
+    public void setException(final Exception exception)
+    {
+        this.exception = exception;
+    }
+
+    public MessageType getMsgType()
+    {
+        return msgType;
+    }
+
+    public void setMsgType(final MessageType msgType)
+    {
+        this.msgType = msgType;
+    }
+
+    /** What a hook has kept for its second call. All hooks of the client share this field. */
+    public Object getMqTraceContext()
+    {
+        return mqTraceContext;
+    }
+
+    public void setMqTraceContext(final Object mqTraceContext)
+    {
+        this.mqTraceContext = mqTraceContext;
+    }
+
+    public Map<String, String> getProps()
+    {
+        return props;
+    }
+
+    public void setProps(final Map<String, String> props)
+    {
+        this.props = props;
+    }
+
+    /** Null without one. */
+    public String getNamespace()
+    {
+        return namespace;
+    }
+
+    public void setNamespace(final String namespace)
+    {
+        this.namespace = namespace;
+    }
+}

@@ -1,0 +1,27 @@
+package io.perigee.client.impl.consumer;
+
+import io.perigee.client.annotation.Internal;
+import io.perigee.client.hook.ConsumeMessageHook;
+
+import java.util.function.Consumer;
+
+/**
+ * The part of RocketMQ's class that applications use to register hooks.
+ */
+public final class DefaultMQPushConsumerImpl
+{
+    private final Consumer<ConsumeMessageHook> registration;
+
+    /** Called by the consumer. */
+    @Internal
+    public DefaultMQPushConsumerImpl(final Consumer<ConsumeMessageHook> registration)
+    {
+        this.registration = registration;
+    }
+
+    /** The same as the consumer's method of this name. */
+    public void registerConsumeMessageHook(final ConsumeMessageHook hook)
+    {
+        registration.accept(hook);
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Where RocketMQ's applications register the hooks of a consumer.
+ */
+package io.perigee.client.impl.consumer;

@@ -1,0 +1,4 @@
+/**
+ * Where RocketMQ's applications register the hooks of a producer.
+ */
+package io.perigee.client.impl.producer;

@@ -1,0 +1,14 @@
+package io.perigee.common;
+
+/**
+ * Constants under RocketMQ's names.
+ */
+public final class MixAll
+{
+    /** In the properties of a hook's context after a listener: the name of a {@code ConsumeReturnType}. */
+    public static final String CONSUME_CONTEXT_TYPE = "ConsumeContextType";
+
+    private MixAll()
+    {
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Constants under RocketMQ's names.
+ */
+package io.perigee.common;
