@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.journal.record.PropertiesCodec;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -183,6 +184,17 @@ public final class OutgoingMessage
             ownProperties.putBytes(0, properties, propertiesOffset, propertiesLength);
         }
         return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
+    }
+
+    /**
+     * Remove the properties that were added last.
+     *
+     * @param length that {@link #propertiesLength()} has returned before.
+     */
+    @Internal
+    public void truncateProperties(final int length)
+    {
+        propertiesLength = Math.min(propertiesLength, length);
     }
 
     /**
