@@ -27,7 +27,7 @@ import static java.util.stream.Collectors.joining;
  */
 final class ApiTypes
 {
-    private static final Set<String> CLIENT_PACKAGES = Set.of("client", "common", "remoting");
+    private static final Set<String> CLIENT_PACKAGES = Set.of("client", "common", "logging", "remoting");
     private static final Set<String> OF_OTHER_MODULES = Set.of(
         "journal.record.PropertiesCodec", "journal.record.RecordView",
         "protocol.AckLevel", "protocol.ErrorCode", "protocol.MemberState", "protocol.Obstacle", "protocol.Permission",
