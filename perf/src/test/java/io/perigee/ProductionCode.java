@@ -25,6 +25,7 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> ROCKETMQ_SHAPED = resideInAnyPackage(
         "io.perigee.client.common..", "io.perigee.client.consumer..", "io.perigee.client.exception..",
         "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..",
+        "io.perigee.client.utils", "io.perigee.logging..",
         "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..", "io.perigee.client.internal.thread..")
@@ -34,7 +35,8 @@ final class ProductionCode
     /** The machinery of the low-latency client, which only {@code PerigeeClient} creates. */
     static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
         "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
-        "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..")
+        "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..",
+        "io.perigee.client.internal.request")
         .as("layers of the client");
 
     /** Superclasses that hold methods of the API. A program built against 0.2 may name {@code MQAdminMethods}. */
@@ -46,7 +48,7 @@ final class ProductionCode
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
         "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
-        "testing.SimulatedProcess", "testing.SimulatorThread"))
+        "testing.SimulatedProcess", "testing.SimulatorThread", "reply.Replies"))
         .as("shared types of the client");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
@@ -63,8 +65,8 @@ final class ProductionCode
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
      * RunningConsumer, TaskThreads;</li>
-     * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PollDispatcher, QueueWindow,
-     * SendOperation, TopicRoute;</li>
+     * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
+     * QueueWindow, ReplyAgent, SendOperation, TopicRoute;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
      * SharedTransport;</li>
      * <li>it lets a thread rest: PacedIdleStrategy;</li>
@@ -96,6 +98,8 @@ final class ProductionCode
         "io.perigee.client.producer.DefaultMQProducer",
         "io.perigee.client.internal.producer.InFlightLimit",
         "io.perigee.client.internal.producer.MessageSender",
+        "io.perigee.client.internal.producer.PendingRequest",
+        "io.perigee.client.internal.producer.ReplyAgent",
         "io.perigee.client.internal.producer.SendOperation",
         "io.perigee.client.internal.producer.TopicRoute",
         "io.perigee.client.producer.selector.SelectMessageQueueByRandom",

@@ -4,10 +4,15 @@ import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.BorrowedTransport;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.RecordCaches;
+import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.admin.BrokerAdmin;
 import io.perigee.client.internal.admin.CreatingRoutes;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.client.internal.reply.Replies;
+import io.perigee.client.internal.reply.ReplyInbox;
+import io.perigee.client.internal.request.BrokerRequester;
+import io.perigee.client.internal.request.BrokerResponder;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
@@ -23,6 +28,7 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -171,6 +177,38 @@ public final class PerigeeClient implements AutoCloseable
     {
         subscription.check();
         return new BrokerSubscriber(context, subscription);
+    }
+
+    /**
+     * Send requests to a topic, and receive their replies. Returns at once; {@link Requester#poll} connects.
+     *
+     * @param brokerName that has the queues; empty for the first one that is found.
+     * @param timeout    after which a request fails with NO_REPLY.
+     * @return the requester, owned by the thread that uses it.
+     * @throws PerigeeException if the topic's name is empty or much too long, or the timeout is not positive.
+     */
+    public Requester addRequester(final String topic, final String brokerName, final Duration timeout)
+    {
+        if (timeout.isNegative() || timeout.isZero())
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "the timeout of requests must be more than 0");
+        }
+        final PerigeeClient replies = auxiliary();
+        return new BrokerRequester(context, addIdempotentPublisher(Names.checkTopic(topic), brokerName, 0),
+            (broker, tag) -> new ReplyInbox(broker, tag, replies::addSubscriber, replies::admin, context.nanoClock()),
+            timeout);
+    }
+
+    /**
+     * Read requests, and reply to them. Returns at once; {@link Responder#poll} connects.
+     *
+     * @return the responder, owned by the thread that uses it.
+     */
+    public Responder addResponder(final Subscription subscription)
+    {
+        return new BrokerResponder(context, addSubscriber(subscription),
+            (broker) -> addIdempotentPublisher(Replies.TOPIC, broker, Replies.QUEUE_ID),
+            new TopicCreation(Replies.TOPIC, this::admin, context.nanoClock()));
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.perigee.client;
 
 import com.sun.management.ThreadMXBean;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -13,6 +15,7 @@ import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 /**
  * Counts the bytes that this thread allocates in calls of the client, while the broker is paused.
@@ -100,6 +103,44 @@ class AllocationTest extends ClientFixture
                     subscriber.poll(handler, 3);
                 }
             });
+        });
+    }
+
+    @Test
+    void shouldRequestAndReplyWithoutAllocating()
+    {
+        final Responder responder = other.addResponder(new Subscription().topic("orders").queue(0));
+        final Requester requester = client().addRequester("orders", "", TIMEOUT);
+        final MessageHandler echo = (request) -> responder.reply(request, body, 0, 100);
+        final ReplyHandler handler = new ReplyHandler()
+        {
+            @Override
+            public void onReply(final long requestId, final RecordView reply)
+            {
+                handled++;
+            }
+
+            @Override
+            public void onFailure(final long requestId, final ErrorCode code)
+            {
+                fail(code.label());
+            }
+        };
+        responder.awaitConnected(TIMEOUT);
+        requester.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() -> allocatedByWindow(() -> requester.request(0, body, 0, 100)) +
+            allocatedByWindow(() -> responder.poll(echo, 10)) + allocatedByWindow(() -> requester.poll(handler, 10)));
+    }
+
+    private long allocatedByWindow(final Runnable call)
+    {
+        return allocatedBy(() ->
+        {
+            for (int i = 0; i < WINDOW; i++)
+            {
+                call.run();
+            }
         });
     }
 

@@ -39,6 +39,9 @@ public enum ErrorCode
     /** A call has ended early because its thread was interrupted. */
     INTERRUPTED(12, "the calling thread was interrupted",
         "The request may still take effect. Clear the interrupt flag before the next call."),
+    /** The timeout of a request is over. */
+    NO_REPLY(13, "no reply has come in time",
+        "Start a responder for the topic, or wait longer. The request may still be consumed."),
 
     /** No NameServer answered. */
     NAMESERVER_UNREACHABLE(1001, "no NameServer answered",

@@ -17,6 +17,8 @@ public class ClientErrorCode
     public static final int NOT_FOUND_TOPIC_EXCEPTION = 10005;
     /** A request was not answered in time. */
     public static final int REQUEST_TIMEOUT_EXCEPTION = 10006;
+    /** A reply was to be made for a message that is no request. */
+    public static final int CREATE_REPLY_MESSAGE_EXCEPTION = 10007;
 
     /** Only constants. */
     protected ClientErrorCode()

@@ -4,6 +4,7 @@ import io.perigee.client.PerigeeClient;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.exception.RequestTimeoutException;
 import io.perigee.client.hook.SendMessageHook;
 import io.perigee.client.impl.producer.DefaultMQProducerImpl;
 import io.perigee.client.internal.hook.SendHooks;
@@ -334,6 +335,54 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
         sender().sendAsync(batch(msgs), Destination.queue(mq), timeout, sendCallback);
+    }
+
+    @Override
+    public Message request(final Message msg, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        return sender().requests().request(msg, Destination.ANY, timeout);
+    }
+
+    @Override
+    public void request(final Message msg, final RequestCallback requestCallback, final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        sender().requests().request(msg, Destination.ANY, timeout, requestCallback);
+    }
+
+    @Override
+    public Message request(final Message msg, final MessageQueue mq, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        return sender().requests().request(msg, Destination.queue(mq), timeout);
+    }
+
+    @Override
+    public void request(
+        final Message msg, final MessageQueue mq, final RequestCallback requestCallback, final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        sender().requests().request(msg, Destination.queue(mq), timeout, requestCallback);
+    }
+
+    @Override
+    public Message request(final Message msg, final MessageQueueSelector selector, final Object arg, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        return sender().requests().request(msg, Destination.selected(selector, msg, arg), timeout);
+    }
+
+    @Override
+    public void request(
+        final Message msg,
+        final MessageQueueSelector selector,
+        final Object arg,
+        final RequestCallback requestCallback,
+        final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        sender().requests().request(msg, Destination.selected(selector, msg, arg), timeout, requestCallback);
     }
 
     @Override

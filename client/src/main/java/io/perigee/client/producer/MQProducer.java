@@ -3,6 +3,7 @@ package io.perigee.client.producer;
 import io.perigee.client.MQAdmin;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.exception.RequestTimeoutException;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
@@ -11,8 +12,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Sends messages. Transactions, requests with an answer and delayed messages are not supported by this version, and
- * their methods are missing.
+ * Sends messages. Transactions and delayed messages are not supported by this version, and their methods are missing.
  * <p>
  * Methods with a {@link SendCallback} report every error to it. The others throw an {@link MQClientException} if the
  * message is not valid, its topic has no route, or all attempts have failed; a {@link RemotingException} if there was
@@ -131,4 +131,67 @@ public interface MQProducer extends MQAdmin
 
     void send(Collection<Message> msgs, MessageQueue mq, SendCallback sendCallback, long timeout)
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException;
+
+    /**
+     * Send a request, and wait for its first reply.
+     * The defaults of these methods throw: they only keep older implementations of this interface compiling.
+     */
+    default Message request(final Message msg, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Send a request, and call back.
+     * It waits only for the route, for the first subscription to replies, and for room.
+     */
+    default void request(final Message msg, final RequestCallback requestCallback, final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Send a request to this queue, and wait for its first reply.
+     */
+    default Message request(final Message msg, final MessageQueue mq, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Send a request to this queue, and call back.
+     */
+    default void request(
+        final Message msg, final MessageQueue mq, final RequestCallback requestCallback, final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Send a request to the queue that the selector chooses, and wait for its first reply.
+     */
+    default Message request(
+        final Message msg, final MessageQueueSelector selector, final Object arg, final long timeout)
+        throws RequestTimeoutException, MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Send a request to the queue that the selector chooses, and call back.
+     */
+    default void request(
+        final Message msg,
+        final MessageQueueSelector selector,
+        final Object arg,
+        final RequestCallback requestCallback,
+        final long timeout)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("request");
+    }
 }

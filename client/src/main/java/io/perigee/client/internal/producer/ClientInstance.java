@@ -34,6 +34,8 @@ public final class ClientInstance
     private final ToIntFunction<SendOperation> offer;
     /** Whether a thread polls for the answer to its send; one at a time, so that many do not take all cores. */
     private final AtomicBoolean isPolled = new AtomicBoolean();
+    /** Null before the first request. Guarded by this. */
+    private ReplyAgent replies;
     private int producerCount = 1;
     private volatile boolean isClosed;
 
@@ -104,9 +106,29 @@ public final class ClientInstance
 
     private void release()
     {
-        isClosed = true;
+        final ReplyAgent open;
+        synchronized (this)
+        {
+            isClosed = true;
+            open = replies;
+        }
         agent.abandonCommands();
+        if (null != open)
+        {
+            open.close();
+        }
         client.close();
+    }
+
+    /** The receiver of replies, which starts with the first call. */
+    synchronized ReplyAgent replies() throws MQClientException
+    {
+        if (isClosed)
+        {
+            throw new MQClientException("the producer is shut down", null);
+        }
+        replies = null == replies ? new ReplyAgent(client) : replies;
+        return replies;
     }
 
     /**

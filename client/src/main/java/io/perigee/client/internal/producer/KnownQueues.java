@@ -20,7 +20,8 @@ record KnownQueues(List<MessageQueue> list, boolean isComplete, ErrorCode fault)
     /** Whether the queue of a send can be chosen. */
     boolean sufficeFor(final Destination destination)
     {
-        return !list.isEmpty() && (isComplete || destination.isAmong(list));
+        return !list.isEmpty() &&
+            (isComplete && !(destination instanceof ReplyDestination) || destination.isAmong(list));
     }
 
     /** Whether a send should fail rather than wait for the next answer. */

@@ -8,6 +8,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.impl.CommunicationMode;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.hook.SendHooks;
+import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;
@@ -53,6 +54,7 @@ public final class MessageSender implements AutoCloseable
     private final TaskThreads callbackThreads;
     /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
     private final List<Runnable> stored = new ArrayList<>();
+    private final RequestSender requests;
     /** Null without a trace. */
     private final MessageTrace trace;
     private volatile Executor callbackExecutor;
@@ -79,6 +81,7 @@ public final class MessageSender implements AutoCloseable
         this.callbackThreads =
             new TaskThreads(settings.getClientCallbackExecutorThreads(), MessageSender::newCallbackThread, clock);
         this.callbackExecutor = callbackThreads;
+        this.requests = new RequestSender(settings, this, instance, clock);
         this.trace = MessageTrace.start(settings, instance.client());
         if (settings.isCallbackOnPollingThread())
         {
@@ -92,6 +95,7 @@ public final class MessageSender implements AutoCloseable
     {
         instance.pollingTurn().leave();
         limit.awaitEmpty(settings.getSendMsgTimeout());
+        requests.close();
         if (null != trace)
         {
             trace.close();
@@ -104,6 +108,11 @@ public final class MessageSender implements AutoCloseable
     public PerigeeClient client()
     {
         return instance.client();
+    }
+
+    public RequestSender requests()
+    {
+        return requests;
     }
 
     public void callbackExecutor(final ExecutorService executor)
@@ -262,9 +271,10 @@ public final class MessageSender implements AutoCloseable
 
     /** As in RocketMQ, no hook runs for a message that is not valid, or whose route or selector fails at once. */
     private HookedSend beginHooks(
-        final Message msg, final Destination destination, final long timeoutMs, final CommunicationMode mode)
+        final Message msg, final Destination wanted, final long timeoutMs, final CommunicationMode mode)
         throws MQClientException, InterruptedException
     {
+        final Destination destination = destinationOf(msg, wanted);
         final HookedSend hooked = new HookedSend(settings, client().context(), msg, mode, timeoutMs);
         final TopicRoute route = instance.route(msg.getTopic());
         if (CommunicationMode.ASYNC != mode)
@@ -277,7 +287,7 @@ public final class MessageSender implements AutoCloseable
 
     private SendOperation prepare(
         final Message msg,
-        final Destination destination,
+        final Destination wanted,
         final long timeoutMs,
         final int maxAttempts,
         final boolean waitsForRoute)
@@ -285,6 +295,7 @@ public final class MessageSender implements AutoCloseable
     {
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        final Destination destination = destinationOf(msg, wanted);
         final EncodedMessage message = EncodedMessage.of(msg, settings);
         final TopicRoute route = instance.route(msg.getTopic());
         final KnownQueues known = waitsForRoute ? await(route, destination, deadlineNs - startNs, true) : route.known();
@@ -307,6 +318,22 @@ public final class MessageSender implements AutoCloseable
         return isDecided ? send : send.decideLater(destination.snapshot());
     }
 
+    /** A reply has its queue, whatever the caller wants. */
+    private Destination destinationOf(final Message msg, final Destination wanted)
+    {
+        if (null == msg || !Replies.TOPIC.equals(msg.getTopic()))
+        {
+            return wanted;
+        }
+        final Destination destination = ReplyDestination.of(msg, wanted);
+        final TopicRoute route = instance.route(Replies.TOPIC);
+        if (!route.known().sufficeFor(destination))
+        {
+            instance.submit(route);
+        }
+        return destination;
+    }
+
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException
     {
         instance.pollingTurn().leave();
@@ -320,7 +347,7 @@ public final class MessageSender implements AutoCloseable
         return send;
     }
 
-    private static KnownQueues await(
+    static KnownQueues await(
         final TopicRoute route, final Destination destination, final long timeoutNs, final boolean endsWithFault)
         throws MQClientException, InterruptedException
     {
@@ -368,7 +395,8 @@ public final class MessageSender implements AutoCloseable
         }
     }
 
-    private void execute(final Runnable callback)
+    /** Run a callback in a thread for callbacks. */
+    void execute(final Runnable callback)
     {
         final Executor executor = callbackExecutor;
         if (callbackThreads == executor)

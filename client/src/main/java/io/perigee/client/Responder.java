@@ -1,0 +1,67 @@
+package io.perigee.client;
+
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
+
+import java.time.Duration;
+
+/**
+ * Reads requests at one broker, and stores their replies there: a {@link Subscriber} and an idempotent
+ * {@link Publisher}, in the caller's thread, without allocation and without waiting. Belongs to one thread.
+ */
+public interface Responder extends AutoCloseable
+{
+    /** Result of a reply that is sent, or that a later poll sends. */
+    long ACCEPTED = 1;
+    /** Result of a reply to a message that no requester has sent. */
+    long NOT_A_REQUEST = -20;
+
+    /**
+     * Hand out messages, keep the sessions alive, connect. Never waits. Messages are held back while replies cannot be
+     * sent, so a handler that replies once to its message meets no back-pressure.
+     *
+     * @param limit largest number of messages.
+     * @return number of messages that were handed out.
+     */
+    int poll(MessageHandler handler, int limit);
+
+    /**
+     * Reply with a body.
+     *
+     * @param request as the handler has got it, or a view of a copy.
+     * @return {@link #ACCEPTED}, {@link #NOT_A_REQUEST}, or a negative result of {@link Publisher}.
+     */
+    long reply(RecordView request, DirectBuffer buffer, int offset, int length);
+
+    /**
+     * Reply with more than a body.
+     *
+     * @param message whose topic, queue and tag are replaced; can be reused when this returns.
+     * @return as {@link #reply(RecordView, DirectBuffer, int, int)}.
+     */
+    long reply(RecordView request, OutgoingMessage message);
+
+    /** Number of replies that the broker has not answered yet. Poll until it is 0 before a close. */
+    int pending();
+
+    /** The subscriber of the requests, for its commits and offsets. Only this responder may poll it. */
+    Subscriber subscriber();
+
+    /**
+     * The publisher of the replies, for its ack handler.
+     *
+     * @return null until the subscriber has connected.
+     */
+    Publisher publisher();
+
+    /**
+     * Poll, without taking messages, until requests can be read and replies sent.
+     *
+     * @throws PerigeeException with the reason, after the timeout or earlier if more time cannot help.
+     */
+    void awaitConnected(Duration timeout);
+
+    /** Close the subscriber and the publisher. Idempotent. A handler must not call it. */
+    @Override
+    void close();
+}

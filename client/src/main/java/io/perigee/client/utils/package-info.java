@@ -1,0 +1,4 @@
+/**
+ * Makes replies.
+ */
+package io.perigee.client.utils;
