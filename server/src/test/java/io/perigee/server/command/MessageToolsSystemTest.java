@@ -57,7 +57,7 @@ class MessageToolsSystemTest
             .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);
         List.of("headers", "timed", "future", "merged", "replayed").forEach((topic) -> context.topic(topic, 1));
         List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
-        context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("wide", 1024);
+        context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("asked", 2).topic("wide", 1024);
         server = Servers.launch(context);
     }
 
@@ -90,6 +90,28 @@ class MessageToolsSystemTest
             }
         }
         assertEquals(Arrays.asList("Z\u00fcrich=1", null), values);
+    }
+
+    @Test
+    void shouldRequestAndReply()
+    {
+        final String nameServer = server.nameServer();
+        final String unanswered = Commands.runAt(nameServer, "request", "asked", "a", "--timeout", "50ms").err();
+        assertTrue(unanswered.startsWith("error PG-0013: no reply has come in time"), unanswered);
+        assertTrue(Commands.runAt(nameServer, "request", "askd", "a").expect(1).err().contains("Did you mean 'asked'"));
+
+        final CompletableFuture<Commands.Result> responder =
+            CompletableFuture.supplyAsync(() -> Commands.runAt(nameServer, "reply", "asked", "pong", "--count", "1"));
+        Commands.Result reply;
+        do
+        {
+            // The responder starts at the end of the topic.
+            reply = Commands.runAt(nameServer, "request", "asked", "ping", "--timeout", "2s");
+        }
+        while (0 != reply.exitCode() && !responder.isDone());
+
+        assertEquals("pong\n", reply.out());
+        assertTrue(responder.join().expect(0).out().endsWith("ping\n"));
     }
 
     @Test

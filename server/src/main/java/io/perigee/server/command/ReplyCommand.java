@@ -1,0 +1,131 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Responder;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.reply.Replies;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.print.MessagePrinter;
+import io.perigee.server.command.print.MessageText;
+import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Terminal;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/**
+ * {@code perigee reply}: prints and answers the new requests of a topic, at all its brokers.
+ */
+@Command(name = "reply", description = "Print the new requests of a topic, and reply to each.")
+final class ReplyCommand implements Callable<Integer>
+{
+    private final Terminal terminal;
+    private final List<Responder> responders = new ArrayList<>();
+
+    @Mixin
+    private ClientOptions client;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic of the requests; it must exist.")
+    private String topic;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "BODY",
+        description = "Body of each reply. Default: that of its request.")
+    private String body;
+
+    @Option(names = "--count", paramLabel = "N", description = "Exit after this many requests. Default: never.")
+    private long count = Long.MAX_VALUE;
+
+    private MessagePrinter printer;
+
+    ReplyCommand(final Terminal terminal)
+    {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call()
+    {
+        if (count < 1)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--count is at least 1, not " + count);
+        }
+        try (PerigeeClient perigee = client.connect())
+        {
+            try
+            {
+                connect(perigee);
+                return serve(perigee.context().idleStrategy().get());
+            }
+            catch (final PerigeeException ex)
+            {
+                throw ex.getMessage().contains(Replies.TOPIC) ? ex : TopicErrors.explain(ex, perigee, topic);
+            }
+            finally
+            {
+                CloseHelper.closeAll(responders);
+            }
+        }
+    }
+
+    private void connect(final PerigeeClient perigee)
+    {
+        for (final String broker : BrokerAdmins.names(perigee, topic))
+        {
+            final Responder responder =
+                perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest());
+            responders.add(responder);
+            responder.awaitConnected(Admin.TIMEOUT_DEFAULT);
+        }
+        printer = new MessagePrinter(terminal.out(), topic, responders.size() > 1, null, client.isJson());
+        terminal.err().println("waiting for requests to '" + topic + "'");
+    }
+
+    private int serve(final IdleStrategy idleStrategy)
+    {
+        while (printer.count() < count || responders.stream().anyMatch((responder) -> responder.pending() > 0))
+        {
+            int workCount = 0;
+            for (final Responder responder : responders)
+            {
+                workCount += responder.poll((request) -> answer(responder, request), printer.count() < count ? 1 : 0);
+            }
+            if (terminal.shutdownSignal().isRequested())
+            {
+                return ExitCode.INTERRUPTED;
+            }
+            count = printer.flush() ? count : 0;
+            idleStrategy.idle(workCount);
+        }
+        return ExitCode.OK;
+    }
+
+    private void answer(final Responder responder, final RecordView request)
+    {
+        final UnsafeBuffer reply = new UnsafeBuffer(null != body ? body.getBytes(StandardCharsets.UTF_8) :
+            MessageText.bodyBytes(request, responder.publisher().maxMessageLengthBytes()));
+        final long result = responder.reply(request, reply, 0, reply.capacity());
+        if (Responder.ACCEPTED == result)
+        {
+            printer.print(responder.subscriber().broker().name(), request);
+        }
+        else
+        {
+            terminal.err().println("warning: no reply to " + topic + "/" + request.queueId() + " offset " +
+                request.queueOffset() + ": it is " + (Responder.NOT_A_REQUEST == result ? "no request" : "too long"));
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.perigee.server.command;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
+import io.perigee.client.ReplyHandler;
+import io.perigee.client.Requester;
+import io.perigee.client.internal.reply.Replies;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.server.command.print.MessageFormat;
+import io.perigee.server.command.print.MessagePrinter;
+import io.perigee.server.terminal.DurationConverter;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Terminal;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/**
+ * {@code perigee request}: sends a request and prints its reply.
+ */
+@Command(name = "request", description = "Send a request, and print its reply.")
+final class RequestCommand implements Callable<Integer>, ReplyHandler
+{
+    private final Terminal terminal;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic of the request; it must exist.")
+    private String topic;
+
+    @Parameters(index = "1", paramLabel = "BODY", description = "Body of the request.")
+    private String body;
+
+    @Option(
+        names = "--broker", paramLabel = "NAME",
+        description = "Broker to send to. Default: any one that has the topic.")
+    private String broker = "";
+
+    @Option(
+        names = "--timeout", paramLabel = "T", converter = DurationConverter.class,
+        description = "How long to wait for the reply. Default: 3s.")
+    private Duration timeout = Duration.ofSeconds(3);
+
+    private MessagePrinter printer;
+    private ErrorCode failure;
+
+    RequestCommand(final Terminal terminal)
+    {
+        this.terminal = terminal;
+    }
+
+    @Override
+    public Integer call()
+    {
+        printer = new MessagePrinter(
+            terminal.out(), Replies.TOPIC, false, client.isJson() ? null : new MessageFormat("%v\n"), client.isJson());
+        try (PerigeeClient perigee = client.connect())
+        {
+            try (Requester requester = perigee.addRequester(topic, broker, timeout))
+            {
+                requester.awaitConnected(Admin.TIMEOUT_DEFAULT);
+                broker = requester.broker().name();
+                return exchange(requester, perigee.context().idleStrategy().get());
+            }
+            catch (final PerigeeException ex)
+            {
+                throw ex.getMessage().contains(Replies.TOPIC) ? ex : TopicErrors.explain(ex, perigee, topic);
+            }
+        }
+    }
+
+    @Override
+    public void onReply(final long requestId, final RecordView reply)
+    {
+        printer.print(broker, reply);
+    }
+
+    @Override
+    public void onFailure(final long requestId, final ErrorCode code)
+    {
+        failure = code;
+    }
+
+    private int exchange(final Requester requester, final IdleStrategy idleStrategy)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(body.getBytes(StandardCharsets.UTF_8));
+        final long startNs = System.nanoTime();
+        long id = 0;
+        while (id <= 0 || requester.pending() > 0)
+        {
+            id = id > 0 ? id : requester.request(0, bytes, 0, bytes.capacity());
+            if (Publisher.MESSAGE_TOO_LARGE == id || id < 0 && System.nanoTime() - startNs >= timeout.toNanos())
+            {
+                throw new PerigeeException(
+                    Publisher.MESSAGE_TOO_LARGE == id ? ErrorCode.MESSAGE_TOO_LARGE : ErrorCode.BROKER_UNREACHABLE, "");
+            }
+            if (terminal.shutdownSignal().isRequested())
+            {
+                return ExitCode.INTERRUPTED;
+            }
+            idleStrategy.idle(requester.poll(this, 1));
+        }
+        if (null != failure)
+        {
+            throw new PerigeeException(failure, "the request to '" + topic + "'");
+        }
+        return ExitCode.OK;
+    }
+}
