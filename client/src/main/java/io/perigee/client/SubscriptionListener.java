@@ -18,7 +18,7 @@ public interface SubscriptionListener
      *
      * @param topic      of the queue.
      * @param queueId    of the queue.
-     * @param fromOffset that would have been next.
+     * @param fromOffset that would have been next; -1 if the queue had no offset yet.
      * @param toOffset   that is next.
      * @param code       why: OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED, LOG_CHANGED or OFFSETS_RESET.
      */

@@ -113,8 +113,8 @@ final class ConsumerLog
 
     void onOffsetMoved(final MessageQueue queue, final long fromOffset, final long toOffset, final ErrorCode code)
     {
-        warn("continues at offset " + toOffset + " instead of " + fromOffset + " in " + name(queue) + ": " +
-            describe(code));
+        warn("continues at offset " + toOffset + (fromOffset < 0 ? "" : " instead of " + fromOffset) + " in " +
+            name(queue) + ": " + describe(code));
     }
 
     void onQueueLost(final MessageQueue queue)

@@ -222,6 +222,17 @@ class BrokerConsumerTest
     }
 
     @Test
+    void shouldNameNoEarlierOffsetOfAQueueThatHadNone() throws Exception
+    {
+        agent().doWork();
+
+        final List<String> warnings =
+            warnings(() -> subscriber.listener.onOffsetMoved(FakeSubscriber.TOPIC, 0, -1, 3, ErrorCode.OFFSETS_RESET));
+
+        assertTrue(warnings.get(0).contains("continues at offset 3 in "), warnings.get(0));
+    }
+
+    @Test
     void shouldHandAQueueOverAtItsFirstUnfinishedMessage() throws Exception
     {
         final BrokerConsumer agent = agent();

@@ -57,8 +57,8 @@ public final class SubscriptionReporter implements SubscriptionListener
     public void onOffsetMoved(
         final String name, final int queueId, final long fromOffset, final long toOffset, final ErrorCode code)
     {
-        report(name + "/" + queueId + " continues at offset " + toOffset + " instead of " + fromOffset + ": " +
-            code.label() + " " + code.sentence());
+        report(name + "/" + queueId + " continues at offset " + toOffset +
+            (fromOffset < 0 ? "" : " instead of " + fromOffset) + ": " + code.label() + " " + code.sentence());
     }
 
     @Override
