@@ -1,5 +1,9 @@
 package io.perigee.classic;
 
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.ReplyHandler;
+import io.perigee.client.Requester;
 import io.perigee.client.TraceParent;
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
@@ -15,9 +19,13 @@ import io.perigee.client.utils.MessageUtil;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -53,6 +61,26 @@ interface RequestBehaviour extends Behaviour
         app.producer.request(message("e"), app.lastQueue(), outcomes, TIMEOUT_MS);
         app.producer.request(message("f"), selector, 2, outcomes, TIMEOUT_MS);
         assertEquals(List.of("re d", "re e", "re f"), outcomes.await(app, 3));
+    }
+
+    @Test
+    default void shouldReplyToALowLatencyRequesterAtEachBroker() throws Exception
+    {
+        final Application app = app();
+        startResponder();
+        for (final String broker : app.cluster.topology().brokerNames())
+        {
+            final Outcomes outcomes = new Outcomes();
+            try (PerigeeClient client =
+                PerigeeClient.connect(new ClientContext().nameServers(app.cluster.nameServers()));
+                Requester requester = client.addRequester(app.topic, broker, Duration.ofMillis(TIMEOUT_MS)))
+            {
+                requester.awaitConnected(Duration.ofMillis(TIMEOUT_MS));
+                assertEquals(1, requester.request(1, new UnsafeBuffer(new byte[]{'a'}), 0, 1));
+                app.cluster.await("the reply", () -> requester.poll(outcomes, 1) >= 0 && 0 == requester.pending());
+            }
+            assertEquals(List.of("re a"), outcomes.await(app, 1));
+        }
     }
 
     @Test
@@ -167,7 +195,7 @@ interface RequestBehaviour extends Behaviour
     }
 
     /** The bodies of replies, and the classes of failures. */
-    final class Outcomes implements RequestCallback
+    final class Outcomes implements RequestCallback, ReplyHandler
     {
         private final List<String> texts = new CopyOnWriteArrayList<>();
 
@@ -181,6 +209,18 @@ interface RequestBehaviour extends Behaviour
         public void onException(final Throwable failure)
         {
             texts.add(failure.getClass().getSimpleName());
+        }
+
+        @Override
+        public void onReply(final long requestId, final RecordView reply)
+        {
+            texts.add(reply.buffer().getStringWithoutLengthUtf8(reply.bodyOffset(), reply.bodyLength()));
+        }
+
+        @Override
+        public void onFailure(final long requestId, final ErrorCode code)
+        {
+            texts.add(code.name());
         }
 
         List<String> await(final Application app, final int count)

@@ -69,6 +69,24 @@ class RequesterTest implements ReplyHandler
     }
 
     @PerigeeSimulation(topics = "orders", replicas = 1)
+    void shouldGiveEachRequesterOnlyItsOwnReplies(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Responder responder = client.addResponder(new Subscription().topic("orders"));
+            Requester first = client.addRequester("orders", "", LONG);
+            Requester second = client.addRequester("orders", "", LONG))
+        {
+            cluster.poll(client, () -> first.poll(this, 10) + second.poll(this, 10) + echo(responder));
+            cluster.await(() -> first.request(0, bytes("a"), 0, 1) > 0);
+            cluster.await(() -> second.request(0, bytes("b"), 0, 1) > 0);
+            cluster.await(() -> 0 == first.pending() + second.pending());
+
+            assertEquals(List.of("1 a", "1 b"), outcomes.stream().sorted().toList());
+            assertEquals(0, first.droppedReplies() + second.droppedReplies());
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders", replicas = 1)
     void shouldBoundRequestsAndDropTheirLateReplies(final SimulatedCluster cluster)
     {
         try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
