@@ -210,6 +210,7 @@ class RequesterTest implements ReplyHandler
         final String text =
             ClientFixture.assertCode(ErrorCode.TOPIC_NOT_FOUND, () -> requester.awaitConnected(TIMEOUT)).getMessage();
         assertTrue(text.endsWith("run 'perigee topics create %REPLY% --queues 1' once"), text);
+        assertEquals(Publisher.NOT_CONNECTED, requester.request(0, bytes("a"), 0, 1));
 
         fixture.broker.admin().createTopic("%REPLY%", 1);
         fixture.passMs(1_000, () -> requester.poll(this, 1));
