@@ -44,6 +44,7 @@
     <sbe.version>1.38.1</sbe.version>
 
     <disruptor.version>4.0.0</disruptor.version>
+    <artemis.version>2.44.0</artemis.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -112,6 +113,16 @@
         <groupId>com.lmax</groupId>
         <artifactId>disruptor</artifactId>
         <version>${disruptor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.activemq</groupId>
+        <artifactId>artemis-selector</artifactId>
+        <version>${artemis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.activemq</groupId>
+        <artifactId>artemis-commons</artifactId>
+        <version>${artemis.version}</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>

@@ -292,6 +292,14 @@ class ArchitectureTest
     }
 
     @Test
+    void shouldUseTheSelectorLibraryInFiltersOnly()
+    {
+        check(noClasses().that().resideOutsideOfPackage("io.perigee.broker.filter")
+            .should().dependOnClassesThat().resideInAPackage("org.apache.activemq..")
+            .because("most of its classes lack their dependencies, and clients do not have it"));
+    }
+
+    @Test
     void shouldUseChannelsForFilesAndDatagramsOnly()
     {
         check(noClasses().that(not(ProductionCode.FILE_ACCESS)

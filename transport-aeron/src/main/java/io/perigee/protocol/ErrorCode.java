@@ -93,7 +93,7 @@ public enum ErrorCode
         "Run the command on the broker's host, or set perigee.client.admin.token to perigee.broker.admin.token."),
     /** The members of a group must share one subscription. */
     SUBSCRIPTION_DIFFERS(1020, "the other members of the group have another subscription",
-        "Give all members the same topics, tags and strategy. This one starts when the others have left."),
+        "Give all members the same topics, filters and strategy. This one starts when the others have left."),
     /** The queue belongs to another member of the group. */
     QUEUE_TAKEN(1021, "another member of the group owns the queue", "Wait until it has released the queue."),
     /** A group that has members cannot be deleted. */
@@ -102,6 +102,14 @@ public enum ErrorCode
     ROUTE_INCOMPLETE(1023, "the NameServer does not have all brokers yet",
         "It has just started, or the topic is being created. Try again: brokers register within their " +
         "perigee.registration.beat.interval."),
+    /** A SQL filter has an error. */
+    FILTER_INVALID(1040, "the SQL filter is not valid", "Correct it at the position that the message names."),
+    /** A SQL filter is too long, too deep or too slow. */
+    FILTER_TOO_COMPLEX(1041, "the SQL filter exceeds a limit",
+        "Simplify it, or let producers set a property that is easier to test."),
+    /** The broker has no room for another SQL filter. */
+    TOO_MANY_FILTERS(1042, "the broker has reached its limit of SQL filters",
+        "Close consumers that have filters, or raise perigee.broker.max.filters.length (by default 2 MiB)."),
 
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",
