@@ -415,6 +415,7 @@
     <field name="generation" id="14" type="int64" sinceVersion="6" description="Of the group's lease"/>
     <field name="groupId" id="15" type="int32" sinceVersion="6" description="0 without a lease"/>
     <field name="takesExcerpts" id="16" type="int32" sinceVersion="12" description="1: Records may hold excerpts of batch records"/>
+    <field name="filterId" id="17" type="int32" sinceVersion="12" description="Of a SQL filter that the broker has accepted in this session; 0 for none"/>
     <group name="tagHashes" id="10" dimensionType="groupSizeEncoding">
       <field name="tagHash" id="11" type="int64"/>
     </group>
@@ -433,7 +434,7 @@
     <field name="pullId" id="3" type="int64"/>
   </sbe:message>
 
-  <sbe:message name="Records" id="43" description="Whole records for one pull, as stored in the log; none to confirm the pull">
+  <sbe:message name="Records" id="43" description="Whole records for one pull, as stored in the log; none to confirm the pull, or to pass messages">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="pullId" id="3" type="int64"/>
@@ -503,6 +504,22 @@
   </sbe:message>
 
   <!-- NameServer: datagrams, one question and one answer. -->
+  <sbe:message name="FilterPart" id="111" sinceVersion="12" description="The next part of the text of a SQL filter, which lasts as long as the session">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="filterId" id="3" type="int32" description="Chosen by the client, more than 0 and unique in the session"/>
+    <field name="lengthBytes" id="4" type="int32" description="Of the whole text in UTF-8, at most 16,384"/>
+    <data name="slice" id="5" type="bytes"/>
+  </sbe:message>
+
+  <sbe:message name="FilterReply" id="112" sinceVersion="12" description="The broker accepts or refuses a SQL filter, after its last part">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="filterId" id="3" type="int32"/>
+    <field name="status" id="4" type="int32"/>
+    <data name="explanation" id="5" type="text" description="The position of the error, or the limit"/>
+  </sbe:message>
+
   <sbe:message name="RouteQuery" id="60" description="Brokers of a topic; all brokers when the topic is empty">
     <field name="correlationId" id="1" type="int64"/>
     <field name="firstBroker" id="3" type="int32" sinceVersion="2" description="Brokers to skip"/>

@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Selects the messages of a {@link Subscriber}: topics, and for each of them queues, tags and a start. Methods that
- * follow a {@link #topic(String)} apply to that topic.
+ * Selects the messages of a {@link Subscriber}: topics, and for each of them queues, filters and a start. Methods
+ * that follow a {@link #topic(String)} apply to that topic.
  * <pre>{@code
  * new Subscription().topic("orders").queue(0).fromEarliest()
  * new Subscription().group("billing").topic("orders").tags("new", "changed").topic("refunds").fromLatest()
@@ -159,6 +159,21 @@ public final class Subscription
         {
             last().tag(tag);
         }
+        return this;
+    }
+
+    /**
+     * Read only messages whose properties meet a condition in SQL, such as {@code region = 'EU' AND qty > 100}. The
+     * broker checks and evaluates it: after an error in it the subscriber does not connect, and its fault has the
+     * position. {@link Subscriber#nextOffset} moves past the messages that are left out, and with
+     * {@link #commitsDelivered(boolean)} so does the offset of the group. The topic is never read directly.
+     *
+     * @param condition of at most 16 KiB; it replaces an earlier one, and applies together with tags.
+     * @return this.
+     */
+    public Subscription sql(final String condition)
+    {
+        last().sql(condition);
         return this;
     }
 
@@ -399,13 +414,13 @@ public final class Subscription
         return listener;
     }
 
-    /** What is read: equal for equal topics, queues and hashes of tags, in any order. */
+    /** What is read: equal for equal topics, queues, hashes of tags and SQL filters, in any order. */
     String selection()
     {
         return topics.stream()
             .sorted(Comparator.comparing(TopicFilter::name))
             .map((topic) -> topic.name() + sorted(Arrays.stream(topic.queueIds()).asLongStream().toArray()) +
-                sorted(topic.tagHashes()))
+                sorted(topic.tagHashes()) + topic.sql())
             .collect(Collectors.joining(" "));
     }
 

@@ -447,6 +447,8 @@ public final class Broker implements AutoCloseable
         keyIndex = new KeyIndex(commitLog);
         checkpointer = newCheckpointer(recovery, checkpointed);
 
+        final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
+
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
         threads.startHot(
             role, commitLog.appender()::touch, List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
@@ -455,6 +457,7 @@ public final class Broker implements AutoCloseable
         role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
+        threads.startEvaluator(evaluator);
         allocations.watch(threads.byName());
     }
 

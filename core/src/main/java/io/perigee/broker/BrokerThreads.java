@@ -11,6 +11,7 @@ import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.DutyAgent;
 import io.perigee.pipeline.EventLoop;
 import io.perigee.pipeline.IdleStrategyKind;
+import io.perigee.pipeline.NappingIdleStrategy;
 import io.perigee.pipeline.SignalledIdleStrategy;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.RestingIdleStrategy;
@@ -43,10 +44,12 @@ final class BrokerThreads
     private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
     private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long EVALUATOR_PARK_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
     private final SignalledIdleStrategy flusherIdle;
+    private final SignalledIdleStrategy evaluatorSleep;
     private final FlushGate flushGate;
     private final Doorbell doorbell;
     private final Lull lull;
@@ -61,6 +64,7 @@ final class BrokerThreads
         isSync = FlushMode.SYNC == ctx.get(FLUSH_MODE);
         flusherIdle = new SignalledIdleStrategy(isSync ? SYNC_FLUSHER_PARK_NS : ASYNC_FLUSHER_PARK_NS, lull);
         flushGate = new FlushGate(flusherIdle);
+        evaluatorSleep = new SignalledIdleStrategy(EVALUATOR_PARK_NS);
     }
 
     FlushGate flushGate()
@@ -125,6 +129,17 @@ final class BrokerThreads
     {
         startRinging(
             duties, isSync && IdleStrategyKind.SPIN == ctx.get(IDLE_STRATEGY) ? newIdleStrategy() : flusherIdle);
+    }
+
+    /** Start the agent of SQL filters, which sleeps while no consumer has one. */
+    void startEvaluator(final Duty evaluator)
+    {
+        startRinging(new Duty[]{evaluator}, new NappingIdleStrategy(evaluatorSleep));
+    }
+
+    void signalEvaluator()
+    {
+        evaluatorSleep.signal();
     }
 
     Map<String, Thread> byName()

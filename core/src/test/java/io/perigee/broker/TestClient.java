@@ -64,6 +64,8 @@ class TestClient
     long subscriptionHash;
     /** Of pulls. */
     int leaseGroupId;
+    /** That the next pulls name. */
+    int filterId;
     long leaseGeneration;
     private long producerId;
     private long producerSequence;
@@ -378,7 +380,8 @@ class TestClient
         final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence++).pullId(pullId).queueOffset(queueOffset).lastTerm(lastTerm)
             .creditLimitBytes(credit).topicId(1).queueId(0).longPollMs(1_000).logId(logId)
-            .positionTerm(positionTerm).generation(leaseGeneration).groupId(leaseGroupId).takesExcerpts(0);
+            .positionTerm(positionTerm).generation(leaseGeneration).groupId(leaseGroupId).takesExcerpts(0)
+            .filterId(filterId);
         final PullEncoder.TagHashesEncoder hashes = pull.tagHashesCount(tags.length);
         for (final long tag : tags)
         {
@@ -393,7 +396,7 @@ class TestClient
         final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence).pullId(nextSequence++).queueOffset(0).lastTerm(0)
             .creditLimitBytes(100_000).topicId(topicId).queueId(queueId).longPollMs(10_000).logId(0).positionTerm(0)
-            .generation(0).groupId(0).takesExcerpts(0);
+            .generation(0).groupId(0).takesExcerpts(0).filterId(0);
         pull.tagHashesCount(0);
         deliver(pull.encodedLength());
     }

@@ -51,7 +51,7 @@ class SimulatedTest
 
     abstract static class Suite
         implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
-        NamespaceBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour
+        NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour
     {
         private SimulatedCluster cluster;
         private Application app;

@@ -102,6 +102,8 @@ public final class FrameGuard
         texts(WindowReplyDecoder.TEMPLATE_ID, WindowReplyDecoder.BLOCK_LENGTH, 1);
         texts(DirectStartDecoder.TEMPLATE_ID, DirectStartDecoder.BLOCK_LENGTH, 0);
         texts(DirectReportDecoder.TEMPLATE_ID, DirectReportDecoder.BLOCK_LENGTH, 0);
+        bytes(FilterPartDecoder.TEMPLATE_ID, FilterPartDecoder.BLOCK_LENGTH);
+        texts(FilterReplyDecoder.TEMPLATE_ID, FilterReplyDecoder.BLOCK_LENGTH, 1);
         texts(LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.BLOCK_LENGTH, 0);
         bytes(LogBytesDecoder.TEMPLATE_ID, LogBytesDecoder.BLOCK_LENGTH);
         texts(LogAckDecoder.TEMPLATE_ID, LogAckDecoder.BLOCK_LENGTH, 0);

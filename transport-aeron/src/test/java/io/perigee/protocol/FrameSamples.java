@@ -165,6 +165,8 @@ final class FrameSamples
         add(begin(new WindowReplyEncoder()).path("/data/window"), new WindowReplyDecoder());
         add(begin(new DirectStartEncoder()), new DirectStartDecoder());
         add(begin(new DirectReportEncoder()), new DirectReportDecoder());
+        add(begin(new FilterPartEncoder()).putSlice(BODY, 0, BODY.length), new FilterPartDecoder());
+        add(begin(new FilterReplyEncoder()).explanation("syntax error"), new FilterReplyDecoder());
     }
 
     private void addReplicationFrames()

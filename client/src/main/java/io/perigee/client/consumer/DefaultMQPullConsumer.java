@@ -16,12 +16,14 @@ import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.exception.RemotingException;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Returns messages at the offsets that the application names. {@link DefaultLitePullConsumer} keeps the offsets itself,
@@ -29,6 +31,7 @@ import java.util.concurrent.TimeUnit;
  * <p>
  * A queue belongs to the consumer of its group that pulls it first, until that one is shut down. Messages after the
  * last pull are fetched ahead, so it is fast to pull a queue in its order. Several threads may pull different queues.
+ * The broker evaluates a SQL filter for all queues of a topic: to change it is slow, and fails during other pulls.
  */
 public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullConsumer
 {
@@ -36,6 +39,8 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
 
     private final PollDispatcher messages = new PollDispatcher();
     private final Map<MessageQueue, PulledQueue> queues = new ConcurrentHashMap<>();
+    /** By topic; guarded by the map of queues. */
+    private final Map<String, BrokerFilter> filters = new HashMap<>();
     private long brokerSuspendMaxTimeMillis = 20_000;
     private long consumerPullTimeoutMillis = 10_000;
     private long consumerTimeoutMillisWhenSuspend = 30_000;
@@ -288,9 +293,14 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
                 null == queue ? "mq is null" : offset < 0 ? "offset < 0" : "maxNums <= 0", null);
         }
         checkInterrupt();
+        final BrokerFilter filter = beginPull(queue.getTopic(), expression);
         try
         {
-            final PullResult result = pullChecked(queue, expression, offset, maxCount, timeoutMs, waitMs);
+            final PullResult result = pullChecked(queue, expression, filter, offset, maxCount, timeoutMs, waitMs);
+            if (null != filter.refusal)
+            {
+                throw filter.refusal;
+            }
             if (PullStatus.FOUND == result.getPullStatus())
             {
                 onPulled(result.getMsgFoundList());
@@ -302,11 +312,38 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             checkInterrupt();
             throw ex;
         }
+        finally
+        {
+            filter.pullCount.decrementAndGet();
+        }
+    }
+
+    private BrokerFilter beginPull(final String topic, final SubscriptionExpression expression)
+        throws MQClientException
+    {
+        final SubscriptionExpression wanted = expression.isSql() ? expression : SubscriptionExpression.ALL_MESSAGES;
+        synchronized (queues)
+        {
+            BrokerFilter filter = filters.get(topic);
+            if (null == filter || !filter.expression.equals(wanted))
+            {
+                if (null != filter && filter.pullCount.get() > 0)
+                {
+                    throw new MQClientException("another thread pulls topic " + topic + " with another SQL filter, " +
+                        "or without one: use one filter for a topic at a time, or a consumer for each", null);
+                }
+                filter = new BrokerFilter(wanted);
+                filters.put(topic, filter);
+            }
+            filter.pullCount.incrementAndGet();
+            return filter;
+        }
     }
 
     private PullResult pullChecked(
         final MessageQueue queue,
         final SubscriptionExpression expression,
+        final BrokerFilter filter,
         final long offset,
         final int maxCount,
         final long timeoutMs,
@@ -317,7 +354,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         synchronized (pulled)
         {
             // Another member may have had the queue since the last pull.
-            if (null == pulled.stored || offset != running().position(queue))
+            if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
                 pulled.stored = offsets(queue);
                 if (offset < pulled.stored.minOffset() || offset > pulled.stored.maxOffset())
@@ -326,6 +363,11 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
                         pulled.stored.minOffset(), Math.min(offset, pulled.stored.maxOffset())), List.of());
                 }
                 seek(queue, offset);
+                pulled.filter = filter;
+            }
+            if (expression.isSql())
+            {
+                return pullBySql(queue, pulled, offset, maxCount, timeoutMs, waitMs);
             }
             List<MessageExt> found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(waitMs));
             if (found.isEmpty())
@@ -344,6 +386,51 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         }
     }
 
+    /** The next offset is the position of the queue, which is past the messages that the broker has left out. */
+    private PullResult pullBySql(
+        final MessageQueue queue,
+        final PulledQueue pulled,
+        final long offset,
+        final int maxCount,
+        final long timeoutMs,
+        final long waitMs)
+        throws MQClientException, InterruptedException
+    {
+        List<MessageExt> found = await(queue, () -> hasAccepted(queue, pulled.filter, offset), maxCount, timeoutMs,
+            TimeUnit.MILLISECONDS.toNanos(waitMs));
+        if (found.isEmpty())
+        {
+            checkInterrupt();
+            pulled.stored = offsets(queue);
+            found = awaitStored(queue, Math.min(offset + 1, pulled.stored.maxOffset()), maxCount, timeoutMs);
+        }
+
+        final long nextOffset = Math.max(
+            running().position(queue), found.isEmpty() ? offset : found.get(found.size() - 1).getQueueOffset() + 1);
+        return pulled.result(!found.isEmpty() ? PullStatus.FOUND :
+            nextOffset > offset ? PullStatus.NO_MATCHED_MSG : PullStatus.NO_NEW_MSG, nextOffset, found);
+    }
+
+    /** A refused filter is withdrawn, because it would stop the other topics of its broker. */
+    private boolean hasAccepted(final MessageQueue queue, final BrokerFilter filter, final long offset)
+        throws MQClientException
+    {
+        try
+        {
+            return running().hasAccepted(queue.getBrokerName());
+        }
+        catch (final MQClientException ex)
+        {
+            synchronized (queues)
+            {
+                filter.refusal = ex;
+                filters.remove(queue.getTopic(), filter);
+                seek(queue, offset);
+            }
+            throw ex;
+        }
+    }
+
     /** Read all queues that were pulled, and this one from an offset on. */
     private void seek(final MessageQueue queue, final long offset) throws MQClientException
     {
@@ -357,7 +444,9 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
                     pulled.add(other);
                 }
             });
-            running().assign(pulled, queue, offset);
+            final Map<String, SubscriptionExpression> expressions = new HashMap<>();
+            filters.forEach((topic, filter) -> expressions.put(topic, filter.expression));
+            running().assign(pulled, expressions, queue, offset);
         }
     }
 
@@ -366,10 +455,18 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final MessageQueue queue, final long endOffset, final int maxCount, final long timeoutMs)
         throws MQClientException, InterruptedException
     {
+        return await(queue, () -> running().position(queue) >= endOffset, maxCount, timeoutMs, 0);
+    }
+
+    /** Wait for messages until a condition holds, and then for some more time. */
+    private List<MessageExt> await(
+        final MessageQueue queue, final Condition isOver, final int maxCount, final long timeoutMs, final long waitNs)
+        throws MQClientException, InterruptedException
+    {
         final NanoClock clock = client().context().nanoClock();
         final long startNs = clock.nanoTime();
         List<MessageExt> found = List.of();
-        while (found.isEmpty() && running().position(queue) < endOffset)
+        while (found.isEmpty() && !isOver.holds())
         {
             checkInterrupt();
             if (clock.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
@@ -379,7 +476,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             }
             found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(10));
         }
-        return found;
+        return found.isEmpty() ? messages.take(queue, maxCount, waitNs) : found;
     }
 
     private static void checkInterrupt() throws InterruptedException
@@ -395,18 +492,41 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         return ask(queue.getBrokerName(), (admin) -> admin.queueOffsets(queue.getTopic(), queue.getQueueId()));
     }
 
+    private interface Condition
+    {
+        boolean holds() throws MQClientException;
+    }
+
+    /**
+     * What the brokers leave out of a topic, from one change of the SQL filter to the next.
+     */
+    private static final class BrokerFilter
+    {
+        private final SubscriptionExpression expression;
+        private final AtomicInteger pullCount = new AtomicInteger();
+        /** Why it was withdrawn; null if it was not. It fails the pulls of other threads too. */
+        private volatile MQClientException refusal;
+
+        private BrokerFilter(final SubscriptionExpression expression)
+        {
+            this.expression = expression;
+        }
+    }
+
     /**
      * Guards the pulls of a queue, and has the offsets that the broker has reported last; null before that.
      */
     private static final class PulledQueue
     {
         private volatile QueueOffsets stored;
+        /** With which the messages were fetched ahead. */
+        private BrokerFilter filter;
 
         private PullResult result(final PullStatus status, final long nextOffset, final List<MessageExt> found)
         {
             final long maxOffset = found.isEmpty() ? stored.maxOffset() : Math.max(stored.maxOffset(),
                 Long.parseLong(found.get(found.size() - 1).getProperty(MessageConst.PROPERTY_MAX_OFFSET)));
-            return new PullResult(status, nextOffset, stored.minOffset(), maxOffset, found);
+            return new PullResult(status, nextOffset, stored.minOffset(), Math.max(maxOffset, nextOffset), found);
         }
     }
 }

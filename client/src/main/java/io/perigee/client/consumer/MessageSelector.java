@@ -27,6 +27,16 @@ public final class MessageSelector
     }
 
     /**
+     * Select by a condition on the properties, which the broker checks and evaluates.
+     *
+     * @param sql such as {@code TAGS IN ('new', 'changed') AND qty BETWEEN 10 AND 100}; at most 16 KiB.
+     */
+    public static MessageSelector bySql(final String sql)
+    {
+        return new MessageSelector(ExpressionType.SQL92, sql);
+    }
+
+    /**
      * Language of the expression.
      *
      * @return one of {@link ExpressionType}.

@@ -1,8 +1,12 @@
 package io.perigee.client.internal;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterLimits;
 import org.agrona.collections.IntArrayList;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Objects;
@@ -24,6 +28,7 @@ public final class TopicFilter
     private final String name;
     private final IntArrayList queueIds = new IntArrayList();
     private final Set<String> tags = new LinkedHashSet<>();
+    private String sql = "";
     private long startOffset = EARLIEST;
     private LongSupplier startTimestampMs;
     private boolean isOptional;
@@ -71,6 +76,14 @@ public final class TopicFilter
     public Set<String> tags()
     {
         return Collections.unmodifiableSet(tags);
+    }
+
+    /**
+     * The condition on the properties, empty for none.
+     */
+    public String sql()
+    {
+        return sql;
     }
 
     /**
@@ -126,6 +139,28 @@ public final class TopicFilter
     public void tag(final String tag)
     {
         tags.add(Objects.requireNonNull(tag));
+    }
+
+    public void sql(final String condition)
+    {
+        sql = checkSql(condition);
+    }
+
+    /** Check what needs no parser, and return the condition. */
+    public static String checkSql(final String condition)
+    {
+        if (null == condition || condition.isBlank())
+        {
+            throw new PerigeeException(ErrorCode.FILTER_INVALID, "it is empty");
+        }
+
+        final int length = condition.getBytes(StandardCharsets.UTF_8).length;
+        if (length > FilterLimits.MAX_LENGTH_BYTES)
+        {
+            throw new PerigeeException(ErrorCode.FILTER_TOO_COMPLEX,
+                "it may have " + FilterLimits.MAX_LENGTH_BYTES + " bytes, and has " + length);
+        }
+        return condition;
     }
 
     public void startAt(final long newStartOffset, final LongSupplier newStartTimestampMs)

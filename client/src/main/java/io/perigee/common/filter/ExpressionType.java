@@ -7,7 +7,7 @@ public final class ExpressionType
 {
     /** Tags, separated by {@code ||}; {@code *} for all. */
     public static final String TAG = "TAG";
-    /** A condition on the properties, in the SQL of 1992. Not supported by this version. */
+    /** A condition on the properties, in the SQL of 1992. */
     public static final String SQL92 = "SQL92";
 
     private ExpressionType()

@@ -91,6 +91,9 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_PULLS = count(
         "perigee.broker.max.pulls", 4096, 1, 1 << 20, "Queues that a client may read at once.")
         .formerly("perigee.broker.max.flows");
+    public static final Setting<Integer> MAX_FILTERS_LENGTH = size(
+        "perigee.broker.max.filters.length", "2m", "0", "1g",
+        "Texts of the SQL filters of all consumers together; each counts at least 256 bytes. 0 refuses all filters.");
     public static final Setting<Integer> MAX_TOPICS = count(
         "perigee.broker.max.topics", 10_000, 1, 1 << 20, "Topics.");
     public static final Setting<Integer> MAX_QUEUES_PER_TOPIC = count(

@@ -5,7 +5,8 @@ import io.perigee.protocol.ErrorCode;
 
 /**
  * Serves pulls whose next messages may lie on the disk: it reads what the prefetcher has brought into memory, and
- * verifies every record. Every pull starts here; the {@link TailReader} takes over when it has caught up.
+ * verifies every record. Every pull starts here; the {@link TailReader} takes over when it has caught up. A pull with a
+ * SQL filter stays, and gets the messages that the {@link FilterEvaluator} has selected.
  */
 final class CatchUpReader implements PullReader
 {
@@ -41,6 +42,11 @@ final class CatchUpReader implements PullReader
             endRemoved(pull);
             return false;
         }
+        if (null != pull.scan)
+        {
+            return sendMatches(pull, maxOffset, nowNs);
+        }
+
         if (offset >= maxOffset || isAtTail(pull))
         {
             pull.isCatchingUp = false;
@@ -86,6 +92,91 @@ final class CatchUpReader implements PullReader
     void release()
     {
         records.release();
+    }
+
+    private boolean sendMatches(final PullSession pull, final long maxOffset, final long nowNs)
+    {
+        final FilterScan scan = pull.scan;
+        if (pull.nextOffset < pull.prefetchedOffset)
+        {
+            pull.nextOffset = FilterScan.nextMatch(pull, pull.nextOffset);
+        }
+
+        final long offset = pull.nextOffset;
+        final boolean isSent;
+        if (offset < pull.prefetchedOffset && pull.hasCredit())
+        {
+            isSent = sendFrameOfMatches(pull, maxOffset);
+        }
+        else if (pull.isUnconfirmed && offset >= maxOffset || scan.isReportDue(offset, maxOffset, nowNs))
+        {
+            isSent = publisher.sendProgress(pull, scan.position, maxOffset);
+        }
+        else
+        {
+            awaitMatches(pull, maxOffset);
+            return false;
+        }
+
+        if (isSent)
+        {
+            scan.onReported(pull.nextOffset, maxOffset, nowNs);
+        }
+        return isSent;
+    }
+
+    private boolean sendFrameOfMatches(final PullSession pull, final long maxOffset)
+    {
+        long offset = pull.nextOffset;
+        publisher.begin(pull);
+        while (offset < pull.prefetchedOffset)
+        {
+            final int result = read(pull, offset);
+            if (VerifiedRecordReader.VALID != result && publisher.isEmpty())
+            {
+                stop(pull, result);
+                return false;
+            }
+            if (VerifiedRecordReader.VALID != result || !publisher.add(records.entry()))
+            {
+                break;
+            }
+
+            // A record that is sent in parts must be the last before the next offset.
+            offset++;
+            if (!publisher.hasRoom())
+            {
+                break;
+            }
+            offset = FilterScan.nextMatch(pull, offset);
+        }
+        return publisher.send(offset, maxOffset);
+    }
+
+    private void awaitMatches(final PullSession pull, final long maxOffset)
+    {
+        final long offset = pull.nextOffset;
+        if (offset >= maxOffset)
+        {
+            pull.transition(PullSession.State.LONG_POLL, "all messages were examined");
+            return;
+        }
+        if (!pull.hasCredit())
+        {
+            pull.transition(PullSession.State.NO_CREDIT, "the client has no room");
+            return;
+        }
+
+        final boolean isStuck = pull.scan.isStuck && offset == pull.prefetchedOffset;
+        final int result = isStuck ? records.read(pull, offset) : VerifiedRecordReader.VALID;
+        if (VerifiedRecordReader.VALID == result)
+        {
+            pull.prefetch(offset);
+        }
+        else
+        {
+            stop(pull, result);
+        }
     }
 
     /** A stretch is read to its end: the start of the hot tail moves on before the tail reader has its turn. */

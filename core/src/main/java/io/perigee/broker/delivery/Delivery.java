@@ -15,6 +15,7 @@ import io.perigee.protocol.ConnectDecoder;
 import io.perigee.protocol.CreditDecoder;
 import io.perigee.protocol.DirectReportDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullDecoder;
 import io.perigee.protocol.PullStopDecoder;
@@ -50,9 +51,12 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final PullScheduler pulls;
     private final WindowPublisher direct;
     private final Prefetcher prefetcher;
+    private final FilterEvaluator evaluator;
+    private final FilterAdapter filters;
     private final LogShipper shipper;
     private final BrokerPositions positions;
     private final int maxPulls;
+    private Runnable evaluatorSignal;
     private Term term;
     private long nextTickNs;
 
@@ -70,10 +74,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final HotTail hotTail = new HotTail(ctx, log);
         final RecordPublisher records = new RecordPublisher(ctx, log.newReader(), shipper);
         this.direct = new WindowPublisher(ctx, log);
+        final PrefetchQueue scans = new PrefetchQueue(this::signalEvaluator);
+        this.evaluator = new FilterEvaluator(
+            ctx, scans, new VerifiedRecordReader(hotTail, log.newReader(), null), this::signalEvaluator);
+        this.filters = new FilterAdapter(ctx, evaluator);
         this.pulls = new PullScheduler(
             ctx, new TailReader(hotTail, records),
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records), records,
-            direct, wakeQueue, consumeQueues);
+            direct, wakeQueue, consumeQueues, scans);
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, topics, log);
         this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
@@ -88,6 +96,17 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     public Duty prefetcher()
     {
         return prefetcher;
+    }
+
+    /**
+     * The agent that compiles and evaluates SQL filters. To be called before delivery starts.
+     *
+     * @param signal wakes its thread.
+     */
+    public Duty evaluator(final Runnable signal)
+    {
+        evaluatorSignal = signal;
+        return evaluator;
     }
 
     @Override
@@ -105,7 +124,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             term = positions.term();
             endAll(ErrorCode.TERM_ENDED);
         }
-        final int workCount = direct.publish() + poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs);
+        final int workCount =
+            direct.publish() + poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs) + filters.doWork();
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
@@ -202,7 +222,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
                 break;
 
             default:
-                final ErrorCode status = shipper.onFrame(session, templateId, buffer, offset);
+                final ErrorCode status = FilterPartDecoder.TEMPLATE_ID == templateId ?
+                    filters.onPart(session, buffer, offset) : shipper.onFrame(session, templateId, buffer, offset);
                 if (ErrorCode.OK != status)
                 {
                     end(session, status);
@@ -221,8 +242,14 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             pulls.drop(pull);
         }
         session.pulls.clear();
+        filters.remove(session);
         shipper.remove(session);
         publisher.close(session, status, nowNs());
+    }
+
+    private void signalEvaluator()
+    {
+        evaluatorSignal.run();
     }
 
     private void endAll(final ErrorCode status)
@@ -254,7 +281,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             end(session, ErrorCode.REQUEST_INVALID);
             return;
         }
-        final PullSession pull = pullAdapter.open(session, pullDecoder, count >= maxPulls);
+        final PullSession pull = pullAdapter.open(session, pullDecoder, count >= maxPulls, nowNs());
         pull.nextSample = tracer.dispatchedCount();
         session.pulls.put(pull.id(), pull);
         pulls.add(pull, nowNs());

@@ -2,6 +2,7 @@ package io.perigee.broker.delivery;
 
 import io.perigee.broker.session.Session;
 import io.perigee.transport.Link;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -11,6 +12,8 @@ final class DeliverySession extends Session
 {
     /** The pulls that have not ended, by the client's ids. */
     final Long2ObjectHashMap<PullSession> pulls = new Long2ObjectHashMap<>();
+    /** The SQL filters, by the client's ids. */
+    final Int2ObjectHashMap<SessionFilter> filters = new Int2ObjectHashMap<>();
     /** Last cycle in which the transport had no room for this session. */
     long blockedCycle = -1;
     /** When catch-up readers may try again after that. */

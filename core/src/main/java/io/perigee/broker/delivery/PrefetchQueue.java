@@ -15,7 +15,20 @@ final class PrefetchQueue
     private final OneToOneConcurrentArrayQueue<PullSession> requests = new OneToOneConcurrentArrayQueue<>(MAX_REQUESTS);
     private final OneToOneConcurrentArrayQueue<PullSession> done = new OneToOneConcurrentArrayQueue<>(MAX_REQUESTS);
     private final ArrayDeque<PullSession> waiting = new ArrayDeque<>(MAX_REQUESTS);
+    private final Runnable signal;
     private int requestCount;
+
+    /** For an agent that polls. */
+    PrefetchQueue()
+    {
+        this(() -> {});
+    }
+
+    /** @param signal wakes the agent after a request. */
+    PrefetchQueue(final Runnable signal)
+    {
+        this.signal = signal;
+    }
 
     /** Add a pull whose messages from its prefetch offset on are to be brought into memory. Delivery only. */
     void add(final PullSession pull)
@@ -70,6 +83,7 @@ final class PrefetchQueue
             {
                 requests.offer(pull);
                 requestCount++;
+                signal.run();
             }
         }
     }

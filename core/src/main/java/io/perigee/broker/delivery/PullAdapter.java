@@ -47,13 +47,14 @@ final class PullAdapter
      * @param isFull  whether the client has as many pulls as it may.
      * @return a pull that is ready or ends.
      */
-    PullSession open(final DeliverySession session, final PullDecoder frame, final boolean isFull)
+    PullSession open(final DeliverySession session, final PullDecoder frame, final boolean isFull, final long nowNs)
     {
         final Topic topic = topics.byId(frame.topicId());
         final TopicQueue queue = null == topic ? null : topic.queue(frame.queueId());
         final long longPollNs = Math.min(maxLongPollNs, TimeUnit.MILLISECONDS.toNanos(Math.max(1, frame.longPollMs())));
         final long creditLimit = frame.creditLimitBytes();
         final boolean takesExcerpts = 1 == frame.takesExcerpts();
+        final int filterId = frame.filterId();
         final long generation = frame.generation();
         // The leases in the log of a slave may be old ones.
         final int groupId = session.term.isFollowing() ? 0 : Math.max(0, frame.groupId());
@@ -73,7 +74,9 @@ final class PullAdapter
         pull.creditLimit = creditLimit;
         pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
-        if (hasTooManyTags || isFull)
+        final SessionFilter filter = filterId > 0 ? session.filters.get(filterId) : null;
+        final boolean lacksFilter = filterId > 0 && (null == filter || ErrorCode.OK != filter.status());
+        if (hasTooManyTags || lacksFilter || isFull)
         {
             pull.end(isFull ? ErrorCode.LIMIT_REACHED : ErrorCode.REQUEST_INVALID);
         }
@@ -94,6 +97,7 @@ final class PullAdapter
             final boolean hasRead = lastTerm > 0;
             final long passedTerm = hasRead ? lastTerm : passedTerm(positionTerm, lastSharedTerm);
             start(pull, Math.min(lastSharedTerm, passedTerm), !hasRead || SAME_LOG != lastSharedTerm, lastSharedTerm);
+            pull.scan = null == filter ? null : new FilterScan(filter, pull.nextOffset, nowNs);
         }
 
         return pull;

@@ -39,6 +39,7 @@ final class PullScheduler
     private final ConsumeQueueStore consumeQueues;
     private final PrefetchQueue singlePrefetches = new PrefetchQueue();
     private final PrefetchQueue prefetches = new PrefetchQueue();
+    private final PrefetchQueue scans;
     private final Position dispatch;
     private final AtomicCounter pullCount;
     private final AtomicCounter longPollsWoken;
@@ -63,8 +64,10 @@ final class PullScheduler
         final RecordPublisher publisher,
         final WindowPublisher direct,
         final WakeQueue wakeQueue,
-        final ConsumeQueueStore consumeQueues)
+        final ConsumeQueueStore consumeQueues,
+        final PrefetchQueue scans)
     {
+        this.scans = scans;
         this.tailReader = tailReader;
         this.catchUpReader = catchUpReader;
         this.publisher = publisher;
@@ -95,7 +98,8 @@ final class PullScheduler
 
     int doWork(final long nowNs)
     {
-        int workCount = wake() + resume(singlePrefetches, nowNs) + resume(prefetches, nowNs) + retryUnreadable();
+        int workCount = wake() + resume(singlePrefetches, nowNs) + resume(prefetches, nowNs) + resume(scans, nowNs) +
+            retryUnreadable();
         publisher.beginCycle(nowNs);
         final long lastPosition = dispatchPosition;
         dispatchPosition = dispatch.get();
@@ -197,10 +201,9 @@ final class PullScheduler
     {
         switch (pull.state())
         {
-            case READY -> (pull.isCatchingUp ? catchUp : tail).addLast(pull);
+            case READY -> ready(pull);
             case LONG_POLL -> awaitMessage(pull);
-            case PREFETCH ->
-                (0 == pull.prefetchedOffset || null != pull.startSearch ? singlePrefetches : prefetches).add(pull);
+            case PREFETCH -> prefetchQueue(pull).add(pull);
             case UNREADABLE -> unreadable.add(pull);
             case ENDING -> ending.addLast(pull);
             default ->
@@ -208,6 +211,20 @@ final class PullScheduler
                 // Without credit, or in direct read, it waits for its client, and after its end for nothing.
             }
         }
+    }
+
+    private void ready(final PullSession pull)
+    {
+        (pull.isCatchingUp ? catchUp : tail).addLast(pull);
+    }
+
+    private PrefetchQueue prefetchQueue(final PullSession pull)
+    {
+        if (null != pull.scan && null == pull.startSearch)
+        {
+            return scans;
+        }
+        return 0 == pull.prefetchedOffset || null != pull.startSearch ? singlePrefetches : prefetches;
     }
 
     private int takeTurn(final PullSession pull, final PullReader reader, final int frames, final long nowNs)
@@ -268,7 +285,7 @@ final class PullScheduler
         {
             longPolls.remove(pull);
             pull.transition(PullSession.State.READY, "a message came before the announcement");
-            tail.addLast(pull);
+            ready(pull);
         }
     }
 
@@ -290,7 +307,7 @@ final class PullScheduler
             while (null != (pull = longPolls.poll(queue)))
             {
                 pull.transition(PullSession.State.READY, "a message came");
-                tail.addLast(pull);
+                ready(pull);
                 longPollsWoken.increment();
             }
             count++;
@@ -347,6 +364,7 @@ final class PullScheduler
             uncheckedCount = pulls.size();
             singlePrefetches.removeEnded();
             prefetches.removeEnded();
+            scans.removeEnded();
             // Housekeeping may have had no room for their requests.
             seenReadiness = consumeQueues.readiness() - 1;
         }
@@ -360,6 +378,13 @@ final class PullScheduler
             else if (null != pull.queue() && ErrorCode.OK != pull.readStatus())
             {
                 end(pull, pull.readStatus());
+            }
+            else if (PullSession.State.LONG_POLL == pull.state() && null != pull.scan &&
+                pull.scan.isUnreported(pull.nextOffset))
+            {
+                longPolls.remove(pull);
+                pull.transition(PullSession.State.READY, "its filter has left messages out");
+                ready(pull);
             }
             else if (pull.isLongPollOver(nowNs))
             {

@@ -21,7 +21,7 @@ final class PullSession
         NO_CREDIT,
         /** Its client, which reads the tail window itself. */
         DIRECT,
-        /** The prefetcher, which brings its next messages into memory. */
+        /** The prefetcher, which brings its next messages into memory, or the evaluator of its filter. */
         PREFETCH,
         /** Housekeeping, which opens or repairs a part of its queue. */
         UNREADABLE,
@@ -70,6 +70,8 @@ final class PullSession
     boolean isCatchingUp = true;
     /** Finds where it starts; null once that is known. */
     StartSearch startSearch;
+    /** Null without a SQL filter. With one the pull never stops catching up, and the evaluator prefetches for it. */
+    FilterScan scan;
     /** Queue offset of the first message to prefetch. */
     long prefetchOffset;
     /** Queue offset up to which messages were prefetched; 0 if none was. Written by the prefetcher. */

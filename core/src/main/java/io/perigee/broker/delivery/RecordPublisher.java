@@ -205,6 +205,24 @@ final class RecordPublisher
             return false;
         }
 
+        return sendRecords(nextOffset, maxOffset);
+    }
+
+    /**
+     * Send a frame without records, which moves the client on to the next offset of a pull.
+     *
+     * @param position of a message near that offset, which decides the replica to read from.
+     * @return false if nothing was sent.
+     */
+    boolean sendProgress(final PullSession newPull, final long position, final long maxOffset)
+    {
+        begin(newPull);
+        slicePositions[0] = position;
+        return sendRecords(pull.nextOffset, maxOffset);
+    }
+
+    private boolean sendRecords(final long nextOffset, final long maxOffset)
+    {
         final DeliverySession session = pull.session();
         if (!claim(session, RECORDS_HEADER_LENGTH + totalLength))
         {

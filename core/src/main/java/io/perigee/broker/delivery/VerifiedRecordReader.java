@@ -7,9 +7,11 @@ import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordView;
 
 /**
- * Reads messages by queue offset, and verifies each record that does not lie in the {@link HotTail}. Part of delivery.
+ * Reads messages by queue offset, and verifies each record that does not lie in the {@link HotTail}.
+ * One owner.
  */
 final class VerifiedRecordReader
 {
@@ -23,7 +25,9 @@ final class VerifiedRecordReader
     private final HotTail hotTail;
     private final LogReader reader;
     private final MessageReader messages;
+    /** Null if the owner is not delivery. */
     private final DamagedRecordReporter damaged;
+    private final RecordView view = new RecordView();
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
 
     VerifiedRecordReader(final HotTail hotTail, final LogReader reader, final DamagedRecordReporter damaged)
@@ -70,10 +74,26 @@ final class VerifiedRecordReader
         if (LogReader.DAMAGED == length || queue.topicId() != message.topicId() ||
             queue.queueId() != message.queueId() || queueOffset != message.queueOffset())
         {
-            damaged.add(position, reader.fileName(position), messages.defect());
+            if (null != damaged)
+            {
+                damaged.add(position, reader.fileName(position), messages.defect());
+            }
             return DAMAGED;
         }
         return entry.length() == length ? VALID : DAMAGED;
+    }
+
+    /** Read the entry of a message, and verify its record if the pull wants its tag. */
+    int read(final PullSession pull, final long queueOffset)
+    {
+        final int result = readEntry(pull.queue(), queueOffset);
+        return VALID == result && pull.wants(entry.tagHash()) ? verify(pull.queue(), queueOffset) : result;
+    }
+
+    /** The message that was verified last. It may lack the body. */
+    RecordView message()
+    {
+        return 0 == entry.distance() ? view.wrap(reader.buffer(), reader.offset()) : messages.message().view();
     }
 
     /** Term of the record that was verified last. */

@@ -77,6 +77,12 @@ public final class BrokerCounters
     public static final int TYPE_SHIPPED_BYTES = 7063;
     /** Damaged records of a slave that were copied from its master again. */
     public static final int TYPE_REPAIRED_RECORDS = 7064;
+    /** SQL filters that sessions have defined. */
+    public static final int TYPE_FILTERS = 7110;
+    /** Messages that were examined for pulls with a SQL filter. */
+    public static final int TYPE_FILTER_EXAMINED = 7111;
+    /** Those of them that have passed. */
+    public static final int TYPE_FILTER_PASSED = 7112;
 
     private final CounterFactory factory;
     private final AtomicCounter sessions;
@@ -100,6 +106,9 @@ public final class BrokerCounters
     private final AtomicCounter corruptRecords;
     private final AtomicCounter segmentsRemoved;
     private final AtomicCounter prefetchedBytes;
+    private final AtomicCounter filters;
+    private final AtomicCounter filterExamined;
+    private final AtomicCounter filterPassed;
     private final AtomicCounter checkpointRunning;
     private final AtomicCounter snapshotPosition;
     private final AtomicCounter slaves;
@@ -132,6 +141,9 @@ public final class BrokerCounters
         corruptRecords = factory.newCounter(TYPE_CORRUPT_RECORDS, "corrupt records");
         segmentsRemoved = factory.newCounter(TYPE_SEGMENTS_REMOVED, "segments removed");
         prefetchedBytes = factory.newCounter(TYPE_PREFETCHED_BYTES, "prefetched bytes");
+        filters = factory.newCounter(TYPE_FILTERS, "filters");
+        filterExamined = factory.newCounter(TYPE_FILTER_EXAMINED, "messages examined by filters");
+        filterPassed = factory.newCounter(TYPE_FILTER_PASSED, "messages passed by filters");
         checkpointRunning = factory.newCounter(TYPE_CHECKPOINT_RUNNING, "checkpoint running");
         snapshotPosition = factory.newCounter(TYPE_SNAPSHOT, "started from snapshot");
         slaves = factory.newCounter(TYPE_SLAVES, "slaves");
@@ -154,6 +166,21 @@ public final class BrokerCounters
     public AtomicCounter prefetchedBytes()
     {
         return prefetchedBytes;
+    }
+
+    public AtomicCounter filters()
+    {
+        return filters;
+    }
+
+    public AtomicCounter filterExamined()
+    {
+        return filterExamined;
+    }
+
+    public AtomicCounter filterPassed()
+    {
+        return filterPassed;
     }
 
     public AtomicCounter longPollsWoken()

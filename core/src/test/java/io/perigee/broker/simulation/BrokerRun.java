@@ -108,6 +108,11 @@ final class BrokerRun extends SeedRunner.Run
             }
         }
 
+        if (0 == simulation.random("sql").nextInt(2))
+        {
+            readers.add(newReader(Readership.bySql(history.sent()), nextClient++));
+        }
+
         while (consumers.size() < swarm.consumerCount())
         {
             consumers.add(new SimulatedConsumer(

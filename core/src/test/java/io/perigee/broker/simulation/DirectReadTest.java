@@ -63,6 +63,17 @@ class DirectReadTest extends SubscriberCluster
     }
 
     @Test
+    void shouldNeverReadATopicWithASqlFilterDirectly()
+    {
+        subscribe((subscription) -> subscription.queue(0).sql("n % 10 = 0"));
+
+        send(100, (i) -> message(0, "m" + i).property("n", Integer.toString(i)));
+
+        assertReceived(sent.stream().filter((body) -> body.endsWith("0")).toList());
+        assertEquals(0, subscriber.directMessages());
+    }
+
+    @Test
     void shouldCostTheBrokerNoFrameAndKeepItsCountOfSentMessages()
     {
         // The first batch record raises the version of the log, which returns the pulls once.

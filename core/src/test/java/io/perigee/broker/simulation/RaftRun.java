@@ -53,6 +53,10 @@ class RaftRun extends SeedRunner.Run
             set.addPublisher(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.STORAGE_FULL, ErrorCode.SESSION_EXPIRED);
             set.addReader(0 == i);
         }
+        if (0 == simulation.random("sql").nextInt(3))
+        {
+            set.addReader(false).bySql();
+        }
         group = swarm.consumerCount() > 0 && random.nextBoolean() ?
             new GroupHistory("classic", random.nextBoolean(), set.history, swarm.queueCount()) : null;
         for (int i = 0; null != group && i < 2; i++)

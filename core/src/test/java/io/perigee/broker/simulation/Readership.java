@@ -2,6 +2,8 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.history.MessageContent;
 import io.perigee.broker.history.QueueHistory;
+import io.perigee.broker.history.SentMessages;
+import io.perigee.client.Subscription;
 
 import java.util.BitSet;
 import java.util.HashMap;
@@ -14,12 +16,15 @@ final class Readership
 {
     private final String group;
     private final String tag;
+    /** Null without a SQL filter. */
+    private final SentMessages sqlSubjects;
     private final BitSet readIds = new BitSet();
     private final GroupOffsets offsets;
     private final Map<Integer, Object> owners = new HashMap<>();
 
-    private Readership(final String group, final String tag, final GroupOffsets offsets)
+    private Readership(final String group, final String tag, final SentMessages sqlSubjects, final GroupOffsets offsets)
     {
+        this.sqlSubjects = sqlSubjects;
         this.group = group;
         this.tag = tag;
         this.offsets = offsets;
@@ -28,13 +33,19 @@ final class Readership
     /** A group that reads everything. */
     static Readership ofGroup(final String group, final GroupOffsets offsets)
     {
-        return new Readership(group, null, offsets);
+        return new Readership(group, null, null, offsets);
     }
 
     /** A reader alone; with a tag it wants only messages that have it. */
     static Readership alone(final String tag)
     {
-        return new Readership(null, tag, null);
+        return new Readership(null, tag, null, null);
+    }
+
+    /** A reader alone that wants the messages that pass the {@link KeysFilter}. */
+    static Readership bySql(final SentMessages sent)
+    {
+        return new Readership(null, null, sent, null);
     }
 
     boolean isGroup()
@@ -49,12 +60,20 @@ final class Readership
 
     boolean isFiltered()
     {
-        return null != tag;
+        return null != tag || null != sqlSubjects;
     }
 
-    String tag()
+    /** Filter the topic that a subscription has named last. */
+    void filter(final Subscription subscription)
     {
-        return tag;
+        if (null != tag)
+        {
+            subscription.tags(tag);
+        }
+        if (null != sqlSubjects)
+        {
+            subscription.sql(KeysFilter.SQL);
+        }
     }
 
     GroupOffsets offsets()
@@ -90,7 +109,8 @@ final class Readership
 
     boolean wants(final long id)
     {
-        return !isFiltered() || tag.hashCode() == MessageContent.tagHash(id);
+        return (null == tag || tag.hashCode() == MessageContent.tagHash(id)) &&
+            (null == sqlSubjects || KeysFilter.passes(sqlSubjects, id));
     }
 
     /** The first wanted message of a queue that was not read, from an offset on; the queue's end if there is none. */
@@ -108,6 +128,6 @@ final class Readership
     @Override
     public String toString()
     {
-        return isGroup() ? group + ' ' + offsets : isFiltered() ? tag : "alone";
+        return isGroup() ? group + ' ' + offsets : null != tag ? tag : isFiltered() ? "by SQL" : "alone";
     }
 }

@@ -1,6 +1,8 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.history.History;
+import io.perigee.broker.history.MessageContent;
+import io.perigee.broker.history.QueueHistory;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
@@ -12,8 +14,11 @@ import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Reads all topics from whichever replica serves them. Alone it must get each message once and in order; as a member of
@@ -29,6 +34,8 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     private final long[] nextOffsets;
     private final SimulatedWindowMapper mapper;
     private final boolean isDirect;
+    /** For each queue the offsets that were read in this life, with the {@link KeysFilter}; null without it. */
+    private BitSet[] readOffsets;
     private SimulatedReplica mapped;
     private Subscriber subscriber;
     private long readCount;
@@ -60,6 +67,13 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
         }
     }
 
+    /** Read only the messages that pass the {@link KeysFilter}. To be called before the start of a lone reader. */
+    ReplicaReader bySql()
+    {
+        readOffsets = Stream.generate(BitSet::new).limit(nextOffsets.length).toArray(BitSet[]::new);
+        return this;
+    }
+
     ClientProcess process()
     {
         return process;
@@ -79,7 +93,14 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
     boolean isAtEnd()
     {
         return IntStream.range(0, nextOffsets.length)
-            .allMatch((queue) -> nextOffsets[queue] >= history.queue(queue).length());
+            .allMatch((queue) -> null == readOffsets ? nextOffsets[queue] >= history.queue(queue).length() :
+            hasAllMatches(history.queue(queue), readOffsets[queue]));
+    }
+
+    private boolean hasAllMatches(final QueueHistory queue, final BitSet read)
+    {
+        return LongStream.range(queue.minOffset(), queue.length())
+            .allMatch((offset) -> read.get((int)offset) || !KeysFilter.passes(history.sent(), queue.id(offset)));
     }
 
     @Override
@@ -93,6 +114,11 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
             {
                 subscription.fromOffset(0);
                 Arrays.fill(nextOffsets, 0);
+            }
+            if (null != readOffsets)
+            {
+                subscription.sql(KeysFilter.SQL);
+                Stream.of(readOffsets).forEach(BitSet::clear);
             }
         }
         subscriber = client.addSubscriber(isMember ? subscription.group("group").commitsDelivered(true) : subscription);
@@ -164,7 +190,13 @@ final class ReplicaReader implements ClientProcess.Program, SubscriptionListener
         lastPosition = record.position();
         final int queue = queue(subscriber.topic(record.topicId()), record.queueId());
         final long offset = record.queueOffset();
-        if (offset > nextOffsets[queue] || !isMember && offset < nextOffsets[queue])
+        if (null != readOffsets)
+        {
+            readOffsets[queue].set((int)offset);
+        }
+        final boolean isWrong = null == readOffsets ?
+            offset > nextOffsets[queue] : !KeysFilter.passes(history.sent(), MessageContent.idOf(record));
+        if (isWrong || !isMember && offset < nextOffsets[queue])
         {
             throw new AssertionError(this + " received offset " + offset + " of queue " + queue);
         }

@@ -49,6 +49,10 @@ final class ReplicationRun extends SeedRunner.Run
             set.addReader(false);
             set.addReader(true);
         }
+        if (0 == simulation.random("sql").nextInt(3))
+        {
+            set.addReader(false).bySql();
+        }
     }
 
     @Override

@@ -160,6 +160,18 @@ class ReplicationTest extends ReplicationFixture
     }
 
     @Test
+    void shouldFilterBySqlAtTheSlaveAsAtTheMaster()
+    {
+        addSlave();
+        send(3_000);
+        final ReplicaReader reader = set.addReader(false).bySql();
+
+        set.await(reader::isAtEnd, "the reader lacks messages");
+        assertTrue(set.simulation.trace().count(TraceKind.READ_BESIDE_MASTER) > 20);
+        assertTrue(reader.readCount() > 100 && reader.readCount() < 1_000, reader.readCount() + " messages");
+    }
+
+    @Test
     void shouldHandOverOffsetsWhenTheMasterReturns()
     {
         addSlave();

@@ -45,7 +45,7 @@ final class SimulatedBroker
     private static final int PORT = 9000;
     private static final Path DIRECTORY = Path.of("/sim/data");
     private static final Path LOG_DIRECTORY = DIRECTORY.resolve("commitlog");
-    private static final int AGENT_COUNT = 9;
+    private static final int AGENT_COUNT = 10;
     private static final int FLUSHER = 5;
     private static final int HOUSEKEEPING = BrokerObservations.HOUSEKEEPING;
     private static final long IDLE_MAX_NS = TimeUnit.MILLISECONDS.toNanos(5);

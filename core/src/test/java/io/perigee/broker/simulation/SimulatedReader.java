@@ -123,11 +123,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
         final Subscription subscription = new Subscription().listener(this).directRead(isDirect).windowMapper(mapper);
         for (int topic = 0; topic < swarm.topicCount(); topic++)
         {
-            subscription.topic(BrokerSwarm.topicName(topic));
-            if (readership.isFiltered())
-            {
-                subscription.tags(readership.tag());
-            }
+            readership.filter(subscription.topic(BrokerSwarm.topicName(topic)));
         }
 
         if (readership.isGroup())
@@ -347,7 +343,7 @@ final class SimulatedReader implements ClientProcess.Program, FaultPlan.Client, 
 
         if (!readership.wants(MessageContent.idOf(record)))
         {
-            throw new AssertionError("a reader with the tag " + readership.tag() + " received another tag");
+            throw new AssertionError("the reader " + readership + " received a message that its filter leaves out");
         }
 
         noteRemovedBefore(queue, expected, offset);

@@ -280,6 +280,17 @@ public final class BrokerConsumer
         return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault());
     }
 
+    /** Why the broker refuses a SQL filter, or all of them; null if it does not. */
+    PerigeeException filterRefusal()
+    {
+        return switch (subscriber.fault())
+        {
+            case FILTER_INVALID, FILTER_TOO_COMPLEX, TOO_MANY_FILTERS, VERSION_UNSUPPORTED ->
+                new PerigeeException(subscriber.fault(), subscriber.faultDetail());
+            default -> null;
+        };
+    }
+
     /**
      * The start of the consumer waits no longer.
      *

@@ -174,6 +174,13 @@ final class BrokerConsumers
         return brokers.get(brokerName);
     }
 
+    /** The same if it has the current subscription. A task. */
+    BrokerConsumer current(final String brokerName)
+    {
+        final BrokerConsumer broker = brokers.get(brokerName);
+        return outdated.contains(broker) ? null : broker;
+    }
+
     /** What consumes from each broker. A task. */
     Collection<BrokerConsumer> brokers()
     {
@@ -209,7 +216,8 @@ final class BrokerConsumers
             }
         });
         return refusals.stream()
-            .filter((refusal) -> refusals.size() == brokers.size() || ErrorCode.GROUP_TAKEN == refusal.code())
+            .filter((refusal) -> refusals.size() == brokers.size() || ErrorCode.GROUP_TAKEN == refusal.code() ||
+                ErrorCode.FILTER_INVALID == refusal.code() || ErrorCode.FILTER_TOO_COMPLEX == refusal.code())
             .findFirst().orElse(null);
     }
 
@@ -348,7 +356,8 @@ final class BrokerConsumers
     private boolean trySeek(final MessageQueue queue, final long queueOffset)
     {
         final BrokerConsumer broker = brokers.get(queue.getBrokerName());
-        return null != broker && broker.seek(queue, queueOffset);
+        // An outdated filter may move the position again, so the seek is repeated for the successor.
+        return null != broker && broker.seek(queue, queueOffset) && !outdated.contains(broker);
     }
 
     private void onFailure(final RuntimeException ex)

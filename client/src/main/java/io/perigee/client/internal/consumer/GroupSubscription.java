@@ -191,7 +191,7 @@ final class GroupSubscription
         final Subscription selected = new Subscription();
         topics.forEach((topic, expression) ->
         {
-            selected.topic(topic).tags(expression.tags());
+            expression.addTo(selected.topic(topic));
             switch (fromWhere)
             {
                 case CONSUME_FROM_FIRST_OFFSET -> selected.fromEarliest();

@@ -209,9 +209,13 @@ public final class RunningConsumer implements Agent, AutoCloseable
      * Consume these queues from now on, and continue in one of them at an offset. What was dispatched of that queue
      * before is not consumed any more.
      */
-    public void assign(final Set<MessageQueue> queues, final MessageQueue sought, final long queueOffset)
+    public void assign(
+        final Set<MessageQueue> queues,
+        final Map<String, SubscriptionExpression> expressions,
+        final MessageQueue sought,
+        final long queueOffset)
     {
-        final Runnable task = assignTask(queues, Map.of());
+        final Runnable task = assignTask(queues, expressions);
         call(() ->
         {
             // One task: otherwise the group could start elsewhere in the queue.
@@ -234,6 +238,22 @@ public final class RunningConsumer implements Agent, AutoCloseable
             group.assign(queues, subscription.keySet(), nowMs, nowNs);
             consumers.assign(queues, subscription);
         };
+    }
+
+    /**
+     * Whether a broker is connected with the current subscription.
+     *
+     * @throws MQClientException if it refuses a SQL filter.
+     */
+    public boolean hasAccepted(final String brokerName) throws MQClientException
+    {
+        final PerigeeException refusal =
+            call(() -> null == consumers.current(brokerName) ? null : consumers.current(brokerName).filterRefusal());
+        if (null != refusal)
+        {
+            throw MQAdminMethods.failure(refusal);
+        }
+        return call(() -> null != consumers.current(brokerName) && consumers.current(brokerName).isConnected());
     }
 
     /** The queues that the consumer reads now. */

@@ -1,7 +1,11 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscription;
+import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.TopicFilter;
 import io.perigee.common.filter.ExpressionType;
 import io.perigee.common.message.MessageExt;
 import io.perigee.remoting.protocol.ResponseCode;
@@ -10,18 +14,20 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Selects all messages of a topic, or those with one of several tags.
+ * Selects all messages of a topic, those with one of several tags, or those that meet a condition in SQL.
  */
 public final class SubscriptionExpression
 {
     private static final String ALL = "*";
-    public static final SubscriptionExpression ALL_MESSAGES = new SubscriptionExpression(ALL, Set.of());
+    public static final SubscriptionExpression ALL_MESSAGES = new SubscriptionExpression(ALL, Set.of(), false);
 
     private final String text;
     private final Set<String> tags;
+    private final boolean isSql;
 
-    private SubscriptionExpression(final String text, final Set<String> tags)
+    private SubscriptionExpression(final String text, final Set<String> tags, final boolean isSql)
     {
+        this.isSql = isSql;
         this.text = text;
         this.tags = tags;
     }
@@ -51,7 +57,7 @@ public final class SubscriptionExpression
             throw new MQClientException(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
                 "the subscription expression has no tag: " + expression);
         }
-        return new SubscriptionExpression(expression, tags);
+        return new SubscriptionExpression(expression, tags, false);
     }
 
     /**
@@ -67,8 +73,14 @@ public final class SubscriptionExpression
         }
         if (!ExpressionType.isTagType(selector.getExpressionType()))
         {
-            throw new MQClientException(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
-                selector.getExpressionType() + " is not supported by this version");
+            try
+            {
+                return new SubscriptionExpression(TopicFilter.checkSql(selector.getExpression()), Set.of(), true);
+            }
+            catch (final PerigeeException ex)
+            {
+                throw MQAdminMethods.failure(ex);
+            }
         }
         return of(selector.getExpression());
     }
@@ -83,6 +95,24 @@ public final class SubscriptionExpression
         return tags.toArray(new String[0]);
     }
 
+    public boolean isSql()
+    {
+        return isSql;
+    }
+
+    /** Filter the topic that a subscription has named last. */
+    void addTo(final Subscription subscription)
+    {
+        if (isSql)
+        {
+            subscription.sql(text);
+        }
+        else
+        {
+            subscription.tags(tags());
+        }
+    }
+
     /** Whether the tag of a message matches. */
     public boolean accepts(final MessageExt message)
     {
@@ -92,7 +122,7 @@ public final class SubscriptionExpression
     @Override
     public boolean equals(final Object other)
     {
-        return other instanceof SubscriptionExpression && text.equals(((SubscriptionExpression)other).text);
+        return other instanceof SubscriptionExpression that && text.equals(that.text) && isSql == that.isSql;
     }
 
     @Override

@@ -157,7 +157,7 @@ final class SubscriberSessions implements ConnectionHandler
         if (session.isOpen())
         {
             final boolean wasDone = setup.isDone();
-            setup.poll(nowNs, delivery.session().isOpen());
+            setup.poll(nowNs, delivery.isReady());
             if (delivery.session().isIdle() && (setup.isJoining() || setup.isDone()))
             {
                 delivery.connect(connection.broker(), nowNs);

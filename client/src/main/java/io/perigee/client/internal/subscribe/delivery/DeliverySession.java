@@ -19,6 +19,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.DirectStartDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
+import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
@@ -54,11 +55,13 @@ public final class DeliverySession implements SessionFrameHandler
 
     private final ClientContext context;
     private final Subscription subscription;
+    private final SubscriberTopics topics;
     private final OffsetCommits commits;
     private final BrokerSession session;
     private final HandlerInvoker invoker;
     private final Pulls pulls;
     private final PullEndAdapter pullEnds;
+    private final FilterDefinitions filters;
     /** Null in the session with the slave itself. */
     private final SlaveDelivery slave;
     /** Null unless the subscription asks for direct read, and in the session with the slave. */
@@ -83,6 +86,7 @@ public final class DeliverySession implements SessionFrameHandler
     {
         this.context = context;
         this.subscription = subscription;
+        this.topics = topics;
         this.commits = commits;
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
@@ -93,6 +97,7 @@ public final class DeliverySession implements SessionFrameHandler
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, false);
+        this.filters = new FilterDefinitions(session, topics.topics());
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
         this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
     }
@@ -101,11 +106,13 @@ public final class DeliverySession implements SessionFrameHandler
     {
         this.context = master.context;
         this.subscription = master.subscription;
+        this.topics = master.topics;
         this.commits = master.commits;
         this.session = Sessions.newSession(context, Lane.DELIVERY, this);
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = master.pulls;
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, true);
+        this.filters = new FilterDefinitions(session, topics.topics());
         this.slave = null;
         this.direct = null;
     }
@@ -115,6 +122,7 @@ public final class DeliverySession implements SessionFrameHandler
         resumeOffset = 0;
         resumeEntry = 0;
         pulls.start(new QueueSubscription[0]);
+        filters.begin();
         session.connect(broker.address(), nowNs);
         if (null != direct)
         {
@@ -150,12 +158,15 @@ public final class DeliverySession implements SessionFrameHandler
         {
             direct.poll(nowNs, frameLimit);
         }
-        pulls.poll(nowNs);
+        if (defineFilters())
+        {
+            pulls.poll(nowNs);
+        }
         session.tracer().poll();
         invoker.endPoll();
 
         final int delivered = invoker.delivered();
-        final boolean isSlavePolled = null != slave && !invoker.hasFailed() && session.isOpen() && !isDropping;
+        final boolean isSlavePolled = null != slave && !invoker.hasFailed() && isReady() && !isDropping;
         return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, messageLimit - delivered) : 0);
     }
 
@@ -198,6 +209,23 @@ public final class DeliverySession implements SessionFrameHandler
         return session;
     }
 
+    /** Whether the session is open, and the broker has accepted its filters. */
+    public boolean isReady()
+    {
+        return session.isOpen() && filters.areAccepted();
+    }
+
+    /** Send the filters that are due, and return whether all are accepted. */
+    boolean defineFilters()
+    {
+        if (filters.areAccepted())
+        {
+            return true;
+        }
+        filters.poll();
+        return false;
+    }
+
     /** Whether the session is open and each queue has a pull. */
     public boolean isPulling()
     {
@@ -230,6 +258,10 @@ public final class DeliverySession implements SessionFrameHandler
                 {
                     direct.onFrame(templateId, buffer, offset);
                 }
+                break;
+
+            case FilterReplyDecoder.TEMPLATE_ID:
+                filters.onReply(buffer, offset);
                 break;
 
             case TraceDecoder.TEMPLATE_ID:
@@ -353,7 +385,7 @@ public final class DeliverySession implements SessionFrameHandler
     private static boolean isNext(final QueueSubscription queue, final long queueOffset)
     {
         final long nextOffset = queue.position().nextOffset();
-        return queueOffset == nextOffset || queueOffset > nextOffset && queue.topic().tagHashes().length > 0;
+        return queueOffset == nextOffset || queueOffset > nextOffset && queue.topic().hasGaps();
     }
 
     /** A message was handed out before, or follows a gap. */
@@ -428,6 +460,10 @@ public final class DeliverySession implements SessionFrameHandler
     private void onReadTo(final QueueSubscription queue, final long nextQueueOffset, final long maxQueueOffset)
     {
         queue.position().skipTo(nextQueueOffset);
+        if (queue.topic().hasSql() && subscription.commitsDelivered())
+        {
+            commits.commit(queue, queue.position().nextOffset());
+        }
         queue.maxOffset(maxQueueOffset);
         pulls.giveCredit(queue);
     }

@@ -89,7 +89,7 @@ final class SlaveDelivery
     private boolean connect(final long nowNs)
     {
         connection.poll(nowNs, 1);
-        isOpen = delivery.session().isOpen();
+        isOpen = delivery.defineFilters() && delivery.session().isOpen();
         if (isOpen)
         {
             pulls.onSlaveOpen(delivery.session());

@@ -295,6 +295,11 @@ public final class QueueSubscription
     public void onConfirmed()
     {
         position.confirm();
+        if (commit.isHeld() && topic.hasSql())
+        {
+            // The commit may cover messages that the filter left out, and that a crash has replaced by others.
+            commit.moveBackTo(position.nextOffset());
+        }
         commit.release();
         refusal = ErrorCode.OK;
     }

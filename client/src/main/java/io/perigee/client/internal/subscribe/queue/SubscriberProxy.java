@@ -6,11 +6,13 @@ import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
 import io.perigee.protocol.DirectReportEncoder;
+import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupStartAction;
 import io.perigee.protocol.GroupStartEncoder;
 import io.perigee.protocol.LeaseRequestEncoder;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
@@ -34,6 +36,7 @@ public final class SubscriberProxy extends RequestProxy
     private final OffsetCommitEncoder offsetCommitEncoder = new OffsetCommitEncoder();
     private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
     private final PullEncoder pullEncoder = new PullEncoder();
+    private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
@@ -159,6 +162,7 @@ public final class SubscriberProxy extends RequestProxy
             .generation(queue.lease().generation())
             .groupId(queue.lease().isHeld() ? membership.groupId() : 0)
             .takesExcerpts(1)
+            .filterId(queue.topic().filterId())
             .tagHashesCount(tagHashes.length);
         for (final long hash : tagHashes)
         {
@@ -166,6 +170,19 @@ public final class SubscriberProxy extends RequestProxy
         }
 
         return write(pullEncoder.encodedLength());
+    }
+
+    /** Send the SQL filter of a topic from an offset on. Returns how much of it was written, which may be nothing. */
+    public int filterPart(final TopicSubscription topic, final int offset, final int maxFrameLengthBytes)
+    {
+        final int room = Math.min(maxFrameLengthBytes, scratch.capacity()) - MessageHeaderEncoder.ENCODED_LENGTH -
+            FilterPartEncoder.BLOCK_LENGTH - FilterPartEncoder.sliceHeaderLength();
+        final int length = Math.min(room, topic.sql().length - offset);
+        filterPartEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .filterId(topic.filterId())
+            .lengthBytes(topic.sql().length)
+            .putSlice(topic.sql(), offset, length);
+        return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
     }
 
     public long credit(final long pullId, final long creditLimitBytes)

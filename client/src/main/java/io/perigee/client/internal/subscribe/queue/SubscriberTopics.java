@@ -6,6 +6,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +21,8 @@ public final class SubscriberTopics
 
     public SubscriberTopics(final List<TopicFilter> filters)
     {
-        topics = filters.stream().map(TopicSubscription::new).toArray(TopicSubscription[]::new);
+        topics = IntStream.range(0, filters.size())
+            .mapToObj((index) -> new TopicSubscription(filters.get(index), index)).toArray(TopicSubscription[]::new);
         Stream.of(topics).forEach((topic) -> byName.put(topic.name(), topic));
     }
 

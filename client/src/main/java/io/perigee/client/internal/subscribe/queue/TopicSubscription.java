@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -19,6 +20,8 @@ public final class TopicSubscription
     private final TopicFilter filter;
     private final TagFilter tags;
     private final long[] tagHashes;
+    private final byte[] sql;
+    private final int filterId;
     private BrokerStart start;
     private QueueSubscription[] queues = {};
     private int topicId;
@@ -32,9 +35,12 @@ public final class TopicSubscription
     private boolean isMissing;
     private long requestSequence;
 
-    TopicSubscription(final TopicFilter filter)
+    /** @param index among the topics of the subscriber. */
+    TopicSubscription(final TopicFilter filter, final int index)
     {
         this.filter = filter;
+        this.sql = filter.sql().getBytes(StandardCharsets.UTF_8);
+        this.filterId = 0 == sql.length ? 0 : index + 1;
         this.tags = new TagFilter(filter.tags());
         final long[] hashes = filter.tagHashes();
         this.tagHashes = hashes.length > MAX_TAG_HASHES ? new long[0] : hashes;
@@ -64,6 +70,29 @@ public final class TopicSubscription
     public long[] tagHashes()
     {
         return tagHashes;
+    }
+
+    public boolean hasSql()
+    {
+        return 0 != filterId;
+    }
+
+    /** Text of the SQL filter in UTF-8. */
+    public byte[] sql()
+    {
+        return sql;
+    }
+
+    /** Names the SQL filter in each session; 0 without one. */
+    public int filterId()
+    {
+        return filterId;
+    }
+
+    /** Whether the broker leaves messages out. */
+    public boolean hasGaps()
+    {
+        return tagHashes.length > 0 || hasSql();
     }
 
     /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */

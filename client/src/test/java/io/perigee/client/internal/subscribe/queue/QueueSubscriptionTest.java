@@ -16,7 +16,7 @@ class QueueSubscriptionTest
 
     private final GroupMembership membership = new GroupMembership(null);
     private final QueueSubscription queue = new QueueSubscription(
-        new TopicSubscription(new Subscription().topic("orders").topics().get(0)), 0);
+        new TopicSubscription(new Subscription().topic("orders").topics().get(0), 0), 0);
     private final QueuePosition position = queue.position();
     private final QueueCommit commit = queue.commit();
     private final Pull pull = queue.pull();

@@ -1,0 +1,142 @@
+package io.perigee.broker.delivery;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterLimits;
+import io.perigee.protocol.FilterPartDecoder;
+import io.perigee.protocol.FilterReplyEncoder;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.transport.Link;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.status.AtomicCounter;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+
+/**
+ * Receives the SQL filters of sessions, has them compiled, and replies. It bounds their memory. Part of delivery.
+ */
+final class FilterAdapter
+{
+    /** A shorter text counts as this long: its compiled form has a fixed part. */
+    private static final int MIN_COUNTED_LENGTH = 256;
+
+    private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
+    private final FilterPartDecoder part = new FilterPartDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final FilterReplyEncoder reply = new FilterReplyEncoder();
+    private final ArrayDeque<SessionFilter> unanswered = new ArrayDeque<>();
+    private final FilterEvaluator evaluator;
+    private final AtomicCounter filterCount;
+    private long freeLength;
+
+    FilterAdapter(final BrokerContext ctx, final FilterEvaluator evaluator)
+    {
+        this.evaluator = evaluator;
+        this.filterCount = ctx.counters().filters();
+        this.freeLength = ctx.get(BrokerContext.MAX_FILTERS_LENGTH);
+    }
+
+    /** Returns why the session must end, or OK. */
+    ErrorCode onPart(final DeliverySession session, final DirectBuffer buffer, final int offset)
+    {
+        part.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        final int length = part.lengthBytes();
+        if (part.filterId() <= 0 || length <= 0 || length > FilterLimits.MAX_LENGTH_BYTES)
+        {
+            return length > FilterLimits.MAX_LENGTH_BYTES ? ErrorCode.FILTER_TOO_COMPLEX : ErrorCode.REQUEST_INVALID;
+        }
+
+        SessionFilter filter = session.filters.get(part.filterId());
+        if (null == filter)
+        {
+            if (countedLength(length) > freeLength)
+            {
+                return ErrorCode.TOO_MANY_FILTERS;
+            }
+            filter = new SessionFilter(session, part.filterId(), length);
+            session.filters.put(filter.id, filter);
+            freeLength -= countedLength(length);
+            filterCount.incrementRelease();
+        }
+        return append(filter);
+    }
+
+    /** Send a reply that is ready. */
+    int doWork()
+    {
+        return unanswered.isEmpty() || null == unanswered.peekFirst().status() ? 0 : answer(unanswered.pollFirst());
+    }
+
+    /** A session is over. Filters that wait for the evaluator count until it is done with them. */
+    void remove(final DeliverySession session)
+    {
+        for (final SessionFilter filter : session.filters.values())
+        {
+            if (!filter.isReplyDue)
+            {
+                free(filter);
+            }
+        }
+        session.filters.clear();
+    }
+
+    private ErrorCode append(final SessionFilter filter)
+    {
+        final int sliceLength = part.sliceLength();
+        if (0 == sliceLength || sliceLength > filter.text.length - filter.receivedLength)
+        {
+            return ErrorCode.REQUEST_INVALID;
+        }
+
+        filter.receivedLength += part.getSlice(filter.text, filter.receivedLength, sliceLength);
+        if (filter.receivedLength == filter.text.length)
+        {
+            filter.isReplyDue = true;
+            unanswered.addLast(filter);
+            evaluator.compile(filter);
+        }
+        return ErrorCode.OK;
+    }
+
+    private int answer(final SessionFilter filter)
+    {
+        final DeliverySession session = filter.session;
+        if (!session.filters.containsKey(filter.id))
+        {
+            free(filter);
+            return 1;
+        }
+
+        final byte[] explanation = filter.explanation().getBytes(StandardCharsets.UTF_8);
+        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + FilterReplyEncoder.BLOCK_LENGTH +
+            FilterReplyEncoder.explanationHeaderLength() + explanation.length))
+        {
+            unanswered.addLast(filter);
+            return 0;
+        }
+
+        final Link link = session.link();
+        reply.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
+            .sessionId(session.id)
+            .sequence(session.nextSendSequence++)
+            .filterId(filter.id)
+            .status(filter.status().status())
+            .putExplanation(explanation, 0, explanation.length);
+        link.commit();
+        filter.isReplyDue = false;
+        return 1;
+    }
+
+    private void free(final SessionFilter filter)
+    {
+        freeLength += countedLength(filter.text.length);
+        filterCount.decrementRelease();
+    }
+
+    private static int countedLength(final int lengthBytes)
+    {
+        return Math.max(MIN_COUNTED_LENGTH, lengthBytes);
+    }
+}
