@@ -68,6 +68,11 @@ final class ReadOptions
     @Option(names = "--tag", paramLabel = "T", description = "Read only messages with this tag; repeatable.")
     private List<String> tags = List.of();
 
+    @Option(
+        names = "--sql", paramLabel = "CONDITION",
+        description = "Read only messages whose properties meet this condition, such as \"qty > 100\".")
+    private String sql;
+
     String topic()
     {
         return topic;
@@ -137,6 +142,10 @@ final class ReadOptions
     {
         final Subscription subscription = new Subscription().topic(topic);
         queueIds.forEach(subscription::queue);
+        if (null != sql)
+        {
+            subscription.sql(sql);
+        }
         // A filtering broker reports the end of a queue late if its last messages have other tags.
         if (null == untilMs)
         {

@@ -14,6 +14,9 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_CORRUPT_RECORDS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_DISPATCH;
 import static io.perigee.broker.state.BrokerCounters.TYPE_DURABLE;
 import static io.perigee.broker.state.BrokerCounters.TYPE_ERRORS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_FILTERS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_FILTER_EXAMINED;
+import static io.perigee.broker.state.BrokerCounters.TYPE_FILTER_PASSED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_FORCES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INGRESS_BACK_PRESSURE;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INVALID_FRAMES;
@@ -56,6 +59,9 @@ public final class CounterMetrics implements CounterFactory
             "Sessions of another version, or above the limit."),
         new Metric(TYPE_SLOW_CLIENTS, "perigee_slow_clients_total", "Sessions ended because the client did not read."),
         new Metric(TYPE_PULLS, "perigee_pulls", "Open pulls of consumers."),
+        new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),
+        new Metric(TYPE_FILTER_EXAMINED, "perigee_filter_examined_total", "Messages examined by SQL filters."),
+        new Metric(TYPE_FILTER_PASSED, "perigee_filter_passed_total", "Messages that have passed SQL filters."),
         new Metric(TYPE_RING_USED, "perigee_ring_events", "Requests in the ring."),
         new Metric(TYPE_INGRESS_BACK_PRESSURE, "perigee_back_pressure_total", "Times that a request found no room."),
         new Metric(TYPE_INVALID_FRAMES, "perigee_invalid_frames_total", "Frames that were not valid."),

@@ -188,6 +188,7 @@ class CommandSystemTest
         }
         assertEquals("a\nb\nc\n", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw").out());
         assertEquals("b\n", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw", "--tag", "b").out());
+        assertEquals("b\n", run(ExitCode.OK, "sub", "ending", "--until", "end", "--raw", "--sql", "TAGS = 'b'").out());
         run(ExitCode.PARTIAL, "sub", "ending", "--until", "end", "--raw", "--count", "4");
     }
 

@@ -67,6 +67,8 @@ final class MessagePage
     private final long timeMs;
     /** Null for all messages. */
     private final String tag;
+    /** Null for all messages. */
+    private final String sql;
     private final TreeSet<Entry> entries;
     private final Set<String> bounds = new LinkedHashSet<>();
     /** In the queues that were read. */
@@ -83,12 +85,19 @@ final class MessagePage
         offset = query.number("offset", -1, 0, Long.MAX_VALUE);
         endOffset = query.number("before", Long.MAX_VALUE, 0, Long.MAX_VALUE);
         tag = query.text("tag", null);
+        sql = query.text("sql", null);
         timeMs = query.has("time") ? query.parse("time", new TimeConverter()::convert).toEpochMilli() : Long.MAX_VALUE;
         entries = new TreeSet<>(isSearch() || !hasStart() ? OLDEST_FIRST.reversed() : OLDEST_FIRST);
     }
 
     String json(final BrokerAdmins brokers)
     {
+        if (null != sql && isSearch())
+        {
+            throw new CommandException(
+                ErrorCode.REQUEST_INVALID, "a SQL filter goes with neither a key nor an id", "Leave one of them out.");
+        }
+
         if (query.has("id"))
         {
             MessageSearch.byId(brokers, topic, query.text("id")).stream().filter(this::hasTag).forEach(this::add);
@@ -121,6 +130,11 @@ final class MessagePage
     private boolean isSearch()
     {
         return query.has("id") || query.has("key");
+    }
+
+    private boolean isFiltered()
+    {
+        return null != tag || null != sql;
     }
 
     private boolean hasStart()
@@ -172,7 +186,7 @@ final class MessagePage
 
     private Range range(final Admin admin, final QueueOffsets queue)
     {
-        final int length = null == tag ? count : MAX_SCANNED;
+        final int length = isFiltered() ? MAX_SCANNED : count;
         final long last = queue.nearest(endOffset);
         if (!hasStart())
         {
@@ -199,6 +213,10 @@ final class MessagePage
         if (null != tag)
         {
             subscription.tags(tag);
+        }
+        if (null != sql)
+        {
+            subscription.sql(sql);
         }
         ranges.forEach((range) -> subscription.queue(range.queueId));
         try (Subscriber subscriber = client.addSubscriber(subscription))
@@ -326,9 +344,9 @@ final class MessagePage
                 beginPart(range.end - SCAN_FACTOR * (range.end - partStart), partStart);
                 return false;
             }
-            if (null != tag && range.isCut)
+            if (isFiltered() && range.isCut)
             {
-                bounds.add("Only " + MAX_SCANNED + " messages of each queue were searched for the tag: " +
+                bounds.add("Only " + MAX_SCANNED + " messages of each queue were searched: " +
                     "choose another time or offset.");
             }
             return true;

@@ -8,7 +8,7 @@ import {follow} from './tail.js';
 const PREVIEW_LENGTH = 200;
 
 export async function messages(parameters, status) {
-  const {topic, key, id, tag, time, queue, offset, before, broker, count = 25} = parameters;
+  const {topic, key, id, tag, sql, time, queue, offset, before, broker, count = 25} = parameters;
   const isLive = Boolean(parameters.live) && !(key || id || time || offset || before);
   const load = () => api('messages', parameters);
   const render = (answer) => list(answer, {...parameters, count, isLive}, status);
@@ -16,10 +16,11 @@ export async function messages(parameters, status) {
   const number = (name, value, placeholder) => input(name, value, {type: 'number', min: 0, placeholder});
   return [
     heading([link(href('topics'), 'Topics'), ' / ', link(href('topic', {name: topic}), topic), ' / Messages'],
-      h('a.button', {href: href('messages', {topic, broker, queue, tag, count, live: isLive ? '' : 1})},
+      h('a.button', {href: href('messages', {topic, broker, queue, tag, sql, count, live: isLive ? '' : 1})},
         isLive ? 'Stop live tail' : 'Live tail')),
     h('form.card', input('topic', topic, {type: 'hidden'}), isLive && input('live', 1, {type: 'hidden'}),
       field('Key', input('key', key)), field('Tag', input('tag', tag)), field('Id', input('id', id)),
+      field('SQL filter', input('sql', sql, {placeholder: 'qty > 100'})),
       field('From time; with a key, up to', input('time', time, {placeholder: format.instant(Date.now())})),
       status.brokers.length > 1 && field('Broker', h('select', {name: 'broker'}, ['', ...status.brokers].map((name) =>
         h('option', {value: name, selected: name === broker}, name || 'all')))),
@@ -45,15 +46,16 @@ function list(answer, parameters, status) {
 }
 
 /** Offsets count in one queue only, so only a page of one queue has neighbours. */
-function steps(found, {topic, queue, tag, count}) {
+function steps(found, {topic, queue, tag, sql, count}) {
   if (!queue || found.length === 0 || found.some(({broker}) => broker !== found[0].broker)) {
     return found.length > 0 && note('Choose a queue to page through it.');
   }
   const offsets = found.map(({offset}) => offset);
   const step = (label, place, isPossible) => h('a.button',
-    {href: isPossible && href('messages', {topic, broker: found[0].broker, queue, tag, ...place, count})}, label);
+    {href: isPossible && href('messages', {topic, broker: found[0].broker, queue, tag, sql, ...place, count})}, label);
   const first = Math.min(...offsets);
-  return h('div.tools', step('Older', tag ? {before: first} : {offset: Math.max(0, first - count)}, first > 0),
+  return h('div.tools',
+    step('Older', tag || sql ? {before: first} : {offset: Math.max(0, first - count)}, first > 0),
     step('Newer', {offset: Math.max(...offsets) + 1}, true));
 }
 

@@ -97,6 +97,7 @@ class ConsoleSystemTest
         assertEquals("t2", tagged("tag=Aa&queue=0&before=15&count=1"));
         assertEquals("t30 t2 t1 t0", tagged("tag=Aa&key=k"));
         assertEquals("", tagged("tag=aa"));
+        assertEquals("t30 t2 t1 t0", tagged("sql=TAGS%20LIKE%20%27A_%27"));
         assertEquals("[]", bounds("topic=tagged&tag=Aa"));
     }
 
