@@ -27,7 +27,7 @@ import java.nio.file.Path;
     exitCodeOnInvalidInput = GateOptions.USAGE,
     subcommands = {
         RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
-        RequestCommand.class, CompareCommand.class, GateCommand.class, CalibrateCommand.class},
+        RequestCommand.class, FilterCommand.class, CompareCommand.class, GateCommand.class, CalibrateCommand.class},
     description = "Measure latency and throughput, and compare them with the limits of the machine.",
     footer = {
         "",
@@ -45,7 +45,7 @@ public final class PerfCommand implements Runnable
     {
         throw new ParameterException(
             spec.commandLine(),
-            "a command is missing: run, throughput, limits, soak, append, request, compare, gate or calibrate");
+            "a command is missing: run, throughput, limits, soak, append, request, filter, compare, gate or calibrate");
     }
 
     public static void main(final String[] args)
