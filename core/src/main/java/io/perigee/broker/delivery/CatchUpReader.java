@@ -36,17 +36,17 @@ final class CatchUpReader implements PullReader
 
         final ConsumeQueue queue = pull.queue().consumeQueue();
         final long maxOffset = queue.maxOffset();
-        long offset = pull.nextOffset;
-        if (offset < queue.minOffset())
+        if (pull.nextOffset < queue.minOffset())
         {
             endRemoved(pull);
             return false;
         }
-        if (null != pull.scan)
-        {
-            return sendMatches(pull, maxOffset, nowNs);
-        }
+        return null == pull.scan ? sendStretch(pull, maxOffset) : sendMatches(pull, maxOffset, nowNs);
+    }
 
+    private boolean sendStretch(final PullSession pull, final long maxOffset)
+    {
+        long offset = pull.nextOffset;
         if (offset >= maxOffset || isAtTail(pull))
         {
             pull.isCatchingUp = false;

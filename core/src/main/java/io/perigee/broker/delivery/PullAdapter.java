@@ -74,9 +74,7 @@ final class PullAdapter
         pull.creditLimit = creditLimit;
         pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
-        final SessionFilter filter = filterId > 0 ? session.filters.get(filterId) : null;
-        final boolean lacksFilter = filterId > 0 && (null == filter || ErrorCode.OK != filter.status());
-        if (hasTooManyTags || lacksFilter || isFull)
+        if (hasTooManyTags || isFull)
         {
             pull.end(isFull ? ErrorCode.LIMIT_REACHED : ErrorCode.REQUEST_INVALID);
         }
@@ -97,7 +95,7 @@ final class PullAdapter
             final boolean hasRead = lastTerm > 0;
             final long passedTerm = hasRead ? lastTerm : passedTerm(positionTerm, lastSharedTerm);
             start(pull, Math.min(lastSharedTerm, passedTerm), !hasRead || SAME_LOG != lastSharedTerm, lastSharedTerm);
-            pull.scan = null == filter ? null : new FilterScan(filter, pull.nextOffset, nowNs);
+            addFilter(pull, filterId, nowNs);
         }
 
         return pull;
@@ -162,6 +160,25 @@ final class PullAdapter
         else
         {
             pull.isUnconfirmed = lastTerm > 0;
+        }
+    }
+
+    /** An id that is not more than 0 stands for none. */
+    private static void addFilter(final PullSession pull, final int filterId, final long nowNs)
+    {
+        if (filterId <= 0 || PullSession.State.READY != pull.state())
+        {
+            return;
+        }
+
+        final SessionFilter filter = pull.session().filters.get(filterId);
+        if (null == filter || ErrorCode.OK != filter.status())
+        {
+            pull.end(ErrorCode.REQUEST_INVALID);
+        }
+        else
+        {
+            pull.scan = new FilterScan(filter, pull.nextOffset, nowNs);
         }
     }
 

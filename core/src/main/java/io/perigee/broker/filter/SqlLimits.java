@@ -33,15 +33,29 @@ final class SqlLimits
      */
     static int check(final SqlText text, final List<Token> tokens) throws InvalidFilterException
     {
+        checkDepth(text, tokens);
+        int searchedLength = 0;
+        for (int i = 1; i < tokens.size(); i++)
+        {
+            searchedLength += STRING_LITERAL == tokens.get(i).kind ? searchedLength(text, tokens, i) : 0;
+            if (searchedLength > MAX_SEARCHED_LENGTH)
+            {
+                throw text.tooComplex("the patterns of CONTAINS, and of LIKE with % before their end, may have " +
+                    MAX_SEARCHED_LENGTH + " characters in all", tokens.get(i));
+            }
+        }
+        return searchedLength;
+    }
+
+    private static void checkDepth(final SqlText text, final List<Token> tokens) throws InvalidFilterException
+    {
         // The depth at each open parenthesis: it returns to that at the next AND or OR.
         final IntArrayList opened = new IntArrayList();
         int depth = 0;
         int operators = 0;
-        int searchedLength = 0;
         boolean isInRange = false;
-        for (int i = 0; i < tokens.size(); i++)
+        for (final Token token : tokens)
         {
-            final Token token = tokens.get(i);
             if (Tokens.OPEN == token.kind)
             {
                 opened.addInt(++depth);
@@ -61,7 +75,6 @@ final class SqlLimits
                 operators++;
             }
             isInRange = BETWEEN == token.kind || isInRange && AND != token.kind;
-            searchedLength += i > 0 && STRING_LITERAL == token.kind ? searchedLength(text, tokens, i) : 0;
             if (depth > MAX_DEPTH)
             {
                 throw text.tooComplex("parentheses and operators may be nested " + MAX_DEPTH + " deep", token);
@@ -70,13 +83,7 @@ final class SqlLimits
             {
                 throw text.tooComplex("at most " + MAX_OPERATORS + " operators may follow without AND or OR", token);
             }
-            if (searchedLength > MAX_SEARCHED_LENGTH)
-            {
-                throw text.tooComplex("the patterns of CONTAINS, and of LIKE with % before their end, may have " +
-                    MAX_SEARCHED_LENGTH + " characters in all", token);
-            }
         }
-        return searchedLength;
     }
 
     /** The library backtracks, so each % before the end multiplies the time by the length of the property. */

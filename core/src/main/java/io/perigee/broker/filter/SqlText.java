@@ -13,6 +13,8 @@ import java.util.List;
 
 /**
  * The text of a filter: its tokens, and errors that point into it.
+ *
+ * @param sql as the client has sent it.
  */
 record SqlText(String sql)
 {
