@@ -710,6 +710,7 @@
     <field name="obstacles" id="17" type="int32" sinceVersion="12" description="Why it refuses sends, as bits: 1 disk full, 2 disks of a majority full, 4 stalled, 8 drained, 16 lacks slaves, 32 limit of sessions"/>
     <field name="formatVersion" id="18" type="int32" sinceVersion="12" description="Of the records in its log"/>
     <field name="supportedVersion" id="19" type="int32" sinceVersion="12" description="Highest version of the records that it supports"/>
+    <field name="delayedMessages" id="20" type="int64" sinceVersion="12" description="Delayed messages and retries that are not due yet"/>
   </sbe:message>
 
   <!-- Raft. -->
@@ -807,5 +808,24 @@
       <field name="samples" id="8" type="int64"/>
     </group>
     <data name="stageName" id="9" type="text" description="Empty if there is no such stage"/>
+  </sbe:message>
+
+  <sbe:message name="SendDelayed" id="103" sinceVersion="12" description="A Send whose message waits for its time, or a recall. The queue offset of its answer is the due time">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="tagHash" id="3" type="int64"/>
+    <field name="bornTimestampMs" id="4" type="int64"/>
+    <field name="producerId" id="5" type="int64"/>
+    <field name="producerSequence" id="6" type="int64"/>
+    <field name="producerEpoch" id="7" type="int32"/>
+    <field name="topicId" id="8" type="int32"/>
+    <field name="queueId" id="9" type="int32"/>
+    <field name="userFlag" id="10" type="int32"/>
+    <field name="payloadLengthBytes" id="11" type="int32"/>
+    <field name="keysLengthBytes" id="12" type="int32"/>
+    <field name="propertiesLengthBytes" id="13" type="int32"/>
+    <field name="delayKind" id="14" type="int32" description="1 level, 2 milliseconds, 3 time since 1970, 4 recall of the message at the position in tagHash"/>
+    <field name="delay" id="15" type="int64" description="Of a recall: the due time"/>
+    <data name="payload" id="16" type="bytes"/>
   </sbe:message>
 </sbe:messageSchema>

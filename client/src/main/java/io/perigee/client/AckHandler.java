@@ -18,7 +18,7 @@ public interface AckHandler
      *                          OUTCOME_UNKNOWN if the session was lost before an answer came.
      *                          SLAVE_NOT_AVAILABLE if the master has stored them, but too few slaves have.
      * @param queueId           of all of them, -1 if they were not stored.
-     * @param queueOffset       of the first, -1 if they were not stored.
+     * @param queueOffset       of the first, -1 if they were not stored. Of a delayed message, its due time.
      * @param position          of the first record in the log, -1 if they were not stored.
      * @param recordLengthBytes distance of two records of the run in the log.
      */

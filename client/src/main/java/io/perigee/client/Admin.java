@@ -86,9 +86,15 @@ public interface Admin extends AutoCloseable
      * @param diskFreeBytes        that the broker can still use.
      * @param retentionTimeMs      for which messages are kept, unless the disk is nearly full; 0 for no bound.
      * @param retentionLengthBytes beyond which the oldest messages are deleted; 0 for no bound.
+     * @param delayedMessages      delayed messages and retries that are not due yet, which retention keeps.
      */
     record Storage(
-        long logLengthBytes, long diskUsedBytes, long diskFreeBytes, long retentionTimeMs, long retentionLengthBytes)
+        long logLengthBytes,
+        long diskUsedBytes,
+        long diskFreeBytes,
+        long retentionTimeMs,
+        long retentionLengthBytes,
+        long delayedMessages)
     {
     }
 

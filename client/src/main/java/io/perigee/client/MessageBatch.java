@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.Delay;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -67,6 +68,10 @@ public final class MessageBatch
      */
     public boolean add(final OutgoingMessage message)
     {
+        if (Delay.NONE != message.delayKind())
+        {
+            throw new IllegalArgumentException("a delayed message cannot be in a batch: offer it by itself");
+        }
         if (!hasRoomFor(message.payloadLength()))
         {
             return false;

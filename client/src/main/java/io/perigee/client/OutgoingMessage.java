@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.protocol.Delay;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -20,6 +21,8 @@ public final class OutgoingMessage
     private int queueId;
     private int userFlag;
     private long tagHash;
+    private int delayKind;
+    private long delay;
     private DirectBuffer keys = EMPTY;
     private int keysOffset;
     private int keysLength;
@@ -39,6 +42,7 @@ public final class OutgoingMessage
         queueId = 0;
         userFlag = 0;
         tagHash = 0;
+        delayKind = Delay.NONE;
         return keys(EMPTY, 0, 0).properties(EMPTY, 0, 0).body(EMPTY, 0, 0);
     }
 
@@ -128,6 +132,69 @@ public final class OutgoingMessage
     public long tagHash()
     {
         return tagHash;
+    }
+
+    /**
+     * Let consumers get the message only some time after the broker has stored it. Each of the three kinds of delay
+     * replaces the others, and stays until {@link #clear()}. The answer has the due time in place of the queue offset.
+     *
+     * @param delayMs not negative; the broker refuses more than 40 days with DELAY_TOO_LONG.
+     * @return this.
+     * @see Publisher#recall(long, long)
+     */
+    public OutgoingMessage delayMs(final long delayMs)
+    {
+        if (delayMs < 0)
+        {
+            throw new IllegalArgumentException("the delay is negative: " + delayMs);
+        }
+
+        return delay(Delay.AFTER, delayMs);
+    }
+
+    /**
+     * {@linkplain #delayMs(long) Delay} the message until a time of the broker's clock. A past time is due at once.
+     *
+     * @param timestampMs in milliseconds since the epoch.
+     * @return this.
+     */
+    public OutgoingMessage deliverAtMs(final long timestampMs)
+    {
+        return delay(Delay.AT, Math.max(0, timestampMs));
+    }
+
+    /**
+     * {@linkplain #delayMs(long) Delay} the message by one of the broker's {@code perigee.broker.delay.levels}.
+     *
+     * @param level from 1; one past the last level has the last delay. With 0 or less the message is not delayed.
+     * @return this.
+     */
+    public OutgoingMessage delayLevel(final int level)
+    {
+        return delay(level > 0 ? Delay.LEVEL : Delay.NONE, level);
+    }
+
+    /** Set the fields of the frame, as in {@link Delay}. */
+    @Internal
+    public OutgoingMessage delay(final int kind, final long value)
+    {
+        delayKind = kind;
+        delay = value;
+        return this;
+    }
+
+    /** As in {@link Delay}. */
+    @Internal
+    public int delayKind()
+    {
+        return delayKind;
+    }
+
+    /** As in {@link Delay}. */
+    @Internal
+    public long delay()
+    {
+        return delay;
     }
 
     /**

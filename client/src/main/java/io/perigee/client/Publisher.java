@@ -35,6 +35,8 @@ public interface Publisher extends AutoCloseable
     long QUEUE_NOT_FOUND = -11;
     /** The broker has no such topic. The publisher asks for it again from time to time. */
     long TOPIC_NOT_FOUND = -12;
+    /** The broker is of a version without delayed messages. */
+    long DELAY_UNSUPPORTED = -13;
 
     /**
      * Set the receiver of the results.
@@ -130,6 +132,20 @@ public interface Publisher extends AutoCloseable
     default long tryClaim(final int length, final MessageClaim claim)
     {
         return tryClaim(queueId(), length, claim);
+    }
+
+    /**
+     * Recall a {@linkplain OutgoingMessage#delayMs(long) delayed} message that any publisher has sent to this broker.
+     * The recall is answered like a send: with OK if the message will never be delivered, and with RECALL_TOO_LATE if
+     * its time has come.
+     *
+     * @param dueTime  that the answer to the message had in place of the queue offset.
+     * @param position that the same answer had.
+     * @return the sequence of the recall, or a negative result.
+     */
+    default long recall(final long dueTime, final long position)
+    {
+        return DELAY_UNSUPPORTED;
     }
 
     /**

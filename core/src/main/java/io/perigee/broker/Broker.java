@@ -106,8 +106,10 @@ public final class Broker implements AutoCloseable
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
-        tables = new Tables(consumeQueues, ctx.versions(), true);
-        final Metadata checkpointed = new Tables(consumeQueues, new RecordVersions(ctx.versions().format()), false).all;
+        final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
+        tables = new Tables(consumeQueues, ctx.versions(), segmentLength, true);
+        final Metadata checkpointed =
+            new Tables(consumeQueues, new RecordVersions(ctx.versions().format()), segmentLength, false).all;
         snapshots = new SnapshotStore(journal.storageIo(), journal.get(JournalContext.DIRECTORY));
         final BrokerRecovery recovery = new BrokerRecovery(snapshots, checkpointed, ctx.errorHandler());
         commitLog = CommitLog.open(journal, recovery);
@@ -423,10 +425,11 @@ public final class Broker implements AutoCloseable
         writer = new RecordWriter(ctx, commitLog, space, uncommitted);
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final LogSequencer sequencer = new LogSequencer(
-            ctx, stages[0], ring, writer, new MessageAppender(writer, topics, tables.producers, slab, largePayloads),
+            ctx, stages[0], ring, writer,
+            new MessageAppender(writer, topics, tables.producers, features.timers, slab, largePayloads),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
-        monitor = new BrokerMonitor(ctx, role, tables, commitLog, space);
+        monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);
         final Duty ingress = new Ingress(ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
             features.newRequests(role, sequencer));
         dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
@@ -450,11 +453,12 @@ public final class Broker implements AutoCloseable
         final Duty evaluator = delivery.evaluator(threads::signalEvaluator);
 
         // Delivery comes before ack: a consumer gets the message first, its producer the answer.
-        threads.startHot(
-            role, commitLog.appender()::touch, List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
+        threads.startHot(role, commitLog.appender()::touch, features.timers::isDueWithin,
+            List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
-        role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader);
+        role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader,
+            features.timerLoader);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
         threads.startEvaluator(evaluator);

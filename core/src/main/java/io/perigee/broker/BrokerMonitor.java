@@ -7,6 +7,7 @@ import io.perigee.broker.group.FailedMessages;
 import io.perigee.broker.group.Group;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
+import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.log.CommitLog;
@@ -38,6 +39,7 @@ public final class BrokerMonitor
     private final BrokerContext ctx;
     private final BrokerRole role;
     private final Tables tables;
+    private final TimerCoordinator timers;
     private final CommitLog log;
     private final AppendBudget space;
     private final LogReader reader;
@@ -67,12 +69,14 @@ public final class BrokerMonitor
         final BrokerContext ctx,
         final BrokerRole role,
         final Tables tables,
+        final TimerCoordinator timers,
         final CommitLog log,
         final AppendBudget space)
     {
         this.ctx = ctx;
         this.role = role;
         this.tables = tables;
+        this.timers = timers;
         this.log = log;
         this.space = space;
         this.reader = log.newReader();
@@ -157,16 +161,22 @@ public final class BrokerMonitor
     public void waitingRetries(final ObjLongConsumer<String> rows)
     {
         addGroups(rows, FailedMessages.RETRY_TOPIC_PREFIX,
-            (group, topic) -> FailedMessages.waitingRetries(tables.delayed, group, topic));
+            (group, topic) -> FailedMessages.waitingRetries(tables::waiting, group, topic));
+    }
+
+    /** Delayed messages and retries that are not due yet, without the recalled ones. */
+    public long delayedMessages()
+    {
+        return tables.waiting();
     }
 
     /**
-     * When the next retry is due, by the monotonic clock and {@link BrokerContext#SKIPPED_TIME}; the largest number
-     * without one. Only for the thread that invokes the agents.
+     * When the next retry or delayed message needs work, by the monotonic clock and {@link BrokerContext#SKIPPED_TIME};
+     * the largest number without one. Only for the thread that invokes the agents.
      */
     public long nextRetryMs()
     {
-        return tables.delayed.nextDueMs();
+        return Math.min(tables.delayed.nextDueMs(), timers.nextWorkMs());
     }
 
     /** For each group the dead letters that were not resent. */

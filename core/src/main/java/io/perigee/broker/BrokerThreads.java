@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -73,14 +74,20 @@ final class BrokerThreads
     }
 
     /**
-     * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
-     * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
+     * @param touchLog   runs on the thread of all duties, between its sleeps during a silence.
+     * @param isTimerDue whether a delayed message is due within so many milliseconds.
+     * @param writing    duties up to the append, whose frames to other replicas leave before the others work.
      */
-    void startHot(final BrokerRole role, final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
+    void startHot(
+        final BrokerRole role,
+        final Runnable touchLog,
+        final LongPredicate isTimerDue,
+        final List<Duty> writing,
+        final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(role, touchLog, writing, answering);
+            startEventLoop(role, touchLog, isTimerDue, writing, answering);
         }
         else
         {
@@ -90,7 +97,11 @@ final class BrokerThreads
     }
 
     private void startEventLoop(
-        final BrokerRole role, final Runnable touchLog, final List<Duty> writing, final List<Duty> answering)
+        final BrokerRole role,
+        final Runnable touchLog,
+        final LongPredicate isTimerDue,
+        final List<Duty> writing,
+        final List<Duty> answering)
     {
         final IdleStrategyKind kind = ctx.get(IDLE_STRATEGY);
         final boolean isReplica = role.hasPeers();
@@ -105,8 +116,9 @@ final class BrokerThreads
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
         final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
-            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake);
+            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake, isTimerDue);
         scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&
+            !isTimerDue.test(EventLoop.LONG_WAIT_MS) &&
             !(isReplica && ctx.masterAccess().links().mayShareMemory()), lull, agent::onWake));
     }
 

@@ -13,6 +13,8 @@ import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.status.LatencyQueryRequest;
 import io.perigee.broker.status.ReplicaRequest;
+import io.perigee.broker.timer.TimerCoordinator;
+import io.perigee.broker.timer.TimerLoader;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.journal.log.CommitLog;
 
@@ -23,10 +25,13 @@ final class Features
 {
     final SearchRequestPool searches;
     final DelayedMessageLoader delayedLoader;
+    final TimerLoader timerLoader;
+    final TimerCoordinator timers;
     /** In the order in which they start a term. */
     final List<Feature> all;
     private final BrokerContext ctx;
     private final CommitLog log;
+    private final Tables tables;
 
     Features(
         final BrokerContext ctx,
@@ -37,21 +42,24 @@ final class Features
     {
         this.ctx = ctx;
         this.log = log;
+        this.tables = tables;
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         delayedLoader = new DelayedMessageLoader(log.newReader(), ctx.errorHandler());
+        timerLoader = new TimerLoader(ctx, log, tables.timers);
+        timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader);
         final GroupCoordinator groups =
-            new GroupCoordinator(ctx, writer, tables.groups, tables.delayed, uncommitted, log.logId());
+            new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());
         final TopicCoordinator topics = new TopicCoordinator(ctx, writer, tables.topics, uncommitted, groups);
         final RetryCoordinator retries =
-            new RetryCoordinator(ctx, writer, groups, tables.delayed, topics, delayedLoader, log.newReader());
-        all = List.of(groups, topics, retries, searches);
+            new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, delayedLoader, log.newReader());
+        all = List.of(groups, topics, retries, searches, timers);
     }
 
     RequestTable newRequests(final BrokerRole role, final LogSequencer sequencer)
     {
         final RequestTable requests = new RequestTable();
         all.forEach((feature) -> feature.addRequests(requests));
-        requests.add(() -> new ReplicaRequest(ctx, log));
+        requests.add(() -> new ReplicaRequest(ctx, log, tables::waiting));
         requests.add(() -> new LatencyQueryRequest(ctx));
         requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));
 

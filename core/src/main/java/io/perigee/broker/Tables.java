@@ -6,6 +6,7 @@ import io.perigee.broker.member.MembersTable;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.producer.ProducerTable;
+import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.queue.ConsumeQueueStore;
 
@@ -17,16 +18,34 @@ final class Tables
     final TopicTable topics;
     final GroupTable groups;
     final DelayedMessages delayed;
+    final TimerTable timers;
     final Metadata all;
 
     /**
      * @param isServed true for the sequencer's tables, false for those of the next snapshot.
      */
-    Tables(final ConsumeQueueStore consumeQueues, final RecordVersions versions, final boolean isServed)
+    Tables(
+        final ConsumeQueueStore consumeQueues,
+        final RecordVersions versions,
+        final int segmentLength,
+        final boolean isServed)
     {
         topics = new TopicTable(consumeQueues, isServed);
         groups = new GroupTable(topics);
         delayed = new DelayedMessages(topics);
-        all = new Metadata(versions, members, topics, groups, producers, delayed);
+        timers = new TimerTable(topics, segmentLength);
+        all = new Metadata(versions, members, topics, groups, producers, delayed, timers);
+    }
+
+    /** Delayed messages and retries that wait for a topic. Any thread. */
+    long waiting(final int topicId)
+    {
+        return delayed.count(topicId) + timers.count(topicId);
+    }
+
+    /** The same for all topics, without the recalled messages. */
+    long waiting()
+    {
+        return delayed.count() + timers.count();
     }
 }

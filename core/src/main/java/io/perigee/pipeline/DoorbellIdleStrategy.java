@@ -7,6 +7,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,7 +16,7 @@ import java.util.function.LongSupplier;
  */
 public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
 {
-    /** Timers of the duties, such as retries and leases, are late by up to this time. */
+    /** Timers of the duties, such as leases, are late by up to this time. */
     static final long MAX_WAIT_MS = 20;
     /** On a virtual machine a ring can take longer than a park, so slow but steady traffic is polled for. */
     static final long DOORBELL_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -35,6 +36,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     private final LongSupplier sessions;
     private final Runnable prepare;
     private final Runnable onWake;
+    private final LongPredicate isTimerDue;
     private long lullPosition;
     private boolean hasMessage;
     private long firstMessageNs;
@@ -47,6 +49,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
      * @param sessions of clients, which could send at any time.
      * @param prepare  runs between the sleeps of a lull with sessions: work that the next message need not do.
      * @param onWake   runs after each sleep on the doorbell.
+     * @param isTimerDue whether work that must not be late is due within so many milliseconds.
      */
     public DoorbellIdleStrategy(
         final Doorbell doorbell,
@@ -55,7 +58,8 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         final LongSupplier sessions,
         final NanoClock clock,
         final Runnable prepare,
-        final Runnable onWake)
+        final Runnable onWake,
+        final LongPredicate isTimerDue)
     {
         this.parking = new ParkingIdleStrategy(position, sessions, clock, this::sleep);
         this.doorbell = doorbell;
@@ -65,6 +69,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         this.sessions = sessions;
         this.prepare = prepare;
         this.onWake = onWake;
+        this.isTimerDue = isTimerDue;
         this.lastWakeNs = clock.nanoTime() - MIN_WAKE_INTERVAL_NS;
     }
 
@@ -152,7 +157,8 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
             prepare.run();
         }
 
-        if (silenceNs >= DOORBELL_SILENCE_NS && wait.tryIdle(doorbell, MAX_WAIT_MS))
+        if (silenceNs >= DOORBELL_SILENCE_NS && !isTimerDue.test(2 * MAX_WAIT_MS) &&
+            wait.tryIdle(doorbell, MAX_WAIT_MS))
         {
             onWake.run();
         }

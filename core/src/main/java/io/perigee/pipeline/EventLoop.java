@@ -17,7 +17,7 @@ public final class EventLoop
 {
     /** Timers of the duties are late by up to the short wait, or by the long one after a silence. */
     static final long SHORT_WAIT_MS = 2;
-    static final long LONG_WAIT_MS = 4;
+    public static final long LONG_WAIT_MS = 4;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
     /** While the log grows by this length in each interval, the thread polls, which costs less than its wake-ups. */
     static final int BUSY_LENGTH = 8 * 1024;

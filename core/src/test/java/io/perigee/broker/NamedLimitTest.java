@@ -72,7 +72,8 @@ class NamedLimitTest
     @Test
     void shouldNameTheLimitThatRefusesARetry()
     {
-        start((ctx) -> ctx.set(BrokerContext.MAX_TOPICS, 3).set(BrokerContext.MAX_DELAYED_MESSAGES, 8));
+        start((ctx) -> ctx.set(BrokerContext.MAX_TOPICS, 3).set(BrokerContext.MAX_DELAYED_MESSAGES, 8)
+            .set(BrokerContext.MAX_RECORD_VERSION, 3));
         final long delayed = Limit.DELAYED_MESSAGES.field(8);
 
         assertEquals(List.of(0L, 0L, 0L, 0L, delayed), sendBack("first", 5));

@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
@@ -43,7 +44,8 @@ abstract class RetryFixture
     {
         ctx.journal().set(RETENTION_LENGTH, 3L * BrokerFixture.SEGMENT_LENGTH)
             .set(RETENTION_INTERVAL, TimeUnit.MILLISECONDS.toNanos(5));
-        ctx.set(CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20)).set(MAX_DELAYED_MESSAGES, 2 * MAX_DELAYED);
+        ctx.set(CHECKPOINT_INTERVAL, TimeUnit.MILLISECONDS.toNanos(20)).set(MAX_DELAYED_MESSAGES, 2 * MAX_DELAYED)
+            .set(BrokerContext.MAX_RECORD_VERSION, maxRecordVersion());
     });
     TestMember member = new TestMember(fixture, 1);
 
@@ -53,6 +55,12 @@ abstract class RetryFixture
         fixture.close();
         assertEquals(List.of(), fixture.errors);
         assertEquals(List.of(), fixture.terminations);
+    }
+
+    /** 0 for any. */
+    int maxRecordVersion()
+    {
+        return 0;
     }
 
     int join()

@@ -207,21 +207,8 @@ class RetryTest extends RetryFixture
         {
             assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, send("next"), NEXT_LEVEL, RETRIES));
         }
-        assertEquals(ErrorCode.LIMIT_REACHED, sendBack(groupId, TOPIC, send("last"), NEXT_LEVEL, RETRIES));
-    }
-
-    @Test
-    void shouldLeaveRoomForOtherGroupsAndDeadLetters()
-    {
-        final int groupId = join();
-        long position = send("one");
-        while (ErrorCode.OK == sendBack(groupId, TOPIC, position, NEXT_LEVEL, RETRIES))
-        {
-            position = send("next");
-        }
-
-        assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, position, DEAD_LETTER, RETRIES));
-        assertEquals(ErrorCode.OK, sendBack(join("risk"), TOPIC, position, NEXT_LEVEL, RETRIES));
+        assertEquals(0 == maxRecordVersion() ? ErrorCode.OK : ErrorCode.LIMIT_REACHED,
+            sendBack(groupId, TOPIC, send("last"), NEXT_LEVEL, RETRIES));
     }
 
     @Test

@@ -246,7 +246,7 @@ class TablesTest
         return new Tables(ConsumeQueueStore.open(new JournalContext()
             .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
             .set(JournalContext.DIRECTORY, Path.of("/data"))
-            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT), false);
+            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT), 4096, false);
     }
 
     private List<CommittedOffset> offsets()

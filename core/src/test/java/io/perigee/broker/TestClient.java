@@ -24,6 +24,7 @@ import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendBatchEncoder;
+import io.perigee.protocol.SendDelayedEncoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.SendPartEncoder;
 import io.perigee.protocol.TopicAlterEncoder;
@@ -263,6 +264,17 @@ class TestClient
             .keysLengthBytes(keysLength).propertiesLengthBytes(propertiesLength);
         nextSequence++;
         send.putPayload(payload, 0, length);
+        deliver(send.encodedLength());
+    }
+
+    /** The tag hash of a recall is the position of its message. */
+    void sendDelayed(final int topicId, final String body, final int kind, final long delay, final long tagHash)
+    {
+        sendHeader(topicId, 0, body.length(), tagHash);
+        final SendDelayedEncoder send =
+            new SendDelayedEncoder().wrapAndApplyHeader(buffer, 0, header).delayKind(kind).delay(delay);
+        send.putPayload(body.getBytes(), 0, body.length());
+        nextSequence++;
         deliver(send.encodedLength());
     }
 

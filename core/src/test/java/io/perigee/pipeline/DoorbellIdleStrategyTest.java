@@ -24,7 +24,8 @@ class DoorbellIdleStrategyTest implements Doorbell
     private int preparations;
     private boolean canArm = true;
     private final DoorbellIdleStrategy strategy =
-        new DoorbellIdleStrategy(this, lull, () -> position, () -> 1, () -> nowNs, () -> preparations++, () -> {});
+        new DoorbellIdleStrategy(
+            this, lull, () -> position, () -> 1, () -> nowNs, () -> preparations++, () -> {}, (sleepMs) -> false);
 
     @Test
     void shouldPollOnceMoreAfterArmingAndWaitBrieflyAtFirst()

@@ -23,7 +23,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 @Timeout(90)
 abstract class ClassicApiSuite
     implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
-    NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour
+    NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour
 {
     private static final String PROBE = "probe";
 

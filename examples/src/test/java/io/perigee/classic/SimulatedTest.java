@@ -51,7 +51,7 @@ class SimulatedTest
 
     abstract static class Suite
         implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
-        NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour
+        NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour
     {
         private SimulatedCluster cluster;
         private Application app;

@@ -5,11 +5,13 @@ import io.perigee.faultlab.cluster.ProducersCommand;
 import io.perigee.faultlab.cluster.RebalanceCommand;
 import io.perigee.faultlab.cluster.ReplicationCommand;
 import io.perigee.faultlab.experiment.SkippedException;
+import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
 import io.perigee.faultlab.group.UdpCommand;
+import io.perigee.faultlab.live.DelaysWaitingCommand;
 import io.perigee.faultlab.live.DeviceFullCommand;
 import io.perigee.faultlab.live.EnospcCommand;
 import io.perigee.faultlab.live.HostileCommand;
@@ -40,6 +42,8 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
         CrashImagesCommand.class,
+        DelaysDueCommand.class,
+        DelaysWaitingCommand.class,
         DeviceFullCommand.class,
         EioCommand.class,
         EnospcCommand.class,

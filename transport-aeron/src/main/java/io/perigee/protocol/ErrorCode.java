@@ -111,6 +111,19 @@ public enum ErrorCode
     TOO_MANY_FILTERS(1042, "the broker has reached its limit of SQL filters",
         "Close consumers that have filters, or raise perigee.broker.max.filters.length (by default 2 MiB)."),
 
+    /** The delay is longer than the limit. */
+    DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
+        "Use a shorter delay. For an absolute time, also check the clock of the broker."),
+    /** A broker or replica lacks delayed messages, or may do so. */
+    DELAY_UNSUPPORTED(1031, "the broker or one of its replicas may be too old for delayed messages",
+        "Upgrade and start all of them, and leave perigee.broker.max.record.version at 0. " +
+        "A broker that has just started waits 6 s for its replicas."),
+    /** A recall has come after the due time. */
+    RECALL_TOO_LATE(1032, "the message is due already, and cannot be recalled", "Recall it earlier."),
+    /** A recall names no delayed message. */
+    RECALL_INVALID(1033, "the recall names no delayed message of this broker",
+        "Use the handle, or the due time and position, that its send has returned."),
+
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",
         "Send less, or raise perigee.broker.max.message.length (by default 4 MiB; keys and properties: " +

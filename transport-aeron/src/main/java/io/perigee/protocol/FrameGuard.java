@@ -59,6 +59,7 @@ public final class FrameGuard
         texts(CloseSessionDecoder.TEMPLATE_ID, CloseSessionDecoder.BLOCK_LENGTH, 1);
         bytes(SendDecoder.TEMPLATE_ID, SendDecoder.BLOCK_LENGTH);
         bytes(SendBatchDecoder.TEMPLATE_ID, SendBatchDecoder.BLOCK_LENGTH);
+        bytes(SendDelayedDecoder.TEMPLATE_ID, SendDelayedDecoder.BLOCK_LENGTH);
         bytes(SendPartDecoder.TEMPLATE_ID, SendPartDecoder.BLOCK_LENGTH);
         texts(SendAckDecoder.TEMPLATE_ID, SendAckDecoder.BLOCK_LENGTH, 0);
         group(SendAckDecoder.TEMPLATE_ID, SendAckDecoder.ResultsDecoder.sbeBlockLength(), 0);

@@ -113,6 +113,7 @@ final class FrameSamples
     {
         add(begin(new SendEncoder()).putPayload(BODY, 0, BODY.length), new SendDecoder());
         add(begin(new SendBatchEncoder()).putPayload(BODY, 0, BODY.length), new SendBatchDecoder());
+        add(begin(new SendDelayedEncoder()).putPayload(BODY, 0, BODY.length), new SendDelayedDecoder());
         add(begin(new SendPartEncoder()).putPayload(BODY, 0, BODY.length), new SendPartDecoder());
         final SendAckEncoder ack = begin(new SendAckEncoder());
         ack.resultsCount(2).next().position(1).next().position(2);

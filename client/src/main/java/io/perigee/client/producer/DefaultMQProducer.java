@@ -386,6 +386,13 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     }
 
     @Override
+    public String recallMessage(final String topic, final String recallHandle)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        return sender().recall(topic, recallHandle, getSendMsgTimeout());
+    }
+
+    @Override
     protected PerigeeClient client() throws MQClientException
     {
         return sender().client();

@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Sends messages. Transactions and delayed messages are not supported by this version, and their methods are missing.
+ * Sends messages. Transactions are not supported by this version, and their methods are missing.
  * <p>
  * Methods with a {@link SendCallback} report every error to it. The others throw an {@link MQClientException} if the
  * message is not valid, its topic has no route, or all attempts have failed; a {@link RemotingException} if there was
@@ -193,5 +193,18 @@ public interface MQProducer extends MQAdmin
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
         throw new UnsupportedOperationException("request");
+    }
+
+    /**
+     * Recall a delayed message. If this returns, the message is never delivered. It may be repeated.
+     *
+     * @param recallHandle of the message's {@link SendResult}, from any producer.
+     * @return the id of the message.
+     * @throws MQBrokerException with {@code ILLEGAL_OPERATION} if the time of the message has come.
+     */
+    default String recallMessage(final String topic, final String recallHandle)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        throw new UnsupportedOperationException("recallMessage");
     }
 }

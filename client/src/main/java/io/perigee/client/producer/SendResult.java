@@ -14,6 +14,7 @@ public class SendResult
     private String offsetMsgId;
     private MessageQueue messageQueue;
     private long queueOffset;
+    private String recallHandle;
     private String brokerName;
     private long bornTimestampMs;
     private long position;
@@ -126,7 +127,7 @@ public class SendResult
     /**
      * Number of the message in its queue.
      *
-     * @return the offset, from 0; that of the first message of a batch.
+     * @return the offset, from 0; that of the first message of a batch; -1 for a delayed message.
      */
     public long getQueueOffset()
     {
@@ -136,6 +137,21 @@ public class SendResult
     public void setQueueOffset(final long queueOffset)
     {
         this.queueOffset = queueOffset;
+    }
+
+    /**
+     * What {@link MQProducer#recallMessage(String, String)} needs.
+     *
+     * @return null unless the message is delayed.
+     */
+    public String getRecallHandle()
+    {
+        return recallHandle;
+    }
+
+    public void setRecallHandle(final String recallHandle)
+    {
+        this.recallHandle = recallHandle;
     }
 
     @Override

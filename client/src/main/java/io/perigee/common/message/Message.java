@@ -11,7 +11,7 @@ import java.util.Map;
 /**
  * A message to be sent: a topic, a body, and properties, with tag and keys among them.
  * <p>
- * Delayed delivery and transactions are not supported by this version; their setters are missing, so that no
+ * Transactions are not supported by this version; their setters are missing, so that no
  * application relies on them.
  */
 public class Message implements Serializable
@@ -225,6 +225,75 @@ public class Message implements Serializable
     }
 
     /**
+     * Delay the message by one of the broker's levels, by default 1 s, 5 s, 10 s, 30 s, 1 to 10 min, 20 min, 30 min,
+     * 1 h and 2 h. Of several delays the level counts, then seconds, milliseconds and the time.
+     *
+     * @param level from 1; one past the last level has the last delay. 0 for none.
+     */
+    public void setDelayTimeLevel(final int level)
+    {
+        putProperty(MessageConst.PROPERTY_DELAY_TIME_LEVEL, Integer.toString(level));
+    }
+
+    /**
+     * The delay that was set; 0 for none, and in a consumed message.
+     */
+    public int getDelayTimeLevel()
+    {
+        return (int)number(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
+    }
+
+    /**
+     * Delay the message by up to 40 days, from when the broker stores it.
+     */
+    public void setDelayTimeSec(final long sec)
+    {
+        putProperty(MessageConst.PROPERTY_TIMER_DELAY_SEC, Long.toString(sec));
+    }
+
+    /**
+     * The delay that was set; 0 for none, and in a consumed message.
+     */
+    public long getDelayTimeSec()
+    {
+        return number(MessageConst.PROPERTY_TIMER_DELAY_SEC);
+    }
+
+    /**
+     * Delay the message by up to 40 days, from when the broker stores it.
+     */
+    public void setDelayTimeMs(final long timeMs)
+    {
+        putProperty(MessageConst.PROPERTY_TIMER_DELAY_MS, Long.toString(timeMs));
+    }
+
+    /**
+     * The delay that was set; 0 for none, and in a consumed message.
+     */
+    public long getDelayTimeMs()
+    {
+        return number(MessageConst.PROPERTY_TIMER_DELAY_MS);
+    }
+
+    /**
+     * Delay the message until a time of the broker's clock, up to 40 days ahead. A past time is due at once.
+     *
+     * @param timeMs in milliseconds since the epoch.
+     */
+    public void setDeliverTimeMs(final long timeMs)
+    {
+        putProperty(MessageConst.PROPERTY_TIMER_DELIVER_MS, Long.toString(timeMs));
+    }
+
+    /**
+     * The time that was set; 0 for none.
+     */
+    public long getDeliverTimeMs()
+    {
+        return number(MessageConst.PROPERTY_TIMER_DELIVER_MS);
+    }
+
+    /**
      * Number that the application gave the message.
      *
      * @return any number.
@@ -279,5 +348,11 @@ public class Message implements Serializable
     void setProperties(final Map<String, String> properties)
     {
         this.properties = properties;
+    }
+
+    private long number(final String name)
+    {
+        final String value = getProperty(name);
+        return null == value ? 0 : Long.parseLong(value);
     }
 }

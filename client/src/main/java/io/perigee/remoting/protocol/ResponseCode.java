@@ -44,6 +44,8 @@ public class ResponseCode
     public static final int NOT_IN_CURRENT_UNIT = 205;
     /** No message was found. */
     public static final int NO_MESSAGE = 208;
+    /** A message cannot be recalled. */
+    public static final int ILLEGAL_OPERATION = 604;
     /** The broker asks to go to another one. */
     public static final int GO_AWAY = 1500;
 
@@ -65,11 +67,12 @@ public class ResponseCode
             case OK -> SUCCESS;
             case TOPIC_NOT_FOUND -> TOPIC_NOT_EXIST;
             case TOPIC_EXISTS -> TOPIC_EXIST_ALREADY;
-            case MESSAGE_TOO_LARGE, FRAME_INVALID -> MESSAGE_ILLEGAL;
+            case MESSAGE_TOO_LARGE, FRAME_INVALID, DELAY_TOO_LONG -> MESSAGE_ILLEGAL;
             case TOPIC_NAME_INVALID, QUEUE_NOT_FOUND, QUEUE_COUNT_INVALID, GROUP_NAME_INVALID, REQUEST_INVALID,
                 CONFIGURATION_INVALID -> INVALID_PARAMETER;
             case FILTER_INVALID, FILTER_TOO_COMPLEX -> SUBSCRIPTION_PARSE_FAILED;
-            case VERSION_UNSUPPORTED -> VERSION_NOT_SUPPORTED;
+            case RECALL_TOO_LATE, RECALL_INVALID -> ILLEGAL_OPERATION;
+            case VERSION_UNSUPPORTED, DELAY_UNSUPPORTED -> VERSION_NOT_SUPPORTED;
             case STORAGE_FULL, STORAGE_FAILED, SHUTTING_DOWN, TERM_ENDED, BROKER_UNREACHABLE, NO_BROKER,
                 NAMESERVER_UNREACHABLE -> SERVICE_NOT_AVAILABLE;
             case TOO_MANY_SESSIONS, LIMIT_REACHED, SESSION_TOO_SLOW, SEARCH_BUSY, INDEX_NOT_READY,

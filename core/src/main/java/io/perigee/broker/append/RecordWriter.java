@@ -230,7 +230,7 @@ public final class RecordWriter
         }
 
         final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
-            RecordType.TERM == type || RecordType.MEMBERS == type;
+            RecordType.TERM == type || RecordType.MEMBERS == type || RecordType.TIMER_MARK == type;
         if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
         {
             return STORAGE_FULL;

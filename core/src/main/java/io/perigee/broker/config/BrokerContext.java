@@ -107,11 +107,12 @@ public class BrokerContext extends Settings<BrokerContext>
         "Offsets of all groups, one for each queue that a group has read. Each takes 200 bytes of the heap.");
     public static final Setting<Integer> MAX_DELAYED_MESSAGES = count(
         "perigee.broker.max.delayed.messages", 100_000, 1, 1 << 24,
-        "Retries that may wait; a group gets half of the places that others leave. Each takes 500 bytes of the heap.");
+        "Retries that may wait while the log's record version is below 4; a group gets half of the places that " +
+        "others leave. Each takes 500 bytes of the heap.");
     public static final Setting<List<Long>> DELAY_LEVELS = durations(
         "perigee.broker.delay.levels",
         "1s 5s 10s 30s 60s 120s 180s 240s 300s 360s 420s 480s 540s 600s 1200s 1800s 1h 2h", "1ms", "24h",
-        "Delays of messages that a consumer group has failed on. The first retry has the third one.");
+        "Delays of the levels of delayed messages and retries. The first retry has the third one.");
     public static final Setting<Integer> AUTO_CREATE_QUEUES = count(
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");

@@ -99,7 +99,7 @@ public final class DelayedMessages implements ReplicatedTable
         {
             removeTopic(record.topicId());
         }
-        else if (RecordType.MESSAGE == type && PRODUCER_ID == record.producerId())
+        else if (RecordType.MESSAGE == type && PRODUCER_ID == record.producerId() && record.producerSequence() >= 0)
         {
             remove(record.producerSequence());
         }

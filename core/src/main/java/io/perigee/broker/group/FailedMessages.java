@@ -1,8 +1,9 @@
 package io.perigee.broker.group;
 
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.topic.Topic;
 import io.perigee.journal.queue.ConsumeQueue;
+
+import java.util.function.IntToLongFunction;
 
 /**
  * Counts the messages that a group has failed on, which are not part of its lag. Any agent.
@@ -22,14 +23,14 @@ public final class FailedMessages
      *
      * @param topic of the group's retries; null if there is none.
      */
-    public static long waitingRetries(final DelayedMessages delayed, final Group group, final Topic topic)
+    public static long waitingRetries(final IntToLongFunction delayed, final Group group, final Topic topic)
     {
         if (null == topic)
         {
             return 0;
         }
 
-        return delayed.count(topic.id()) +
+        return delayed.applyAsLong(topic.id()) +
             (Group.NO_OFFSET == offset(group, topic) ? countFrom(topic, 0) : 0);
     }
 

@@ -3,7 +3,6 @@ package io.perigee.broker.group;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
@@ -12,6 +11,8 @@ import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.function.IntToLongFunction;
 
 import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 import static io.perigee.broker.config.BrokerContext.OFFSETS_INTERVAL;
@@ -35,7 +36,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     final UnsafeBuffer scratch = new UnsafeBuffer(new byte[ROW_LIMIT * GroupRecords.OFFSETS_ROW_LENGTH]);
     /** The owners of the term before may be alive, and keep their queues for their full timeouts from here on. */
     long termStartNs;
-    private final DelayedMessages delayed;
+    private final IntToLongFunction delayed;
     private final long logId;
     private final long intervalNs;
     private long nextWriteNs;
@@ -44,7 +45,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         final BrokerContext ctx,
         final RecordWriter writer,
         final GroupTable groups,
-        final DelayedMessages delayed,
+        final IntToLongFunction delayed,
         final UncommittedMetadata uncommitted,
         final long logId)
     {

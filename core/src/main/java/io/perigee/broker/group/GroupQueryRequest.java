@@ -1,6 +1,5 @@
 package io.perigee.broker.group;
 
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.RequestKind;
@@ -17,6 +16,7 @@ import org.agrona.MutableDirectBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntToLongFunction;
 
 /** Lists the members, queues and rebalances of a group, from a row on, as far as a frame goes. */
 final class GroupQueryRequest extends GroupRequest
@@ -31,7 +31,7 @@ final class GroupQueryRequest extends GroupRequest
         GroupInfoEncoder.RowsEncoder.sbeBlockLength() + GroupInfoEncoder.RowsEncoder.clientIdHeaderLength();
 
     private final GroupQueryDecoder frame = new GroupQueryDecoder();
-    private final DelayedMessages delayed;
+    private final IntToLongFunction delayed;
     private final GroupInfoEncoder reply = new GroupInfoEncoder();
     private final List<Row> rows = new ArrayList<>();
     private int firstRow;
@@ -42,7 +42,7 @@ final class GroupQueryRequest extends GroupRequest
     private long waitingRetries;
     private long deadLetters;
 
-    GroupQueryRequest(final GroupCoordinator coordinator, final DelayedMessages delayed)
+    GroupQueryRequest(final GroupCoordinator coordinator, final IntToLongFunction delayed)
     {
         super(GroupQueryDecoder.TEMPLATE_ID, coordinator);
         this.delayed = delayed;

@@ -9,11 +9,13 @@ import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendBatchDecoder;
 import io.perigee.protocol.SendDecoder;
+import io.perigee.protocol.SendDelayedDecoder;
 import io.perigee.protocol.SendPartDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -36,6 +38,7 @@ public final class SendAdapter
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final SendDecoder sendDecoder = new SendDecoder();
     private final SendPartDecoder partDecoder = new SendPartDecoder();
+    private final SendDelayedDecoder delayedDecoder = new SendDelayedDecoder();
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
     private final PayloadSlab slab;
     private final RunAdapter runs;
@@ -70,7 +73,7 @@ public final class SendAdapter
     static boolean isSend(final int templateId)
     {
         return SendDecoder.TEMPLATE_ID == templateId || SendBatchDecoder.TEMPLATE_ID == templateId ||
-            SendPartDecoder.TEMPLATE_ID == templateId;
+            SendPartDecoder.TEMPLATE_ID == templateId || SendDelayedDecoder.TEMPLATE_ID == templateId;
     }
 
     /**
@@ -97,6 +100,11 @@ public final class SendAdapter
             return readFirst(
                 event, buffer, offset, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
         }
+        if (SendDelayedDecoder.TEMPLATE_ID == templateId)
+        {
+            return readDelayed(event, buffer, offset, nowNs);
+        }
+
         readFields(event, batchDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
         return readFirst(
             event, buffer, offset, batchDecoder.limit() + DATA_LENGTH_FIELD, batchDecoder.payloadLength(), nowNs);
@@ -144,6 +152,28 @@ public final class SendAdapter
             }
         }
         return null;
+    }
+
+    /** The block of this frame starts like that of a Send. */
+    private ErrorCode readDelayed(
+        final BrokerEvent event, final DirectBuffer buffer, final int offset, final long nowNs)
+    {
+        delayedDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        readFields(event, sendDecoder.wrap(
+            buffer, delayedDecoder.offset(), SendDecoder.BLOCK_LENGTH, SendDecoder.SCHEMA_VERSION));
+        event.kind = EventKind.SEND_DELAYED;
+        event.delayKind = delayedDecoder.delayKind();
+        event.delay = delayedDecoder.delay();
+
+        final boolean isValid = switch (event.delayKind)
+        {
+            case Delay.LEVEL -> event.delay > 0;
+            case Delay.AFTER, Delay.AT -> event.delay >= 0;
+            case Delay.RECALL -> 0 == event.payloadLength;
+            default -> false;
+        };
+        return !isValid ? ErrorCode.REQUEST_INVALID : readFirst(
+            event, buffer, offset, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
     }
 
     /** Read a message or batch that comes in one frame, or the first part of a longer one. */

@@ -16,6 +16,8 @@ public final class RowType
     public static final int DELETED_GROUP = 13;
     public static final int MEMBERS = 14;
     public static final int VERSION = 15;
+    public static final int TIMERS = 16;
+    public static final int RETRY = 17;
 
     private RowType()
     {

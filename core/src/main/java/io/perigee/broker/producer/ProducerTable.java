@@ -114,6 +114,10 @@ public final class ProducerTable implements ReplicatedTable
         final int type = record.type();
         if (!RecordType.isOfQueues(type))
         {
+            if (RecordType.TIMER == type)
+            {
+                applyTimer(record, position);
+            }
             return;
         }
 
@@ -141,7 +145,8 @@ public final class ProducerTable implements ReplicatedTable
     @Override
     public void revert(final RecordView record, final long position)
     {
-        final Producer producer = RecordType.isOfQueues(record.type()) ? producers.get(record.producerId()) : null;
+        final boolean isSend = RecordType.isOfQueues(record.type()) || RecordType.TIMER == record.type();
+        final Producer producer = isSend ? producers.get(record.producerId()) : null;
         if (null != producer)
         {
             producer.cut(position);
@@ -194,6 +199,19 @@ public final class ProducerTable implements ReplicatedTable
             }
         }
         while (send < producer.count());
+    }
+
+    /** A leader has entered this send when it appended it, and perhaps later ones. */
+    private void applyTimer(final RecordView record, final long position)
+    {
+        final Producer producer = producers.get(record.producerId());
+        final boolean isEntered =
+            null != producer && producer.count() > 0 && producer.position(producer.count() - 1) >= position;
+        if (0 != record.producerId() && !isEntered)
+        {
+            add(record.producerId(), record.producerEpoch(), record.producerSequence(),
+                position, record.queueOffset(), record.length(), position + record.length());
+        }
     }
 
     private void applyBatchRecord(final RecordView record, final long position)

@@ -27,6 +27,9 @@ public final class BrokerEvent
     public int topicId;
     public int queueId;
     public int userFlag;
+    /** Of a delayed send: as in {@link io.perigee.protocol.Delay}. */
+    public int delayKind;
+    public long delay;
     /** Whether the latency of the message is measured, and when it was received then. */
     public boolean isSampled;
     public long receivedNs;
@@ -85,7 +88,8 @@ public final class BrokerEvent
 
     public boolean isSend()
     {
-        return EventKind.SEND == kind || EventKind.SEND_RUN == kind || EventKind.SEND_BATCH == kind;
+        return EventKind.SEND == kind || EventKind.SEND_RUN == kind || EventKind.SEND_BATCH == kind ||
+            EventKind.SEND_DELAYED == kind;
     }
 
     /** Copy the fields that the first frame of a message or batch has. */
@@ -106,5 +110,7 @@ public final class BrokerEvent
         topicId = other.topicId;
         queueId = other.queueId;
         userFlag = other.userFlag;
+        delayKind = other.delayKind;
+        delay = other.delay;
     }
 }

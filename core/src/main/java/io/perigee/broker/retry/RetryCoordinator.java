@@ -10,6 +10,7 @@ import io.perigee.broker.group.Group;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicQueue;
@@ -26,11 +27,9 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-import static io.perigee.broker.config.BrokerContext.DELAY_LEVELS;
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
 import static io.perigee.broker.group.FailedMessages.DEAD_LETTER_TOPIC_PREFIX;
 import static io.perigee.broker.group.FailedMessages.RETRY_TOPIC_PREFIX;
@@ -43,7 +42,8 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
  * <pre>
  *    message ──sent back──► delayed message ──due──► message of %RETRY%GROUP ──sent back──► … ──► %DLQ%GROUP
  * </pre>
- * Part of the sequencer.
+ * The delayed message is a timer of the {@link TimerCoordinator}. While the log cannot have timers, it is a record of
+ * type DELAYED, which this class delivers. Part of the sequencer.
  */
 public final class RetryCoordinator implements Feature.Timed
 {
@@ -66,6 +66,7 @@ public final class RetryCoordinator implements Feature.Timed
     private final TopicTable topics;
     private final GroupCoordinator groups;
     private final DelayedMessages delayed;
+    private final TimerCoordinator timers;
     private final TopicCoordinator topicCoordinator;
     private final DelayedMessageLoader loader;
     private final MessageReader reader;
@@ -73,7 +74,6 @@ public final class RetryCoordinator implements Feature.Timed
     private final SteadyClock steadyClock = new SteadyClock();
     private final LongSupplier skippedNs;
     private final RetryOrigin origin;
-    private final List<Long> delaysNs;
     private final int maxDelayed;
     private final int maxPayloadLength;
     private final int maxRecordPayloadLength;
@@ -89,6 +89,7 @@ public final class RetryCoordinator implements Feature.Timed
         final RecordWriter writer,
         final GroupCoordinator groups,
         final DelayedMessages delayed,
+        final TimerCoordinator timers,
         final TopicCoordinator topicCoordinator,
         final DelayedMessageLoader loader,
         final LogReader reader)
@@ -98,11 +99,11 @@ public final class RetryCoordinator implements Feature.Timed
         this.topics = groups.table().topics();
         this.groups = groups;
         this.delayed = delayed;
+        this.timers = timers;
         this.topicCoordinator = topicCoordinator;
         this.loader = loader;
         this.reader = new MessageReader(reader);
         this.commit = ctx.positions().commit();
-        this.delaysNs = ctx.get(DELAY_LEVELS);
         this.maxDelayed = ctx.get(MAX_DELAYED_MESSAGES);
         this.skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         this.origin = new RetryOrigin(ctx.get(BrokerContext.NAME));
@@ -175,11 +176,13 @@ public final class RetryCoordinator implements Feature.Timed
 
     private boolean hasCopyOf(final long position, final Group group)
     {
-        final Topic retries = topics.byName(RETRY_TOPIC_PREFIX + group.name());
-        final Topic deadLetters = topics.byName(DEAD_LETTER_TOPIC_PREFIX + group.name());
+        return hasCopyIn(topics.byName(RETRY_TOPIC_PREFIX + group.name()), position) ||
+            hasCopyIn(topics.byName(DEAD_LETTER_TOPIC_PREFIX + group.name()), position);
+    }
 
-        return null != retries && delayed.hasCopyOf(position, retries.id()) ||
-            null != deadLetters && delayed.hasCopyOf(position, deadLetters.id());
+    private boolean hasCopyIn(final Topic topic, final long position)
+    {
+        return null != topic && (delayed.hasCopyOf(position, topic.id()) || timers.hasRetryOf(position, topic.id()));
     }
 
     private boolean delay(final SendBackRequest request, final Group group)
@@ -190,6 +193,13 @@ public final class RetryCoordinator implements Feature.Timed
             return request.refuseAppend(originLength);
         }
 
+        final int admitted = timers.admit();
+        if (RecordWriter.NOT_READY == admitted)
+        {
+            return false;
+        }
+
+        final boolean isTimer = 0 == admitted;
         final int retries = message.reconsumeCount();
         final boolean isDead = request.delayLevel < 0 || retries >= request.maxReconsumeCount;
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
@@ -200,14 +210,17 @@ public final class RetryCoordinator implements Feature.Timed
             return true;
         }
         // A topic takes no more places than it leaves free, so that one group cannot stop the others.
-        if (topicId > 0 && delayed.count(topicId) >= maxDelayed - delayed.count())
+        if (!isTimer && topicId > 0 && delayed.count(topicId) >= maxDelayed - delayed.count())
         {
             return request.refuse(Limit.DELAYED_MESSAGES, maxDelayed);
         }
 
-        final long delayMs = isDead ? 0 : delayMs(0 == request.delayLevel ? FIRST_LEVEL + retries : request.delayLevel);
-        final long end = topicId < 0 ? topicId : copy(RecordType.DELAYED, topicId, writer.storeTimestampMs() + delayMs,
-            retries + 1, NOT_DELAYED, originLength);
+        final long level = 0 == request.delayLevel ? (long)FIRST_LEVEL + retries : request.delayLevel;
+        final long delayMs = isDead ? 0 : timers.levelMs(level);
+        final long dueMs = isTimer ? timers.dueAfter(delayMs) : writer.storeTimestampMs() + delayMs;
+        final long end = topicId < 0 ? topicId :
+            copy(isTimer ? RecordType.TIMER : RecordType.DELAYED, topicId, dueMs, retries + 1, NOT_DELAYED,
+            originLength);
         if (end < 0)
         {
             return request.refuseAppend(end);
@@ -216,11 +229,6 @@ public final class RetryCoordinator implements Feature.Timed
         request.isTopicNew = isNew;
 
         return true;
-    }
-
-    private long delayMs(final int level)
-    {
-        return TimeUnit.NANOSECONDS.toMillis(delaysNs.get(Math.min(level, delaysNs.size()) - 1));
     }
 
     /**
@@ -336,7 +344,7 @@ public final class RetryCoordinator implements Feature.Timed
         final long timeMs = message.queueOffset();
         // Version 0.2 counts the delay from its clock, also while its store times stand still far ahead of that.
         final long delayMs = timeMs < message.storeTimestampMs() ?
-            delayMs(delaysNs.size()) : timeMs - message.storeTimestampMs();
+            timers.levelMs(Long.MAX_VALUE) : timeMs - message.storeTimestampMs();
 
         return Math.min(timeMs - writer.clockMs(), delayMs);
     }
@@ -370,12 +378,14 @@ public final class RetryCoordinator implements Feature.Timed
             return record;
         }
 
+        final boolean isTimer = RecordType.TIMER == type;
         log.header().type(type)
             .termAndTopic(writer.term(), topicId)
             .queueOffset(queueOffset)
             .storeTimestampAndQueue(writer.storeTimestampMs(), 0)
             .tagHashAndUserFlag(message.tagHash(), message.userFlag())
-            .bornDelayAndLengths(0, message.keysLength(), keptLength + addedLength)
+            .bornDelayAndLengths(isTimer ? timers.delayMs(queueOffset) : 0,
+                message.keysLength(), keptLength + addedLength)
             .extension(isDelayed ? DelayedMessages.PRODUCER_ID : 0, isDelayed ? delayedPosition : position(),
                 0 == addedLength ? message.originLength() : addedLength, reconsumeCount, message.bornTimestampMs());
         final int payload = record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
@@ -386,6 +396,11 @@ public final class RetryCoordinator implements Feature.Timed
         {
             log.abandon();
             return RecordWriter.NOT_READY;
+        }
+
+        if (isTimer)
+        {
+            timers.onTimer(queueOffset, log.position());
         }
 
         return writer.publishMetadata();

@@ -12,6 +12,7 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
+import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
@@ -45,6 +46,7 @@ public final class LogSequencer
     private final ObstacleMonitor obstacles;
     private final Feature[] features;
     private final Feature.Timed[] timed;
+    private final TimerCoordinator timers;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final LatencyTracer tracer;
@@ -77,6 +79,7 @@ public final class LogSequencer
         this.groupCommit = groupCommit;
         this.features = features.toArray(Feature[]::new);
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
+        timers = messages.timers();
         loop = new RequestLoop(ctx, stage, ring, writer, messages, groupCommit);
         obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
         positions = ctx.positions();
@@ -193,6 +196,7 @@ public final class LogSequencer
             {
                 workCount += feature.perform(nowNs);
             }
+            workCount += timers.perform(nowNs);
         }
         publish();
 
@@ -293,6 +297,6 @@ public final class LogSequencer
             }
         }
 
-        return false;
+        return timers.isDue(nowNs);
     }
 }

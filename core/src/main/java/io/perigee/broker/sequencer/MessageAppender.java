@@ -7,6 +7,7 @@ import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -17,6 +18,7 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.StoragePages;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -49,6 +51,7 @@ public final class MessageAppender
     private final LogAppender log;
     private final TopicTable topics;
     private final ProducerTable producers;
+    private final TimerCoordinator timers;
     private final PayloadSlab slab;
     private final LargePayloadPool largePayloads;
 
@@ -60,6 +63,8 @@ public final class MessageAppender
     private long tagHash;
 
     private TopicQueue target;
+    /** Of the delayed send at hand. */
+    private long dueMs;
     private int batchRecordsLeft;
     private boolean areSlavesBehind;
     private int openPayload = NONE;
@@ -76,6 +81,7 @@ public final class MessageAppender
         final RecordWriter writer,
         final TopicTable topics,
         final ProducerTable producers,
+        final TimerCoordinator timers,
         final PayloadSlab slab,
         final LargePayloadPool largePayloads)
     {
@@ -83,6 +89,7 @@ public final class MessageAppender
         this.log = writer.appender();
         this.topics = topics;
         this.producers = producers;
+        this.timers = timers;
         this.slab = slab;
         this.largePayloads = largePayloads;
     }
@@ -97,11 +104,16 @@ public final class MessageAppender
     /**
      * Append the messages of an event, or as many as this cycle allows.
      *
-     * @param event of kind SEND or SEND_BATCH.
+     * @param event of kind SEND, SEND_BATCH or SEND_DELAYED.
      * @return {@link #DONE}, {@link #UNFINISHED} or {@link #NOT_READY}.
      */
     int append(final BrokerEvent event)
     {
+        if (EventKind.SEND_DELAYED == event.kind)
+        {
+            return appendDelayed(event);
+        }
+
         // What has begun continues, even if the topic is deleted in the meantime. What is stored already is not refused
         // because of its topic: the producer would send it to another broker, too.
         if (!isUnfinished() && (0 != event.producerId && isDecided(event) || !findTarget(event)))
@@ -134,6 +146,11 @@ public final class MessageAppender
         return producers;
     }
 
+    TimerCoordinator timers()
+    {
+        return timers;
+    }
+
     PayloadSlab slab()
     {
         return slab;
@@ -159,7 +176,7 @@ public final class MessageAppender
         userFlag = event.userFlag;
         tagHash = event.tagHash;
 
-        final int result = appendRecord(event, queue, 0, source, sourceOffset);
+        final int result = appendRecord(event, queue.nextAppendOffset, 0, source, sourceOffset);
         if (result < DONE)
         {
             return result;
@@ -190,7 +207,8 @@ public final class MessageAppender
             bodyLength = BatchEntry.bodyLength(source, entry);
             userFlag = BatchEntry.userFlag(source, entry);
             tagHash = BatchEntry.tagHash(source, entry);
-            final int result = appendRecord(event, queue, batchIndex, source, entry + BatchEntry.HEADER_LENGTH);
+            final int result =
+                appendRecord(event, queue.nextAppendOffset, batchIndex, source, entry + BatchEntry.HEADER_LENGTH);
             if (REFUSED == result)
             {
                 takeBack();
@@ -210,6 +228,73 @@ public final class MessageAppender
         batchIndex = 0;
         batchOffset = 0;
         onStored(event, queue);
+        finish(event);
+
+        return DONE;
+    }
+
+    /** Append a delayed message or a recall as a timer, whose due time stands in the place of the queue offset. */
+    private int appendDelayed(final BrokerEvent event)
+    {
+        final boolean isRecall = Delay.RECALL == event.delayKind;
+        event.isSampled = false;
+        final int admitted = isUnfinished() ? UNFINISHED : admitDelayed(event, isRecall);
+        if (UNFINISHED != admitted)
+        {
+            return admitted;
+        }
+
+        keysLength = event.keysLength;
+        propertiesLength = event.propertiesLength;
+        bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
+        userFlag = isRecall ? (int)(event.tagHash >>> Integer.SIZE) : event.userFlag;
+        tagHash = event.tagHash;
+        event.topicId = isRecall ? 0 : event.topicId;
+
+        final LargePayload large = event.largePayload;
+        final int result = appendRecord(event, dueMs, 0,
+            null == large ? slab.buffer() : large.buffer(), null == large ? slab.offset(event.slabPosition) : 0);
+        if (result < DONE)
+        {
+            return result;
+        }
+
+        if (DONE == result)
+        {
+            remember(event);
+            if (isRecall)
+            {
+                timers.onRecall(dueMs, event.tagHash, event.position);
+            }
+            else
+            {
+                timers.onTimer(dueMs, event.position);
+            }
+        }
+        finish(event);
+
+        return DONE;
+    }
+
+    /** Returns {@link #UNFINISHED} if the timer is to be appended. */
+    private int admitDelayed(final BrokerEvent event, final boolean isRecall)
+    {
+        if (!(0 != event.producerId && isDecided(event)) && (isRecall || findTarget(event)))
+        {
+            final int admitted = timers.admit();
+            if (NOT_READY == admitted)
+            {
+                return NOT_READY;
+            }
+
+            event.status = (0 == admitted ? timers.status(event) :
+                RecordWriter.TOO_OLD == admitted ? ErrorCode.DELAY_UNSUPPORTED : ErrorCode.STORAGE_FULL).status();
+            if (ErrorCode.OK.status() == event.status)
+            {
+                dueMs = timers.dueMs(event);
+                return UNFINISHED;
+            }
+        }
         finish(event);
 
         return DONE;
@@ -256,6 +341,11 @@ public final class MessageAppender
     private void onStored(final BrokerEvent event, final TopicQueue queue)
     {
         queue.nextAppendOffset += event.messageCount;
+        remember(event);
+    }
+
+    private void remember(final BrokerEvent event)
+    {
         if (0 != event.producerId)
         {
             producers.add(event.producerId, event.producerEpoch, event.producerSequence, event.position,
@@ -265,7 +355,7 @@ public final class MessageAppender
 
     private int appendRecord(
         final BrokerEvent event,
-        final TopicQueue queue,
+        final long queueOffset,
         final int index,
         final UnsafeBuffer source,
         final int payloadOffset)
@@ -278,7 +368,7 @@ public final class MessageAppender
                 startPosition = writer.appendPosition();
             }
             final int room = 0 == index ? room(event) : 0;
-            final int payload = room < 0 ? room : claim(event, queue.nextAppendOffset + index, index);
+            final int payload = room < 0 ? room : claim(event, queueOffset + index, index);
             if (payload < 0)
             {
                 return NOT_READY == payload ? NOT_READY :
@@ -298,12 +388,12 @@ public final class MessageAppender
         }
 
         final long position = log.position();
-        event.endPosition = writer.publish();
+        event.endPosition = EventKind.SEND_DELAYED == event.kind ? writer.publishMetadata() : writer.publish();
         openPayload = NONE;
         if (0 == index)
         {
             event.position = position;
-            event.queueOffset = queue.nextAppendOffset;
+            event.queueOffset = queueOffset;
             event.recordLength = (int)(event.endPosition - position);
         }
 
@@ -319,8 +409,9 @@ public final class MessageAppender
     private int claim(final BrokerEvent event, final long queueOffset, final int index)
     {
         final long storeTimestampMs = writer.storeTimestampMs();
-        final long bornDelayMs = storeTimestampMs - event.bornTimestampMs;
-        final boolean isExtended = RecordHeaderEncoder.needsExtension(
+        final boolean isTimer = EventKind.SEND_DELAYED == event.kind;
+        final long bornDelayMs = isTimer ? timers.delayMs(dueMs) : storeTimestampMs - event.bornTimestampMs;
+        final boolean isExtended = isTimer || RecordHeaderEncoder.needsExtension(
             event.producerId, event.producerSequence, event.producerEpoch, 0, bornDelayMs);
         extensionLength = isExtended ? RecordLayout.EXTENSION_LENGTH : 0;
         final int record = writer.claim(extensionLength + payloadLength());
@@ -329,7 +420,7 @@ public final class MessageAppender
             return record;
         }
 
-        log.header().type(RecordType.MESSAGE)
+        log.header().type(isTimer ? RecordType.TIMER : RecordType.MESSAGE)
             .termAndTopic(writer.term(), event.topicId)
             .queueOffset(queueOffset)
             .storeTimestampAndQueue(storeTimestampMs, event.queueId)

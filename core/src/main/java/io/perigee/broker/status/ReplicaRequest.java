@@ -17,6 +17,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Reports the role and the positions of the broker, after it has promoted a slave or set the required slaves. */
 public final class ReplicaRequest extends Request
@@ -24,15 +25,17 @@ public final class ReplicaRequest extends Request
     private final ReplicaRequestDecoder frame = new ReplicaRequestDecoder();
     private final BrokerContext ctx;
     private final CommitLog log;
+    private final LongSupplier delayedMessages;
     private final ReplicaReplyEncoder reply = new ReplicaReplyEncoder();
     private int action;
     private int requiredSlaves;
 
-    public ReplicaRequest(final BrokerContext ctx, final CommitLog log)
+    public ReplicaRequest(final BrokerContext ctx, final CommitLog log, final LongSupplier delayedMessages)
     {
         super(ReplicaRequestDecoder.TEMPLATE_ID);
         this.ctx = ctx;
         this.log = log;
+        this.delayedMessages = delayedMessages;
     }
 
     @Override
@@ -85,6 +88,7 @@ public final class ReplicaRequest extends Request
             .obstacles(ctx.replica().obstacles)
             .formatVersion(ctx.versions().committed())
             .supportedVersion(ctx.versions().format().version())
+            .delayedMessages(delayedMessages.getAsLong())
             .encodedLength();
     }
 }

@@ -120,6 +120,11 @@ final class GroupRig implements AutoCloseable
         return directory.keep();
     }
 
+    PerigeeClient client()
+    {
+        return client;
+    }
+
     GroupLoad load()
     {
         return load;

@@ -31,6 +31,8 @@ public record JournalFile(Kind kind, String name, long lengthBytes, long positio
         SNAPSHOT("snapshot"),
         /** Where the messages of a key lie, for a stretch of the log. */
         KEY_INDEX("key index"),
+        /** When the delayed messages in a stretch of the log are due. */
+        TIMER_INDEX("timer index"),
         /** A snapshot that is being written, or that a crash has left half written: the next one removes it. */
         TEMPORARY("temporary"),
         /** Not a file of the journal. */

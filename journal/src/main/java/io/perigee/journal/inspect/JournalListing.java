@@ -53,6 +53,7 @@ public final class JournalListing
             case DirectoryLayout.COMMIT_LOG -> addNumbered(JournalFile.Kind.SEGMENT, name, 1);
             case DirectoryLayout.SNAPSHOTS -> addNumbered(JournalFile.Kind.SNAPSHOT, name, 1);
             case DirectoryLayout.KEY_INDEX -> addNumbered(JournalFile.Kind.KEY_INDEX, name, 1);
+            case DirectoryLayout.TIMERS -> addNumbered(JournalFile.Kind.TIMER_INDEX, name, 1);
             case DirectoryLayout.CONSUME_QUEUES ->
                 storageIo.list(directory.resolve(name)).forEach((topic) -> addTopic(name + "/" + topic));
             default ->

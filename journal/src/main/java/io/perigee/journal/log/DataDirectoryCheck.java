@@ -32,7 +32,7 @@ public final class DataDirectoryCheck
         DirectoryLayout.SNAPSHOTS, DirectoryLayout.KEY_INDEX, DirectoryLayout.SERVER_LOGS,
         DirectoryLayout.LOST_AND_FOUND,
         DirectoryLayout.ROLE_FILE, DirectoryLayout.NEW_ROLE_FILE, DirectoryLayout.ASIDE,
-        DirectoryLayout.VOTE_FILE, DirectoryLayout.UNFINISHED_UPGRADE);
+        DirectoryLayout.VOTE_FILE, DirectoryLayout.UNFINISHED_UPGRADE, DirectoryLayout.TIMERS);
     /** There, space can run out although it was filled with zeros, or a force may not reach the disk. */
     private static final Set<String> REFUSED_FILE_SYSTEMS = Set.of("btrfs", "zfs");
     private static final String NETWORK_FILE_SYSTEM_PREFIX = "nfs";

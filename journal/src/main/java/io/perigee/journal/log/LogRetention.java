@@ -54,6 +54,7 @@ public final class LogRetention
     private boolean hasStarted;
     private LongSupplier limit;
     private volatile boolean refuses;
+    private volatile long wantedPosition;
     private volatile long diskUsedBytes;
     private volatile long diskFreeBytes;
     private boolean isAnnounced;
@@ -128,6 +129,14 @@ public final class LogRetention
     public boolean refusesMessages()
     {
         return refuses;
+    }
+
+    /**
+     * End of the segment that the last check would have removed, had the limit allowed it; otherwise 0. Any agent.
+     */
+    public long wantedPosition()
+    {
+        return wantedPosition;
     }
 
     /** Used bytes of the file system at the last check, 0 before the first. Any agent. */
@@ -218,7 +227,14 @@ public final class LogRetention
         // Removing a segment gives room only when its file is deleted: the next one waits for that.
         final boolean isDue = RetentionPolicy.Reason.NONE != reason &&
             (RetentionPolicy.Reason.DISK != reason || 0 == removed.count());
-        if (!isDue || !removeBelow(first.endPosition()))
+        final boolean isKept = isDue && !removeBelow(first.endPosition());
+        if (isKept && wantedPosition != first.endPosition())
+        {
+            // The records that keep it are copied in a moment.
+            nextCheckNs = nowNs + intervalNs / URGENT_DIVISOR;
+        }
+        wantedPosition = isKept ? first.endPosition() : 0;
+        if (!isDue || isKept)
         {
             return 0;
         }

@@ -25,7 +25,8 @@ public final class RecordFormat
         RecordType.TOPIC_ALTER, RecordType.TOPIC_DELETE, RecordType.BROKER_ALTER, RecordType.LEASES, RecordType.DELAYED,
         RecordType.GROUP_DELETE, RecordType.MEMBERS);
     /** The records of this build. */
-    public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH);
+    public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
+        .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK);
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;

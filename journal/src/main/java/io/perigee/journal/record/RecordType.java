@@ -37,6 +37,12 @@ public final class RecordType
     public static final int VERSION = 15;
     /** Several messages under one header: {@link BatchLayout}. */
     public static final int BATCH = 16;
+    /** A message that waits for its time, which stands in the place of the queue offset; or the recall of one. */
+    public static final int TIMER = 17;
+    /** Replaces a timer in a segment that is to be deleted. */
+    public static final int TIMER_COPY = 18;
+    /** How far the timers are delivered and copied, and the offset of their clock. */
+    public static final int TIMER_MARK = 19;
 
     private RecordType()
     {
@@ -57,6 +63,6 @@ public final class RecordType
     /** Whether a record has keys, properties and a body, as a message has. */
     public static boolean hasMessage(final int type)
     {
-        return MESSAGE == type || DELAYED == type;
+        return MESSAGE == type || DELAYED == type || TIMER == type || TIMER_COPY == type;
     }
 }

@@ -270,7 +270,7 @@ public final class RecordView
      */
     public int originLength()
     {
-        final boolean isCopy = -1 == producerId() || RecordType.DELAYED == type();
+        final boolean isCopy = -1 == producerId() || RecordType.DELAYED == type() || reconsumeCount() > 0;
 
         return isCopy ? Math.max(0, Math.min(producerEpoch(), propertiesLength())) : 0;
     }

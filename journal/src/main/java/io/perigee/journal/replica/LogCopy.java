@@ -87,6 +87,7 @@ public final class LogCopy implements AutoCloseable
         clear(segments, 1);
         clear(directory.resolve(DirectoryLayout.SNAPSHOTS), 1);
         clear(directory.resolve(DirectoryLayout.KEY_INDEX), 1);
+        clear(directory.resolve(DirectoryLayout.TIMERS), 1);
         clear(directory.resolve(DirectoryLayout.CONSUME_QUEUES), QUEUE_DEPTH);
     }
 

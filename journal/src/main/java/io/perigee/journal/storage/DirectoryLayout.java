@@ -27,6 +27,8 @@ public final class DirectoryLayout
     public static final String CONSUME_QUEUES = "consumequeue";
     /** Directory of the key index. */
     public static final String KEY_INDEX = "index";
+    /** Directory of the index of the delayed messages. */
+    public static final String TIMERS = "timers";
     /** Directory of the snapshots. */
     public static final String SNAPSHOTS = "snapshot";
     /** Directory of the server's own log. */

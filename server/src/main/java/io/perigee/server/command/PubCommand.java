@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.common.message.MessageConst;
+import io.perigee.protocol.Delay;
 import io.perigee.server.command.message.JsonInput;
 import io.perigee.server.command.message.LineInput;
 import io.perigee.server.command.message.LineSource;
@@ -9,8 +10,10 @@ import io.perigee.server.command.message.MessageInput;
 import io.perigee.server.command.message.MessageTemplate;
 import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.command.message.TargetQueues;
+import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.LineReader;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.server.terminal.TimeConverter;
 import io.perigee.settings.TypedText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,11 +26,14 @@ import picocli.CommandLine.Spec;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -104,6 +110,21 @@ final class PubCommand implements Callable<Integer>
     @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of the message; repeatable.")
     private List<String> headers = List.of();
 
+    @Option(
+        names = "--delay", paramLabel = "TIME", converter = DurationConverter.class,
+        description = "Deliver each message after this time, such as 500ms or 2h; at most 40d.")
+    private Duration delay;
+
+    @Option(
+        names = "--delay-level", paramLabel = "N",
+        description = "Deliver each message after one of the broker's delays, by default 1 (1s) to 18 (2h).")
+    private Integer delayLevel;
+
+    @Option(
+        names = "--deliver-at", paramLabel = "TIME", converter = TimeConverter.class,
+        description = "Deliver each message at a time such as 2026-11-22T18:31:16Z.")
+    private Instant deliveryTime;
+
     @Option(names = "--quiet", description = "Print only the summary.")
     private boolean isQuiet;
 
@@ -129,12 +150,44 @@ final class PubCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--json excludes --raw and --key-separator");
         }
         final MessageTemplate template = new MessageTemplate(tag, headers(), key, queueId);
+        setDelay(template);
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();
         try (PerigeeClient perigee = client.connect(); TargetQueues queues = connect(new PubTarget(perigee, topic)))
         {
             return publish(queues, in, template);
+        }
+    }
+
+    private void setDelay(final MessageTemplate template)
+    {
+        if (Stream.of(delay, delayLevel, deliveryTime).filter(Objects::nonNull).count() > 1)
+        {
+            throw new ParameterException(
+                spec.commandLine(), "--delay, --delay-level and --deliver-at exclude each other");
+        }
+        if (null != delayLevel && delayLevel < 1)
+        {
+            throw new ParameterException(spec.commandLine(), "--delay-level is " + delayLevel + ", but counts from 1");
+        }
+        if (null != delay && delay.toMillis() > Delay.MAX_MS)
+        {
+            throw new ParameterException(spec.commandLine(), "--delay is longer than the limit of 40d");
+        }
+
+        if (null != delay)
+        {
+            template.delay(Delay.AFTER, delay.toMillis());
+        }
+        else if (null != delayLevel)
+        {
+            template.delay(Delay.LEVEL, delayLevel);
+        }
+        else if (null != deliveryTime)
+        {
+            template.delay(Delay.AT, Math.max(0, TimeUnit.MILLISECONDS.convert(
+                Duration.between(Instant.EPOCH, deliveryTime))));
         }
     }
 

@@ -108,6 +108,8 @@ public record BrokerMetrics(
         monitor.storedMessages(rows);
         out.metric("perigee_topic_sent_messages_total", "Messages of a topic that were sent to consumers.");
         monitor.sentMessages(rows);
+        out.metric("perigee_delayed_messages", "Delayed messages and retries that are not due yet.");
+        out.series().value(monitor.delayedMessages());
         out.metric("perigee_group_offset", "Offset that a group has committed in a queue.");
         monitor.groupOffsets(rows);
         out.metric("perigee_group_lag_messages", "Messages of a queue that a group has not consumed.");

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -55,7 +56,8 @@ class MessageToolsSystemTest
         final PerigeeServerContext context = Servers.context(directory)
             .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
             .set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC);
-        List.of("headers", "timed", "future", "merged", "replayed").forEach((topic) -> context.topic(topic, 1));
+        List.of("headers", "timed", "future", "merged", "replayed", "delays")
+            .forEach((topic) -> context.topic(topic, 1));
         List.of("last", "many", "recorded").forEach((topic) -> context.topic(topic, 3));
         context.topic("piped", 1).topic("deleted", 1).topic("sink", 1).topic("asked", 2).topic("wide", 1024);
         server = Servers.launch(context);
@@ -65,6 +67,18 @@ class MessageToolsSystemTest
     static void close()
     {
         server.close();
+    }
+
+    @Test
+    void shouldDelayMessages()
+    {
+        assertTrue(run("pub delays never --deliver-at +39d").startsWith("stored delays/0 delayed\n"));
+        run("pub delays third --delay-level 1");
+        run("pub delays second --delay 1ms");
+        run("pub delays first --deliver-at 0");
+
+        final String bodies = run("sub delays --count 3 -f %v,");
+        assertEquals(List.of("first", "second", "third"), Stream.of(bodies.split(",")).sorted().toList());
     }
 
     @Test

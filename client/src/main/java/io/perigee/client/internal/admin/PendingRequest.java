@@ -291,7 +291,8 @@ final class PendingRequest implements AdminRequest
     {
         final ReplicaRole[] roles = ReplicaRole.values();
         final Admin.Storage storage = reply.logLengthBytes() < 0 ? null : new Admin.Storage(reply.logLengthBytes(),
-            reply.diskUsedBytes(), reply.diskFreeBytes(), reply.retentionTimeMs(), reply.retentionLengthBytes());
+            reply.diskUsedBytes(), reply.diskFreeBytes(), reply.retentionTimeMs(), reply.retentionLengthBytes(),
+            reply.delayedMessages());
         replica = new Admin.Replica(
             reply.role() >= 0 && reply.role() < roles.length ? roles[reply.role()] : ReplicaRole.SLAVE,
             reply.appendPosition(), reply.durablePosition(), reply.dispatchPosition(), reply.lastStoreTimestampMs(),

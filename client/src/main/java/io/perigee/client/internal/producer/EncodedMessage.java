@@ -29,6 +29,7 @@ final class EncodedMessage
     private final MessageAttributes attributes;
     private final byte[] body;
     private final MessageBatch batch;
+    private final RecallHandle recalled;
 
     private EncodedMessage(final String msgId, final MessageAttributes attributes, final byte[] body)
     {
@@ -37,15 +38,18 @@ final class EncodedMessage
         this.attributes = attributes;
         this.body = body;
         this.batch = null;
+        this.recalled = null;
     }
 
-    private EncodedMessage(final String msgId, final int lengthBytes, final MessageBatch batch)
+    private EncodedMessage(
+        final String msgId, final int lengthBytes, final MessageBatch batch, final RecallHandle recalled)
     {
         this.msgId = msgId;
         this.lengthBytes = lengthBytes;
         this.attributes = null;
         this.body = null;
         this.batch = batch;
+        this.recalled = recalled;
     }
 
     /**
@@ -65,6 +69,17 @@ final class EncodedMessage
         final byte[] compressed = compress(message, settings);
         return null == compressed ? encode(message, message.getBody(), null) :
             encode(message, compressed, BodyCompression.mark(settings.getCompressType(), message.getBody().length));
+    }
+
+    /** A recall travels like a message. */
+    static EncodedMessage recall(final RecallHandle handle)
+    {
+        return new EncodedMessage(handle.msgId(), 0, null, handle);
+    }
+
+    boolean isDelayed()
+    {
+        return null != attributes && attributes.isDelayed();
     }
 
     /** Ids of the messages, separated by commas. */
@@ -91,6 +106,11 @@ final class EncodedMessage
         final UnsafeBuffer attributesBuffer,
         final UnsafeBuffer bodyBuffer)
     {
+        if (null != recalled)
+        {
+            return publisher.recall(recalled.dueTime(), recalled.position());
+        }
+
         return null == batch ? publisher.offer(applyTo(outgoing, attributesBuffer, bodyBuffer)) :
             publisher.offerBatch(outgoing.topic(), outgoing.queueId(), batch);
     }
@@ -113,6 +133,11 @@ final class EncodedMessage
         {
             Validators.checkMessage(message, maxLengthBytes);
             final EncodedMessage next = encode(message, message.getBody(), null);
+            if (next.isDelayed())
+            {
+                throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "a delayed message cannot be in a batch. " +
+                    "Send it by itself. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+            }
             encoded.add(next.applyTo(new OutgoingMessage(), new UnsafeBuffer(), new UnsafeBuffer()));
             msgIds.add(next.msgId);
             batchLength += BatchEntry.entryLength(next.lengthBytes);
@@ -126,7 +151,7 @@ final class EncodedMessage
         final MessageBatch batch = new MessageBatch((int)batchLength);
         encoded.forEach(batch::add);
 
-        return new EncodedMessage(String.join(",", msgIds), lengthBytes, batch);
+        return new EncodedMessage(String.join(",", msgIds), lengthBytes, batch, null);
     }
 
     /** Returns null if the body is sent as it is. A message that was consumed compressed is not compressed again. */

@@ -31,6 +31,7 @@ final class MessageAttributes
     private final int flag;
     private final int tagHash;
     private final int keysLength;
+    private final MessageDelay delay;
 
     /**
      * @param message     with its unique id.
@@ -43,13 +44,20 @@ final class MessageAttributes
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
-        bytes = null == compression && CommonProperty.arePlain(message) ?
+        final boolean arePlain = CommonProperty.arePlain(message);
+        delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
+        bytes = null == compression && arePlain ?
             encodePlain(keys, tag, CommonProperty.UNIQ_KEY.of(message)) :
             new Encoder(keys).encode(MessageAccessor.properties(message), compression);
         if (bytes.length > PropertiesCodec.MAX_LENGTH)
         {
             throw tooLong();
         }
+    }
+
+    boolean isDelayed()
+    {
+        return MessageDelay.NONE != delay;
     }
 
     int lengthBytes()
@@ -63,7 +71,7 @@ final class MessageAttributes
     OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
         buffer.wrap(bytes);
-        return message.userFlag(flag).tagHash(tagHash)
+        return message.userFlag(flag).tagHash(tagHash).delay(delay.kind(), delay.value())
             .keys(buffer, 0, keysLength)
             .properties(buffer, keysLength, bytes.length - keysLength);
     }
@@ -107,7 +115,7 @@ final class MessageAttributes
     {
         return switch (name)
         {
-            case MessageConst.PROPERTY_DELAY_TIME_LEVEL -> !"0".equals(value);
+            case MessageConst.PROPERTY_TIMER_DELIVER_MS -> false;
             case MessageConst.PROPERTY_TRANSACTION_PREPARED -> !"false".equalsIgnoreCase(value);
             default -> name.startsWith("TIMER_") && MessageConst.STRING_HASH_SET.contains(name);
         };
@@ -116,7 +124,7 @@ final class MessageAttributes
     /** Keys have a region of their own, and a default value is left out. */
     private static boolean isStored(final String name, final String value)
     {
-        return null != value && !MessageConst.PROPERTY_KEYS.equals(name) &&
+        return null != value && !MessageConst.PROPERTY_KEYS.equals(name) && !MessageDelay.isRelative(name) &&
             !(MessageConst.PROPERTY_WAIT_STORE_MSG_OK.equals(name) && Boolean.parseBoolean(value));
     }
 
@@ -155,8 +163,7 @@ final class MessageAttributes
             if (null != heldBack)
             {
                 throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " + heldBack +
-                    ", but delayed, timed and transactional messages are not supported. Remove it, " +
-                    "and send the message when it is due. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+                    ", which only RocketMQ's broker supports. Remove it. (" + ErrorCode.REQUEST_INVALID.label() + ")");
             }
             return Arrays.copyOf(buffer.byteArray(), keysLength + propertiesLength);
         }

@@ -2,6 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
@@ -14,6 +15,7 @@ import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.SendCallback;
 import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.SendStatus;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -186,6 +188,39 @@ public final class MessageSender implements AutoCloseable
         final SendOperation send =
             prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
         send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
+
+        return awaitResult(send, timeoutMs);
+    }
+
+    /**
+     * Recall a delayed message, and return its id. No hook runs, and a broker that takes no messages is asked too.
+     */
+    public String recall(final String topic, final String recallHandle, final long timeoutMs)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
+        Validators.checkTopic(topic);
+        final RecallHandle handle = RecallHandle.parse(topic, recallHandle);
+        final long startNs = clock.nanoTime();
+        final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        final MessageQueue queue = new MessageQueue(topic, handle.brokerName(), 0);
+        final TopicRoute route = instance.route(topic);
+        await(route, Destination.queue(queue), deadlineNs - startNs, true);
+        final EncodedMessage recall = EncodedMessage.recall(handle);
+        acquire(recall, deadlineNs, timeoutMs);
+
+        final SendResult result =
+            awaitResult(new SendOperation(sends, route, recall, queue, 0, 1, startNs, deadlineNs), timeoutMs);
+        if (SendStatus.SEND_OK != result.getSendStatus())
+        {
+            throw rethrown(SendFailure.refused(ErrorCode.SLAVE_NOT_AVAILABLE, topic, handle.brokerName()));
+        }
+
+        return handle.msgId();
+    }
+
+    private SendResult awaitResult(final SendOperation send, final long timeoutMs)
+        throws MQClientException, RemotingException, MQBrokerException, InterruptedException
+    {
         instance.sendAndPoll(releasing(send));
         try
         {
@@ -200,7 +235,7 @@ public final class MessageSender implements AutoCloseable
         }
         catch (final TimeoutException ex)
         {
-            throw new RemotingTimeoutException("the broker of " + msg.getTopic(), timeoutMs, ex);
+            throw new RemotingTimeoutException("the broker of " + send.route().topic(), timeoutMs, ex);
         }
     }
 
@@ -305,12 +340,7 @@ public final class MessageSender implements AutoCloseable
         {
             throw new InterruptedException();
         }
-        if (!limit.tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
-        {
-            throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
-                " ms because too many sends are in flight: " + limit.sends() +
-                " sends (backPressureForAsyncSendNum, backPressureForAsyncSendSize)");
-        }
+        acquire(message, deadlineNs, timeoutMs);
 
         final int number = null == queue ? NEXT_QUEUE.get().getAndIncrement() : 0;
         final SendOperation send =
@@ -332,6 +362,17 @@ public final class MessageSender implements AutoCloseable
             instance.submit(route);
         }
         return destination;
+    }
+
+    private void acquire(final EncodedMessage message, final long deadlineNs, final long timeoutMs)
+        throws RemotingTooMuchRequestException, InterruptedException
+    {
+        if (!limit.tryAcquire(message.lengthBytes()) && !awaitRoom(message, deadlineNs))
+        {
+            throw new RemotingTooMuchRequestException("send timed out after " + timeoutMs +
+                " ms because too many sends are in flight: " + limit.sends() +
+                " sends (backPressureForAsyncSendNum, backPressureForAsyncSendSize)");
+        }
     }
 
     private boolean awaitRoom(final EncodedMessage message, final long deadlineNs) throws InterruptedException

@@ -32,7 +32,8 @@ final class SendFailure
         ErrorCode.SEQUENCE_GAP,
         ErrorCode.SESSION_TOO_SLOW,
         ErrorCode.NOT_MASTER,
-        ErrorCode.SLAVES_BEHIND);
+        ErrorCode.SLAVES_BEHIND,
+        ErrorCode.DELAY_UNSUPPORTED);
 
     private SendFailure()
     {

@@ -319,6 +319,12 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
             position,
             new MessageQueue(route.topic(), brokerName, storedQueueId),
             queueOffset);
+        if (message.isDelayed())
+        {
+            result.setQueueOffset(-1);
+            result.setRecallHandle(
+                new RecallHandle(route.topic(), brokerName, queueOffset, position, message.msgId()).text());
+        }
         if (SendStatus.SEND_OK != status && isRetriedUnlessOk && retry(nowNs))
         {
             storedResult = result;

@@ -12,6 +12,7 @@ import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.AckLevel;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -37,6 +38,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     private final TopicLookup topic;
     private final int queueId;
     private final OutgoingMessage bodyOnly = new OutgoingMessage();
+    private final OutgoingMessage recall = new OutgoingMessage();
     private boolean isPolling;
     private boolean isClosed;
 
@@ -103,7 +105,24 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         final long result = check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 
-        return SENDABLE == result ? onSent(sends.send(target.topicId(), message)) : result;
+        if (SENDABLE != result)
+        {
+            return result;
+        }
+
+        return Delay.NONE == message.delayKind() ?
+            onSent(sends.send(target.topicId(), message)) : offerDelayed(target.topicId(), message);
+    }
+
+    @Override
+    public long recall(final long dueTime, final long position)
+    {
+        if (isClosed || !session.isOpen())
+        {
+            return isClosed ? CLOSED : NOT_CONNECTED;
+        }
+
+        return offerDelayed(0, recall.delay(Delay.RECALL, dueTime).tagHash(position));
     }
 
     @Override
@@ -357,6 +376,17 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         }
 
         return hasRoom(length + (int)attributesLength) ? SENDABLE : BACK_PRESSURED;
+    }
+
+    private long offerDelayed(final int topicId, final OutgoingMessage message)
+    {
+        if (session.handshake().schemaVersion() < Delay.SCHEMA_VERSION)
+        {
+            return DELAY_UNSUPPORTED;
+        }
+
+        return hasRoom((int)message.payloadLength() + SendProxy.DELAYED_OVERHEAD - SendProxy.SEND_OVERHEAD) ?
+            onSent(sends.sendDelayed(topicId, message)) : BACK_PRESSURED;
     }
 
     private boolean hasRoom(final int payloadLength)

@@ -7,6 +7,7 @@ import io.perigee.journal.record.Words;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendBatchEncoder;
+import io.perigee.protocol.SendDelayedEncoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.SendPartEncoder;
 import io.perigee.transport.session.BrokerSession;
@@ -30,6 +31,8 @@ final class SendProxy
     static final int SEND_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.BLOCK_LENGTH + SendEncoder.payloadHeaderLength();
 
+    static final int DELAYED_OVERHEAD =
+        MessageHeaderEncoder.ENCODED_LENGTH + SendDelayedEncoder.BLOCK_LENGTH + SendEncoder.payloadHeaderLength();
     private static final int BATCH_OVERHEAD =
         MessageHeaderEncoder.ENCODED_LENGTH + SendBatchEncoder.BLOCK_LENGTH + SendBatchEncoder.payloadHeaderLength();
     private static final int PART_OVERHEAD =
@@ -42,6 +45,7 @@ final class SendProxy
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SendBatchEncoder batchEncoder = new SendBatchEncoder();
+    private final SendDelayedEncoder delayedEncoder = new SendDelayedEncoder();
     private final SendPartEncoder partEncoder = new SendPartEncoder();
     private final ClientContext context;
     private final BrokerSession session;
@@ -113,7 +117,7 @@ final class SendProxy
             try
             {
                 putHeader(sequence, topicId, message, length, sliceLength);
-                putPayload(message, length, sliceLength);
+                putPayload(message, SEND_OVERHEAD, length, sliceLength);
             }
             catch (final RuntimeException ex)
             {
@@ -129,6 +133,37 @@ final class SendProxy
             {
                 commit(SEND_OVERHEAD, payload, 0, length, 1);
             }
+            startParts(length, sliceLength);
+        }
+
+        return sequence;
+    }
+
+    /** The block of this frame starts like that of a Send. */
+    long sendDelayed(final int topicId, final OutgoingMessage message)
+    {
+        final int length = (int)message.payloadLength();
+        final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - DELAYED_OVERHEAD);
+        final long sequence = session.claim(DELAYED_OVERHEAD + sliceLength);
+        if (sequence > 0)
+        {
+            try
+            {
+                putHeader(sequence, topicId, message, length, sliceLength);
+                delayedEncoder.wrapAndApplyHeader(session.buffer(), session.offset(), headerEncoder)
+                    .delayKind(message.delayKind())
+                    .delay(message.delay());
+                session.buffer().putInt(delayedEncoder.limit(), sliceLength, SendEncoder.BYTE_ORDER);
+                putPayload(message, DELAYED_OVERHEAD, length, sliceLength);
+            }
+            catch (final RuntimeException ex)
+            {
+                session.abort();
+                throw ex;
+            }
+            final boolean isWhole = sliceLength == length;
+            commit(DELAYED_OVERHEAD,
+                isWhole ? session.buffer() : payload, isWhole ? session.offset() + DELAYED_OVERHEAD : 0, length, 1);
             startParts(length, sliceLength);
         }
 
@@ -193,7 +228,8 @@ final class SendProxy
     {
         final boolean isBatch = isBatch(copy, offset);
         final int block = offset + MessageHeaderEncoder.ENCODED_LENGTH;
-        final int overhead = isBatch ? BATCH_OVERHEAD : SEND_OVERHEAD;
+        final int overhead = MessageHeaderEncoder.ENCODED_LENGTH + SendEncoder.payloadHeaderLength() +
+            copy.getShort(offset + MessageHeaderEncoder.blockLengthEncodingOffset(), SendEncoder.BYTE_ORDER);
         final int length = copy.getInt(block + (isBatch ? SendBatchEncoder.payloadLengthBytesEncodingOffset() :
             SendEncoder.payloadLengthBytesEncodingOffset()), SendEncoder.BYTE_ORDER);
         final int sliceLength = Math.min(length, session.maxFrameLengthBytes() - overhead);
@@ -340,16 +376,16 @@ final class SendProxy
             Words.pair(message.propertiesLength(), sliceLength));
     }
 
-    private void putPayload(final OutgoingMessage message, final int length, final int sliceLength)
+    private void putPayload(final OutgoingMessage message, final int overhead, final int length, final int sliceLength)
     {
         if (sliceLength == length)
         {
-            message.copyPayload(session.buffer(), session.offset() + SEND_OVERHEAD);
+            message.copyPayload(session.buffer(), session.offset() + overhead);
         }
         else
         {
             message.copyPayload(payload(length), 0);
-            session.buffer().putBytes(session.offset() + SEND_OVERHEAD, payload, 0, sliceLength);
+            session.buffer().putBytes(session.offset() + overhead, payload, 0, sliceLength);
         }
     }
 

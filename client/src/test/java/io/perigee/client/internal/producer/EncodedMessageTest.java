@@ -52,12 +52,12 @@ class EncodedMessageTest
     }
 
     @Test
-    void shouldRefuseWhatRocketMqWouldHoldBack() throws Exception
+    void shouldRefuseUnsupportedPropertiesAndDelaysThatAreNoNumbers() throws Exception
     {
-        for (final String name : List.of("DELAY", "TRAN_MSG", "TIMER_DELAY_SEC", "TIMER_DELAY_MS", "TIMER_DELIVER_MS"))
+        for (final String name : List.of("DELAY", "TRAN_MSG", "TIMER_DELAY_SEC", "TIMER_OUT_MS"))
         {
             final Message message = message(1);
-            message.getProperties().put(name, "3");
+            message.getProperties().put(name, "soon");
 
             assertTrue(assertThrows(MQClientException.class, () -> encodedLength(message)).getMessage().contains(name));
             assertThrows(MQClientException.class, () ->

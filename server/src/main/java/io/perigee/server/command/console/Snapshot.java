@@ -111,9 +111,9 @@ final class Snapshot
         {
             broker.replicas().addTo(json.beginObject().field("name", broker.name()).field("faults", broker.faults()));
             final Table storage = new Table("=id", "=logLengthBytes", "=diskUsedBytes", "=diskFreeBytes",
-                "=retentionTimeMs", "=retentionLengthBytes");
+                "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages");
             broker.storage().forEach((id, own) -> storage.row(id, own.logLengthBytes(), own.diskUsedBytes(),
-                own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes()));
+                own.diskFreeBytes(), own.retentionTimeMs(), own.retentionLengthBytes(), own.delayedMessages()));
             storage.addTo(json.name("storage")).endObject();
         }
 

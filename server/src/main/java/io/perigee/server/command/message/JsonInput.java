@@ -217,7 +217,7 @@ public final class JsonInput implements MessageInput
                 properties.put(name, text(values, name));
                 if (MessageConst.PROPERTY_DELAY_TIME_LEVEL.equals(name) || name.startsWith("TIMER_"))
                 {
-                    warnOnce("has the property " + name + ", but messages are delivered at once");
+                    warnOnce("has the property " + name + ", which delays no message; use --delay");
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.OutgoingMessage;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.protocol.Delay;
 import io.perigee.server.command.print.MessageText;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -25,6 +26,8 @@ public final class MessageTemplate
     private final Map<String, String> properties = new LinkedHashMap<>();
     private final byte[] key;
     private final Integer queueId;
+    private int delayKind = Delay.NONE;
+    private long delay;
     private long turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
@@ -45,6 +48,13 @@ public final class MessageTemplate
         plain.tagHash(tagHash(properties));
     }
 
+    /** Delay all messages, as in {@link Delay}. */
+    public void delay(final int kind, final long value)
+    {
+        delayKind = kind;
+        delay = value;
+    }
+
     /**
      * @throws IllegalArgumentException if the properties are too long, or one has no name.
      */
@@ -54,6 +64,7 @@ public final class MessageTemplate
         final boolean isPlain = input.properties().isEmpty() && InputMessage.Exact.NONE.equals(input.exact());
 
         return (isPlain ? plain : withAttributes(input)).queueId(queue(input, keys, queues))
+            .delay(delayKind, delay)
             .keys(new UnsafeBuffer(keys), 0, keys.length)
             .body(new UnsafeBuffer(input.bytes()), input.bodyOffset(), input.bytes().length - input.bodyOffset());
     }

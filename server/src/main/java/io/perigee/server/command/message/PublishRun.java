@@ -3,6 +3,7 @@ package io.perigee.server.command.message;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.server.terminal.CommandException;
@@ -37,6 +38,8 @@ public final class PublishRun
     private final int maxMessageLengthBytes;
     private final boolean isQuiet;
     private final boolean isJson;
+    /** All messages of a run are delayed, or none. */
+    private boolean areDelayed;
     private long offered;
     private long stored;
     private long failed;
@@ -97,6 +100,7 @@ public final class PublishRun
     {
         final long startNs = System.nanoTime();
         offered++;
+        areDelayed = Delay.NONE != message.delayKind();
         final TargetQueues.Broker broker = queues.brokerOf(message.queueId());
         final Publisher publisher = broker.publisher();
         message.queueId(message.queueId() - broker.firstIndex());
@@ -158,6 +162,7 @@ public final class PublishRun
         else
         {
             final ErrorCode code = Publisher.TOPIC_NOT_FOUND == result ? ErrorCode.TOPIC_NOT_FOUND :
+                Publisher.DELAY_UNSUPPORTED == result ? ErrorCode.DELAY_UNSUPPORTED :
                 Publisher.QUEUE_NOT_FOUND == result ? ErrorCode.QUEUE_NOT_FOUND : ErrorCode.BROKER_UNREACHABLE;
             fail(code, code.sentence(), 1);
         }
@@ -235,11 +240,26 @@ public final class PublishRun
             for (int i = 0; !isQuiet && i < count; i++)
             {
                 final long bornMs = bornTimestampsMs.remove(sequence + i);
-                if (ErrorCode.OK == code)
+                if (ErrorCode.OK == code && areDelayed)
+                {
+                    printDelayed(queueId);
+                }
+                else if (ErrorCode.OK == code)
                 {
                     printStored(queueId, queueOffset + i, bornMs, position + (long)i * recordLengthBytes);
                 }
             }
+        }
+
+        private void printDelayed(final int queueId)
+        {
+            final String topic = broker.publisher().topic().name();
+            terminal.out().println(isJson ?
+                new JsonText().beginObject()
+                    .field("topic", topic).field("broker", broker.name()).field("queue", queueId)
+                    .field("delayed", true).endObject() :
+                "stored " + (queues.areSeveralBrokers() ? broker.name() + " " : "") + topic + "/" + queueId +
+                " delayed");
         }
 
         private void printStored(final int queueId, final long queueOffset, final long bornMs, final long position)

@@ -105,6 +105,9 @@ public final class RecordText
             case RecordType.LEASES -> "leases";
             case RecordType.DELAYED -> "delayed message";
             case RecordType.BATCH -> "batch";
+            case RecordType.TIMER -> "timer";
+            case RecordType.TIMER_COPY -> "timer copy";
+            case RecordType.TIMER_MARK -> "timer mark";
             default -> "unknown (" + type + ")";
         };
     }

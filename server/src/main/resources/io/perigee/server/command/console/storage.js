@@ -26,6 +26,6 @@ export function storageTable(storage, replicas) {
   return rows.length > 0 && [h('h3', 'Storage'), table([
     column('Role', 'role'), wide(numbers('Id', 'id')), wide(column('Address', 'address')),
     numbers('Free space', 'diskFreeBytes', freeSpace), numbers('Log size', 'logLengthBytes', format.bytes),
-    column('Retention', 'retentionTimeMs', retention),
+    column('Retention', 'retentionTimeMs', retention), wide(numbers('Delayed messages', 'delayedMessages')),
   ], rows)];
 }

@@ -1,0 +1,61 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.exception.MQClientException;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.remoting.protocol.ResponseCode;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+
+/**
+ * Names a delayed message for its recall. Its text is opaque to applications, and safe in URLs.
+ *
+ * @param topic      of the message.
+ * @param brokerName that has stored it.
+ * @param dueTime    from the broker's answer.
+ * @param position   from the broker's answer.
+ * @param msgId      that the client gave it.
+ */
+record RecallHandle(String topic, String brokerName, long dueTime, long position, String msgId)
+{
+    private static final String VERSION = "p1";
+    private static final String SEPARATOR = " ";
+    private static final int FIELDS = 6;
+
+    /** Parse the handle of a message of a topic. */
+    static RecallHandle parse(final String topic, final String text) throws MQClientException
+    {
+        final RecallHandle handle = null == text ? null : decode(text);
+        if (null == handle || !handle.topic.equals(topic))
+        {
+            throw new MQClientException(ResponseCode.INVALID_PARAMETER,
+                (null == handle ? "the recall handle is not valid" :
+                    "the recall handle is of the topic " + handle.topic + ", not of " + topic) +
+                ". Use SendResult.getRecallHandle() of a delayed message. (" + ErrorCode.RECALL_INVALID.label() + ")");
+        }
+
+        return handle;
+    }
+
+    String text()
+    {
+        final String fields =
+            String.join(SEPARATOR, VERSION, topic, brokerName, Long.toString(dueTime), Long.toString(position), msgId);
+        return Base64.getUrlEncoder().encodeToString(fields.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static RecallHandle decode(final String text)
+    {
+        try
+        {
+            final String[] fields =
+                new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8).split(SEPARATOR, FIELDS);
+            return FIELDS != fields.length || !VERSION.equals(fields[0]) ? null :
+                new RecallHandle(fields[1], fields[2], Long.parseLong(fields[3]), Long.parseLong(fields[4]), fields[5]);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            return null;
+        }
+    }
+}

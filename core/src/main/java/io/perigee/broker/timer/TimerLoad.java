@@ -1,0 +1,34 @@
+package io.perigee.broker.timer;
+
+/**
+ * Asks for the first keys of a range, and for their records to be read into memory.
+ */
+final class TimerLoad extends LoaderRequest
+{
+    /** First key of the range. */
+    final TimerKey from = new TimerKey();
+    /** The answer. Its limit is the end of the range, and falls if the range has too many keys. */
+    final TimerHeap keys;
+    /** Only records before this position count. */
+    long endPosition;
+
+    TimerLoad(final int maxKeys)
+    {
+        keys = new TimerHeap(maxKeys);
+    }
+
+    /** Returns false if the key is past the range. */
+    boolean offer(final TimerKey key)
+    {
+        return key.isBefore(from) || key.position() >= endPosition || keys.add(key);
+    }
+
+    /** Forget the keys that were found so far. */
+    void restart()
+    {
+        while (keys.size() > 0)
+        {
+            keys.removeFirst();
+        }
+    }
+}

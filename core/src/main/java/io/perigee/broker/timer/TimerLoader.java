@@ -1,0 +1,218 @@
+package io.perigee.broker.timer;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.BrokerPositions;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.storage.JournalException;
+import io.perigee.pipeline.Duty;
+import io.perigee.transport.Transitions;
+
+import java.util.stream.Stream;
+
+/**
+ * Keeps the index of the timers on every replica, and answers the requests of a leader's sequencer from it. Runs on a
+ * thread that may wait for the disk.
+ */
+public final class TimerLoader implements Duty
+{
+    /** The queue holds a timer for this many bytes of a segment, so that tiny segments make everything overflow. */
+    private static final int SEGMENT_BYTES_PER_TIMER = 512;
+    private static final int MIN_QUEUE_SIZE = 64;
+    private static final int MAX_QUEUE_SIZE = 128 * 1024;
+    private static final int LOADS_PER_QUEUE = 16;
+    private static final int RUNS_PER_CYCLE = 16;
+    private static final int LENGTH_PER_CYCLE = 256 * 1024;
+
+    private enum State
+    {
+        /** Extends the index. */
+        FOLLOWING,
+        /** Collects the keys of a load from the runs. */
+        SEARCHING,
+        /** Reads the records of those keys. */
+        PREFETCHING
+    }
+
+    private static final Transitions<State> TRANSITIONS = new Transitions<State>()
+        .from(State.FOLLOWING, State.SEARCHING)
+        .from(State.SEARCHING, State.PREFETCHING, State.FOLLOWING)
+        .from(State.PREFETCHING, State.FOLLOWING);
+
+    final TimerLoad load;
+    final TimerMove move = new TimerMove();
+
+    private final TimerTable table;
+    private final TimerScanner scanner;
+    private final TimerIndex index;
+    private final BrokerPositions positions;
+    private final TimerKey key = new TimerKey();
+    private final long recoveredPosition;
+    private final int maxQueueSize;
+    private State state = State.FOLLOWING;
+    /** Start of the last run that was searched, or the number of records that were read. */
+    private long progress;
+    private long fullUntilNs;
+    private boolean isRecovered;
+
+    public TimerLoader(final BrokerContext ctx, final CommitLog log, final TimerTable table)
+    {
+        this.table = table;
+        positions = ctx.positions();
+        recoveredPosition = log.recoveredPosition();
+        maxQueueSize = Math.max(MIN_QUEUE_SIZE,
+            Math.min(MAX_QUEUE_SIZE, ctx.journal().get(JournalContext.SEGMENT_LENGTH) / SEGMENT_BYTES_PER_TIMER));
+        load = new TimerLoad(maxQueueSize / LOADS_PER_QUEUE);
+        scanner = new TimerScanner(log, ctx.errorHandler());
+        index = new TimerIndex(table, log, scanner, maxQueueSize / 2, ctx.errorHandler());
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        fullUntilNs = nowNs;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        // Stored runs can be compared with the log only when its recovered records are committed or cut off.
+        isRecovered = isRecovered || positions.commit().get() >= Math.min(recoveredPosition, positions.append().get());
+        if (!isRecovered)
+        {
+            return 0;
+        }
+
+        final int workCount = scanForMove() + switch (state)
+        {
+            case FOLLOWING -> follow(nowNs);
+            case SEARCHING -> search();
+            case PREFETCHING -> prefetch();
+        };
+        scanner.release();
+        return workCount;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "timers";
+    }
+
+    int maxQueueSize()
+    {
+        return maxQueueSize;
+    }
+
+    private int follow(final long nowNs)
+    {
+        final long commitPosition = positions.commit().get();
+        if (load.isOpen())
+        {
+            if (!load.isAwaited())
+            {
+                load.answer();
+            }
+            else if (commitPosition >= load.endPosition)
+            {
+                // Later timers do not delay the answer.
+                return write(nowNs) + (index.follow(commitPosition, load.endPosition) ? 1 :
+                    transition(State.SEARCHING));
+            }
+        }
+        return write(nowNs) + (index.follow(commitPosition, commitPosition) ? 1 : 0);
+    }
+
+    private int write(final long nowNs)
+    {
+        try
+        {
+            return nowNs - fullUntilNs >= 0 && index.write() ? 1 : 0;
+        }
+        catch (final JournalException ex)
+        {
+            if (JournalException.Kind.FULL != ex.kind())
+            {
+                throw ex;
+            }
+            fullUntilNs = nowNs + BrokerContext.FULL_DISK_PAUSE_NS;
+            return 0;
+        }
+    }
+
+    private int search()
+    {
+        for (int i = 0; i < RUNS_PER_CYCLE; i++)
+        {
+            final TimerRun run = index.after(progress - 1);
+            if (null == run)
+            {
+                return transition(State.PREFETCHING);
+            }
+            if (!index.search(run, load))
+            {
+                load.restart();
+                return transition(State.FOLLOWING);
+            }
+            progress = run.startPosition + 1;
+        }
+        return 1;
+    }
+
+    private int prefetch()
+    {
+        int length = 0;
+        while (progress < load.keys.size() && length < LENGTH_PER_CYCLE)
+        {
+            length += Math.max(RecordLayout.HEADER_LENGTH, scanner.read(load.keys.get((int)progress, key).position()));
+            progress++;
+        }
+
+        if (progress < load.keys.size())
+        {
+            return 1;
+        }
+        load.answer();
+        return transition(State.FOLLOWING);
+    }
+
+    private int scanForMove()
+    {
+        if (!move.isOpen() || move.isAwaited() && positions.commit().get() < move.endPosition)
+        {
+            return 0;
+        }
+
+        final TimerSpan span = Stream.of(table.spans())
+            .filter((candidate) -> candidate.endPosition > move.position).findFirst().orElse(null);
+        final long position = null == span ? Long.MAX_VALUE : Math.max(move.position, span.startPosition);
+        if (position >= move.endPosition || !move.isAwaited())
+        {
+            move.position = move.endPosition;
+        }
+        else
+        {
+            scanner.begin(position, span.endPosition);
+            while (move.count < move.positions.length && scanner.next())
+            {
+                move.positions[move.count] = scanner.key.position();
+                move.count += move.cursor.isBefore(scanner.key) ? 1 : 0;
+            }
+            move.position = scanner.cursor();
+        }
+
+        if (move.count > 0 || move.position >= move.endPosition)
+        {
+            move.answer();
+        }
+        return 1;
+    }
+
+    private int transition(final State newState)
+    {
+        state = TRANSITIONS.check(state, newState);
+        progress = 0;
+        return 1;
+    }
+}

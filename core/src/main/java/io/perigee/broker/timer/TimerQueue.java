@@ -1,0 +1,150 @@
+package io.perigee.broker.timer;
+
+/**
+ * The timers of the next seconds, in their order. The index supplies those that were appended before a window of time
+ * was opened, and later ones are added directly. So no timer waits for the index, unless the queue overflows. Part of
+ * the sequencer.
+ * <pre>
+ *   keys   ── cursor ──── all are here ──── complete ──── being loaded ──── limit ──── only in the index ──►
+ * </pre>
+ */
+final class TimerQueue
+{
+    /** Length of a window. The next one opens after half of it, which covers a slow force on the loader's thread. */
+    static final long WINDOW_MS = 4_000;
+
+    private final TimerHeap heap;
+    private final TimerLoad load;
+    private final int refillSize;
+    private final TimerKey complete = new TimerKey();
+    private final TimerKey first = new TimerKey();
+    private final TimerKey key = new TimerKey();
+    /** End of the log when the window was opened. */
+    private long openedPosition;
+
+    TimerQueue(final int maxSize, final TimerLoad load)
+    {
+        this.load = load;
+        heap = new TimerHeap(maxSize);
+        refillSize = maxSize / 2;
+        clear();
+    }
+
+    void clear()
+    {
+        load.end();
+        heap.clear();
+        complete.set(heap.limit);
+    }
+
+    /** @param hasTimers whether the log has any after the cursor. */
+    void begin(final TimerKey cursor, final boolean hasTimers)
+    {
+        complete.set(heap.limit.set(cursor));
+        heap.laterDueMs = hasTimers ? cursor.dueMs : Long.MAX_VALUE;
+    }
+
+    /** Add a timer that was appended just now. */
+    void add(final TimerKey timer)
+    {
+        heap.add(timer);
+        if (heap.limit.isBefore(complete))
+        {
+            complete.set(heap.limit);
+        }
+    }
+
+    /** The first timer, if it is due; otherwise null. Valid until the next call of any method. */
+    TimerKey peek(final long timeMs)
+    {
+        return hasFirst() && first.dueMs <= timeMs ? first : null;
+    }
+
+    void removeFirst()
+    {
+        heap.removeFirst();
+    }
+
+    boolean isEmpty()
+    {
+        return 0 == heap.size() && Long.MAX_VALUE == heap.laterDueMs && !isLoading();
+    }
+
+    /** No timer is due before this time; the largest number without any. */
+    long nextDueMs()
+    {
+        return hasFirst() ? first.dueMs : isLoading() ? complete.dueMs : heap.laterDueMs;
+    }
+
+    /** When the queue has a timer or needs the index; the largest number without timers. */
+    long nextWorkMs()
+    {
+        return Math.min(nextDueMs(), Long.MAX_VALUE == heap.laterDueMs ? Long.MAX_VALUE : openingMs());
+    }
+
+    /** Take the answer of the index, move the window, and ask for what it lacks. */
+    void refill(final long timeMs, final long appendPosition)
+    {
+        if (load.isAnswered())
+        {
+            takeAnswer();
+        }
+
+        if (!isLoading() && timeMs < openingMs())
+        {
+            // No timer lies in between.
+            key.setBefore(Math.min(timeMs + WINDOW_MS, heap.laterDueMs));
+            complete.set(heap.limit.set(complete.isBefore(key) ? key : complete));
+        }
+        else if (load.isFree() && (heap.size() < refillSize || !hasFirst()))
+        {
+            if (!isLoading())
+            {
+                openedPosition = appendPosition;
+                heap.limit.setBefore(timeMs + WINDOW_MS);
+                heap.laterDueMs = Long.MAX_VALUE;
+            }
+            load.from.set(complete);
+            load.endPosition = openedPosition;
+            load.keys.clear();
+            load.keys.limit.set(heap.limit);
+            load.submit();
+        }
+    }
+
+    private void takeAnswer()
+    {
+        final TimerHeap keys = load.keys;
+        for (int i = 0; i < keys.size(); i++)
+        {
+            heap.add(keys.get(i, key));
+        }
+
+        if (keys.limit.isBefore(heap.limit))
+        {
+            complete.set(keys.limit);
+        }
+        else
+        {
+            complete.set(heap.limit);
+            heap.laterDueMs = Math.min(heap.laterDueMs, keys.laterDueMs);
+        }
+        load.end();
+    }
+
+    /** An answer that is still due belongs to the current window, even if an overflow has made it useless. */
+    private boolean isLoading()
+    {
+        return complete.isBefore(heap.limit) || load.isAwaited();
+    }
+
+    private long openingMs()
+    {
+        return heap.laterDueMs - WINDOW_MS / 2;
+    }
+
+    private boolean hasFirst()
+    {
+        return heap.size() > 0 && heap.get(0, first).isBefore(complete);
+    }
+}

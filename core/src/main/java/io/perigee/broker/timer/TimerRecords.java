@@ -1,0 +1,77 @@
+package io.perigee.broker.timer;
+
+import io.perigee.broker.delay.DelayedMessages;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordType;
+import io.perigee.journal.record.RecordView;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * The fields of the records of timers. Times are those of the {@link TimerClock}.
+ * <pre>
+ *                TIMER                        TIMER_COPY             MESSAGE that delivers
+ *   queueOffset  due time                     due time               queue offset
+ *   bornDelayMs  delay, unsigned              0                      due time less that of the cursor
+ *   producerId   of the producer, or 0        position of the source -1
+ *   sequence     of the producer; of a retry  order                  complement of the order
+ *                the position that has failed
+ *
+ *   a recall     TIMER or TIMER_COPY with the topic id 0; tagHash and userFlag are the order of its message, i64
+ *   TIMER_MARK   topicId: of a message that is dropped, or 0. Body: due time i64 and order i64 of the cursor,
+ *                moved position i64, time i64, offset of the clock i64, dropped recalls i64, dropped bytes i64
+ * </pre>
+ */
+public final class TimerRecords
+{
+    /** Topic id of a recall. */
+    static final int RECALLS = 0;
+
+    static final int CURSOR_DUE = 0;
+    static final int CURSOR_ORDER = 1;
+    static final int MOVED_POSITION = 2;
+    static final int TIME = 3;
+    static final int CLOCK_OFFSET = 4;
+    static final int DROPPED_RECALLS = 5;
+    static final int DROPPED_LENGTH = 6;
+    static final int MARK_LENGTH = 7 * Long.BYTES;
+
+    private TimerRecords()
+    {
+    }
+
+    static boolean isTimer(final int type)
+    {
+        return RecordType.TIMER == type || RecordType.TIMER_COPY == type;
+    }
+
+    static boolean isDelivery(final RecordView record)
+    {
+        return RecordType.MESSAGE == record.type() && DelayedMessages.PRODUCER_ID == record.producerId() &&
+            record.producerSequence() < 0;
+    }
+
+    /** Read the key of a timer or of its copy. */
+    static TimerKey key(final RecordView timer, final long position, final TimerKey target)
+    {
+        if (RECALLS == timer.topicId())
+        {
+            final long order = timer.buffer().getLong(timer.offset() + RecordLayout.TAG_HASH_OFFSET, LITTLE_ENDIAN);
+            return target.set(timer.queueOffset(), order, ~position);
+        }
+        return target.set(
+            timer.queueOffset(), RecordType.TIMER == timer.type() ? position : timer.producerSequence(), position);
+    }
+
+    /** The time in the place of the born delay. */
+    static long delayMs(final RecordView record)
+    {
+        return Integer.toUnsignedLong(
+            record.buffer().getInt(record.offset() + RecordLayout.BORN_DELAY_OFFSET, LITTLE_ENDIAN));
+    }
+
+    static long field(final RecordView mark, final int index)
+    {
+        return mark.buffer().getLong(mark.bodyOffset() + index * Long.BYTES, LITTLE_ENDIAN);
+    }
+}

@@ -1,0 +1,28 @@
+package io.perigee.broker.timer;
+
+/**
+ * The keys of the timers in a part of a segment: in memory at first, then sorted in a file. Part of the
+ * {@link TimerIndex}.
+ */
+final class TimerRun
+{
+    final long startPosition;
+    long endPosition;
+    /** Start and CRC of its last record, which tie the file to the log. */
+    long lastPosition;
+    int lastCrc;
+    int count;
+    /** Null once the file is written. */
+    TimerHeap keys;
+
+    /** The last search has found no key from {@link #searchedKey} up to {@link #nextKey}, which is in this block. */
+    int nextBlock;
+    final TimerKey searchedKey = new TimerKey().setBefore(Long.MAX_VALUE);
+    final TimerKey nextKey = new TimerKey();
+
+    TimerRun(final long startPosition)
+    {
+        this.startPosition = startPosition;
+        this.endPosition = startPosition;
+    }
+}
