@@ -198,6 +198,8 @@ public final class TimerCoordinator implements Feature
             return 0;
         }
 
+        // Otherwise a store time could precede the due time.
+        writer.readClock();
         final long endPosition = writer.appendPosition() + LENGTH_PER_CYCLE;
         int count = 0;
         while (count < TIMERS_PER_CYCLE && writer.appendPosition() < endPosition && writer.hasWindow() &&
