@@ -110,8 +110,7 @@ final class TimerIndex
         else if (!files.search(run, load))
         {
             errorHandler.onError(new JournalException(JournalException.Kind.INVALID, files.path(run.startPosition) +
-                " was damaged and is rebuilt from the log, nothing is lost: this is normal after a power loss; " +
-                "otherwise check the device"));
+                " was damaged and is rebuilt from the log, nothing is lost: check the device"));
             remove(run);
             closeRun();
             indexedPosition = Math.min(indexedPosition, run.startPosition);

@@ -15,8 +15,8 @@ import java.util.zip.CRC32C;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Writes and searches the files of runs. They are never forced: a file that a crash has damaged fails its checks, and
- * is rebuilt. Part of the {@link TimerIndex}.
+ * Writes and searches the files of runs. The header is written after the blocks are forced, so a crash leaves a whole
+ * file or one without a header. Part of the {@link TimerIndex}.
  * <pre>
  *   header  CRC32C i32, magic i32, end position i64, position i64 and CRC i32 of the last record, number of keys i32
  *   block   CRC32C i32, zero i32, 170 keys or the rest: due time i64, order i64, rank i64
@@ -81,6 +81,7 @@ final class TimerRunFiles
                 }
                 write(file, run, block);
             }
+            file.force(0, file.lengthBytes());
             bytes.clear().putInt(0).putInt(MAGIC).putLong(run.endPosition).putLong(run.lastPosition)
                 .putInt(run.lastCrc).putInt(run.count);
             write(file, run, HEADER_BLOCK);

@@ -16,7 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * One run of a seed: delayed messages and recalls among plain ones, while the members of a Raft group, or a master and
- * its slave, crash, hang, lose each other and lose their index of timers.
+ * its slave, crash, hang, lose each other, run out of space and lose their index of timers.
  */
 final class DelayRun extends SeedRunner.Run
 {
@@ -42,7 +42,7 @@ final class DelayRun extends SeedRunner.Run
         set.settings = (ctx) -> ctx.initialTopic(DelayedSender.TOPIC, 1)
             .epochClock(() -> EPOCH_MS + TimeUnit.NANOSECONDS.toMillis(simulation.nowNs()))
             .set(BrokerContext.FLUSH_MODE, FlushMode.SYNC);
-        set.addPublisher(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.SESSION_EXPIRED).finish(0);
+        set.addPublisher(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.SESSION_EXPIRED, ErrorCode.STORAGE_FULL).finish(0);
         sender = new DelayedSender(set);
     }
 
@@ -77,7 +77,7 @@ final class DelayRun extends SeedRunner.Run
     private void inject(final SimulatedReplica replica)
     {
         final long durationNs = random.nextLong(1, MAX_FAULT_NS);
-        switch (random.nextInt(7))
+        switch (random.nextInt(8))
         {
             case 0 -> replica.die(random.nextBoolean(), durationNs);
             case 1 -> replica.dieInStorage(random.nextBoolean());
@@ -86,8 +86,16 @@ final class DelayRun extends SeedRunner.Run
             case 4 -> replica.actor().pause(durationNs);
             case 5 -> set.replicas.stream().filter((other) -> replica != other)
                 .forEach((other) -> set.network.partition(replica.address(), other.address(), durationNs));
+            case 6 -> fillDisk(replica, durationNs);
             default -> loseIndexFile(replica, durationNs);
         }
+    }
+
+    private void fillDisk(final SimulatedReplica replica, final long durationNs)
+    {
+        replica.hasBadDisk = true;
+        replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY));
+        simulation.queue().schedule(durationNs, () -> replica.storage.capacityBytes(Long.MAX_VALUE));
     }
 
     private void loseIndexFile(final SimulatedReplica replica, final long durationNs)
