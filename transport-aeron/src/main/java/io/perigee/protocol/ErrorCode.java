@@ -117,7 +117,7 @@ public enum ErrorCode
     /** A broker or replica lacks delayed messages, or may do so. */
     DELAY_UNSUPPORTED(1031, "the broker or one of its replicas may be too old for delayed messages",
         "Upgrade and start all of them, and leave perigee.broker.max.record.version at 0. " +
-        "A broker that has just started waits 6 s for its replicas."),
+        "After a start or an election, try again in 6 s."),
     /** A recall has come after the due time. */
     RECALL_TOO_LATE(1032, "the message is due already, and cannot be recalled", "Recall it earlier."),
     /** A recall names no delayed message. */

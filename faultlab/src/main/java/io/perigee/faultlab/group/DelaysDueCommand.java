@@ -23,7 +23,7 @@ import java.util.concurrent.locks.LockSupport;
     name = "delays-due",
     description = "Store messages in a Raft group that are due evenly within a time, kill the leader in the middle, " +
         "and measure how late a subscriber gets them. None may be early, lost or doubled. The limit applies to the " +
-        "messages that are not due between the kill and the moment at which the subscriber has caught up.",
+        "messages that arrive before the kill, or after the subscriber has caught up.",
     mixinStandardHelpOptions = true)
 public final class DelaysDueCommand extends GroupFaultCommand
 {
@@ -70,6 +70,7 @@ public final class DelaysDueCommand extends GroupFaultCommand
         {
             admin.createTopic(TOPIC, LoadSetup.QUEUE_COUNT);
         }
+        DelayedLoad.awaitSupport(rig.client(), TOPIC);
 
         final long withinMs = TimeUnit.NANOSECONDS.toMillis(withinNs);
         final long firstMs = System.currentTimeMillis() + LEAD_MS + messages / STORED_PER_MS;

@@ -30,6 +30,7 @@ final class DueReader implements AutoCloseable
 
     private final Histogram allUs = new Histogram(3);
     private final Histogram steadyUs = new Histogram(3);
+    private final Histogram storedUs = new Histogram(3);
     private final BitSet received = new BitSet();
     private final MessageHandler handler = this::onMessage;
     private final PerigeeClient client;
@@ -91,6 +92,7 @@ final class DueReader implements AutoCloseable
             allUs.getTotalCount(), count - allUs.getTotalCount(), doubled, early);
         print(out, "all", allUs);
         print(out, "outside the failover", steadyUs);
+        print(out, "those in the leader's log, in whole ms", storedUs);
         out.println(Long.MAX_VALUE == caughtUpMs ? "the subscriber has not caught up after the kill" :
             "the subscriber has caught up " + (caughtUpMs - killMs) + " ms after the kill");
     }
@@ -119,9 +121,10 @@ final class DueReader implements AutoCloseable
         {
             caughtUpMs = Math.min(caughtUpMs, dueMs);
         }
-        if (dueMs + limitMs < killMs || dueMs >= caughtUpMs)
+        if (Long.MAX_VALUE == killMs || dueMs >= caughtUpMs)
         {
             steadyUs.recordValue(Math.max(0, lateUs));
+            storedUs.recordValue(Math.max(0, message.storeTimestampMs() - dueMs) * US_PER_MS);
         }
     }
 

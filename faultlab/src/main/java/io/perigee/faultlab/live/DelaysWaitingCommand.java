@@ -79,6 +79,7 @@ public final class DelaysWaitingCommand extends ExperimentCommand
                     {
                         if (0 == start)
                         {
+                            run.counts().add("ms from start to ready, empty directory", readyMs);
                             fill(client, run);
                         }
                         else
