@@ -393,6 +393,58 @@
     <field name="status" id="8" type="int32"/>
   </sbe:message>
 
+  <sbe:message name="TransactionEnd" id="106" sinceVersion="12" description="Commits a transaction or rolls it back; answered by TransactionReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="transactionId" id="3" type="int64"/>
+    <field name="wanted" id="4" type="int32" description="1 commit, 2 roll back"/>
+    <data name="groupName" id="5" type="text" description="Of the producer; empty for an operator"/>
+  </sbe:message>
+
+  <sbe:message name="TransactionRead" id="107" sinceVersion="12" description="Requests up to 896 bytes of the record of a half message; answered by TransactionReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="transactionId" id="3" type="int64"/>
+    <field name="partOffset" id="4" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="TransactionReply" id="108" sinceVersion="12">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="transactionId" id="4" type="int64"/>
+    <field name="status" id="5" type="int32"/>
+    <field name="wanted" id="6" type="int32" description="As in the request; 0 for TransactionRead"/>
+    <field name="outcome" id="7" type="int32" description="0 none or unknown, 1 committed, 2 rolled back, 3 given up, 4 lost"/>
+    <field name="partOffset" id="8" type="int32"/>
+    <data name="part" id="9" type="bytes"/>
+  </sbe:message>
+
+  <sbe:message name="TransactionQuery" id="109" sinceVersion="12" description="Lists open transactions, or takes the checks that are due; answered by TransactionInfo">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="fromPosition" id="3" type="int64" description="Of a list"/>
+    <field name="maxChecks" id="4" type="int32" description="That the producer takes; 0 for a list"/>
+    <data name="groupName" id="5" type="text" description="Empty to list all producer groups"/>
+  </sbe:message>
+
+  <sbe:message name="TransactionInfo" id="110" sinceVersion="12" description="As many transactions as fit the frame">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="nextPosition" id="4" type="int64" description="Where the list continues; -1 at its end"/>
+    <field name="status" id="5" type="int32"/>
+    <group name="rows" id="6" dimensionType="groupSizeEncoding">
+      <field name="transactionId" id="7" type="int64"/>
+      <field name="ageMs" id="8" type="int64"/>
+      <field name="queueId" id="9" type="int32"/>
+      <field name="checkCount" id="10" type="int32" description="In this term, with this check"/>
+      <field name="recordLengthBytes" id="11" type="int32"/>
+      <data name="topicName" id="12" type="text"/>
+      <data name="groupName" id="13" type="text"/>
+    </group>
+  </sbe:message>
+
   <sbe:message name="GroupDelete" id="53" sinceVersion="8" description="Deletes a group without members, with its offsets and retries; answered by GroupReply">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>

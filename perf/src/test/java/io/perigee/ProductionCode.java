@@ -36,7 +36,7 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> CLIENT_LAYERS = resideInAnyPackage(
         "io.perigee.client.internal.session..", "io.perigee.client.internal.publish..",
         "io.perigee.client.internal.subscribe..", "io.perigee.client.internal.admin..",
-        "io.perigee.client.internal.request")
+        "io.perigee.client.internal.request", "io.perigee.client.internal.transaction")
         .as("layers of the client");
 
     /** Superclasses that hold methods of the API. A program built against 0.2 may name {@code MQAdminMethods}. */
@@ -64,7 +64,7 @@ final class ProductionCode
      * <ul>
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
-     * RunningConsumer, TaskThreads;</li>
+     * RunningConsumer, TaskThreads, TransactionMQProducer, TransactionSender;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
      * QueueWindow, ReplyAgent, SendOperation, TopicRoute;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
@@ -102,6 +102,8 @@ final class ProductionCode
         "io.perigee.client.internal.producer.ReplyAgent",
         "io.perigee.client.internal.producer.SendOperation",
         "io.perigee.client.internal.producer.TopicRoute",
+        "io.perigee.client.producer.TransactionMQProducer",
+        "io.perigee.client.internal.producer.TransactionSender",
         "io.perigee.client.producer.selector.SelectMessageQueueByRandom",
         "io.perigee.common.message.MessageClientIDSetter");
 

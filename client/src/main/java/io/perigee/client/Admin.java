@@ -280,6 +280,37 @@ public interface Admin extends AutoCloseable
     void resetOffsetsByTime(String group, String topic, long timestampMs);
 
     /**
+     * List open transactions, in the order of their half messages in the log.
+     *
+     * @param group of their producers; empty for all.
+     * @throws PerigeeException TRANSACTIONS_UNSUPPORTED from a broker of a version without transactions.
+     */
+    default List<TransactionInfo> listTransactions(final String group, final int maxCount)
+    {
+        throw new UnsupportedOperationException("listTransactions");
+    }
+
+    /**
+     * Read the half message of an open transaction. Its record has the id in place of a queue offset.
+     *
+     * @throws PerigeeException TRANSACTION_NOT_FOUND, or another code that names the outcome.
+     */
+    default StoredMessage halfMessage(final long transactionId)
+    {
+        throw new UnsupportedOperationException("halfMessage");
+    }
+
+    /**
+     * Commit a transaction of any group, or roll it back. Needs the rights of an operator.
+     *
+     * @throws PerigeeException TRANSACTION_NOT_FOUND, or another code if it has ended with another outcome.
+     */
+    default void endTransaction(final long transactionId, final boolean isCommit)
+    {
+        throw new UnsupportedOperationException("endTransaction");
+    }
+
+    /**
      * List the brokers that are registered at the NameServers.
      */
     default List<BrokerInfo> brokers()

@@ -6,6 +6,7 @@ import io.perigee.client.internal.Names;
 import io.perigee.client.internal.RecordCaches;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.TransactionSession;
 import io.perigee.client.internal.admin.BrokerAdmin;
 import io.perigee.client.internal.admin.CreatingRoutes;
 import io.perigee.client.internal.publish.BrokerPublisher;
@@ -19,6 +20,8 @@ import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.client.internal.testing.ClientObserver;
 import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.transaction.BrokerTransactionPublisher;
+import io.perigee.client.internal.transaction.BrokerTransactionSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.DatagramTransport;
@@ -29,6 +32,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -180,6 +184,23 @@ public final class PerigeeClient implements AutoCloseable
     }
 
     /**
+     * Send to a topic in transactions. Returns at once; {@link TransactionPublisher#poll()} connects.
+     *
+     * @param brokerName that has the queues; empty for the first one that is found.
+     * @param group      of producers, any of which can answer the check of a transaction.
+     * @return the publisher, owned by the thread that uses it.
+     * @throws PerigeeException if the name of the topic or group is empty or much too long.
+     */
+    public TransactionPublisher addTransactionPublisher(
+        final String topic, final String brokerName, final String group, final TransactionHandler handler)
+    {
+        Names.checkGroup(group);
+        Objects.requireNonNull(handler, "the handler is null");
+        return new BrokerTransactionPublisher(
+            context, addIdempotentPublisher(Names.checkTopic(topic), brokerName, 0), group, handler);
+    }
+
+    /**
      * Send requests to a topic, and receive their replies. Returns at once; {@link Requester#poll} connects.
      *
      * @param brokerName that has the queues; empty for the first one that is found.
@@ -232,6 +253,18 @@ public final class PerigeeClient implements AutoCloseable
     public TopicRoutes followOrCreateRoutes(final TopicRoutes.Listener listener)
     {
         return new CreatingRoutes(context, listener, this::admin);
+    }
+
+    /**
+     * End the transactions of a producer group at a broker, and take their checks. Returns at once.
+     *
+     * @return the session, owned by the thread that uses it.
+     */
+    @Internal
+    public TransactionSession addTransactionSession(
+        final String brokerName, final String group, final TransactionSession.Listener listener)
+    {
+        return new BrokerTransactionSession(context, brokerName, group, listener);
     }
 
     /**

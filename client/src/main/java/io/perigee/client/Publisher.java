@@ -37,6 +37,8 @@ public interface Publisher extends AutoCloseable
     long TOPIC_NOT_FOUND = -12;
     /** The broker is of a version without delayed messages. */
     long DELAY_UNSUPPORTED = -13;
+    /** The broker is of a version without transactions; a result of {@link TransactionPublisher} only. */
+    long TRANSACTIONS_UNSUPPORTED = -14;
 
     /**
      * Set the receiver of the results.

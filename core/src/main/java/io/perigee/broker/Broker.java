@@ -426,7 +426,8 @@ public final class Broker implements AutoCloseable
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final LogSequencer sequencer = new LogSequencer(
             ctx, stages[0], ring, writer,
-            new MessageAppender(writer, topics, tables.producers, features.timers, slab, largePayloads),
+            new MessageAppender(
+                writer, topics, tables.producers, features.timers, features.transactions, slab, largePayloads),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);
@@ -458,7 +459,7 @@ public final class Broker implements AutoCloseable
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader,
-            features.timerLoader);
+            features.timerLoader, features.transactions.loader(), features.transactions.reporter());
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
         threads.startEvaluator(evaluator);

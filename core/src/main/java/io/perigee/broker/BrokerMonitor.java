@@ -179,6 +179,26 @@ public final class BrokerMonitor
         return Math.min(tables.delayed.nextDueMs(), timers.nextWorkMs());
     }
 
+    public int openTransactions()
+    {
+        return tables.transactions.count();
+    }
+
+    /** Of the open transaction whose half message is the first in the log; 0 without one. */
+    public long transactionAgeMs()
+    {
+        final long startMs = tables.transactions.oldestStartMs();
+
+        return 0 == startMs ? 0 : Math.max(0, ctx.epochClock().time() - startMs);
+    }
+
+    /** When the next check of a transaction is due, in the manner of {@link #nextRetryMs()}. */
+    public long nextCheckMs()
+    {
+        return tables.transactions.nextDueMs(TimeUnit.NANOSECONDS.toMillis(
+            ctx.nanoClock().nanoTime() + ctx.get(BrokerContext.SKIPPED_TIME).getAsLong()));
+    }
+
     /** For each group the dead letters that were not resent. */
     public void deadLetters(final ObjLongConsumer<String> rows)
     {

@@ -16,6 +16,7 @@ import io.perigee.broker.status.ReplicaRequest;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.timer.TimerLoader;
 import io.perigee.broker.topic.TopicCoordinator;
+import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.log.CommitLog;
 
 import java.util.List;
@@ -27,6 +28,7 @@ final class Features
     final DelayedMessageLoader delayedLoader;
     final TimerLoader timerLoader;
     final TimerCoordinator timers;
+    final TransactionCoordinator transactions;
     /** In the order in which they start a term. */
     final List<Feature> all;
     private final BrokerContext ctx;
@@ -52,7 +54,8 @@ final class Features
         final TopicCoordinator topics = new TopicCoordinator(ctx, writer, tables.topics, uncommitted, groups);
         final RetryCoordinator retries =
             new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, delayedLoader, log.newReader());
-        all = List.of(groups, topics, retries, searches, timers);
+        transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics);
+        all = List.of(groups, topics, retries, searches, timers, transactions);
     }
 
     RequestTable newRequests(final BrokerRole role, final LogSequencer sequencer)

@@ -8,6 +8,7 @@ import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.timer.TimerTable;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.journal.queue.ConsumeQueueStore;
 
 /** One instance of each replicated table. */
@@ -19,6 +20,7 @@ final class Tables
     final GroupTable groups;
     final DelayedMessages delayed;
     final TimerTable timers;
+    final TransactionTable transactions;
     final Metadata all;
 
     /**
@@ -34,7 +36,8 @@ final class Tables
         groups = new GroupTable(topics);
         delayed = new DelayedMessages(topics);
         timers = new TimerTable(topics, segmentLength);
-        all = new Metadata(versions, members, topics, groups, producers, delayed, timers);
+        transactions = new TransactionTable(topics);
+        all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions);
     }
 
     /** Delayed messages and retries that wait for a topic. Any thread. */

@@ -6,6 +6,7 @@ import io.perigee.client.consumer.DefaultMQPullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.TransactionMQProducer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -96,6 +97,15 @@ final class Application implements AutoCloseable
         added.setSendMsgTimeout(TIMEOUT_MS);
         shutdowns.push(added::shutdown);
 
+        return added;
+    }
+
+    /** Not started, and without a listener. */
+    TransactionMQProducer newTransactionProducer()
+    {
+        final TransactionMQProducer added = connect(new TransactionMQProducer(group));
+        added.setSendMsgTimeout(TIMEOUT_MS);
+        shutdowns.push(added::shutdown);
         return added;
     }
 

@@ -23,7 +23,8 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 @Timeout(90)
 abstract class ClassicApiSuite
     implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
-    NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour
+    NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour,
+    TransactionBehaviour
 {
     private static final String PROBE = "probe";
 

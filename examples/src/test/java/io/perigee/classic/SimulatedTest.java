@@ -51,7 +51,8 @@ class SimulatedTest
 
     abstract static class Suite
         implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
-        NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour
+        NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour,
+        TransactionBehaviour
     {
         private SimulatedCluster cluster;
         private Application app;

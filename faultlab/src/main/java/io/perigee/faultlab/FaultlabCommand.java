@@ -10,6 +10,7 @@ import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
+import io.perigee.faultlab.group.TransactionsCommand;
 import io.perigee.faultlab.group.UdpCommand;
 import io.perigee.faultlab.live.DelaysWaitingCommand;
 import io.perigee.faultlab.live.DeviceFullCommand;
@@ -63,6 +64,7 @@ import picocli.CommandLine.Spec;
         ScaleCommand.class,
         SimulationCommand.class,
         SteadyCommand.class,
+        TransactionsCommand.class,
         UdpCommand.class,
         UpgradeCommand.class,
         UpgradeSpeedCommand.class},

@@ -65,7 +65,8 @@ final class SimulatedMember extends SimulatedServer
     /** The virtual time at which it delivers the next retry. */
     long nextRetryNs()
     {
-        final long dueMs = node.isRunning() && isLeading() ? broker().monitor().nextRetryMs() : Long.MAX_VALUE;
+        final long dueMs = node.isRunning() && isLeading() ?
+            Math.min(broker().monitor().nextRetryMs(), broker().monitor().nextCheckMs()) : Long.MAX_VALUE;
         return Long.MAX_VALUE == dueMs ? Long.MAX_VALUE :
             TimeUnit.MILLISECONDS.toNanos(dueMs) - context().nanoClock().nanoTime() + simulation.nowNs();
     }

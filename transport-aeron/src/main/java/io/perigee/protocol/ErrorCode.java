@@ -123,6 +123,21 @@ public enum ErrorCode
     /** A recall names no delayed message. */
     RECALL_INVALID(1033, "the recall names no delayed message of this broker",
         "Use the handle, or the due time and position, that its send has returned."),
+    /** The transaction is not open, and its outcome is not remembered. */
+    TRANSACTION_NOT_FOUND(1035, "the broker has no such transaction",
+        "It is not among the last 16384 that have ended, or its topic was deleted. 'transactions' lists open ones."),
+    /** Only the producers of its own group may end a transaction. */
+    TRANSACTION_OF_OTHER_GROUP(1036, "the transaction belongs to another producer group",
+        "End it from a producer of that group, or with 'transactions commit' or 'transactions rollback'."),
+    /** Another end came first. */
+    TRANSACTION_ENDED(1037, "the transaction has ended already with another outcome",
+        "Make the local transaction and its check give the same answer, or raise its immunity time."),
+    /** The transaction has ended without an answer. */
+    TRANSACTION_GIVEN_UP(1038, "the broker has given a transaction up after its last check",
+        "Its message is in the topic TRANS_CHECK_MAX_TIME_TOPIC: send it again if the local transaction was made."),
+    /** The broker has reached its limit of open transactions. */
+    TOO_MANY_TRANSACTIONS(1039, "the producer group has reached its limit of open transactions",
+        "End some, or raise perigee.broker.max.transactions (by default 50000; a group gets half of the free places)."),
 
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",
@@ -157,6 +172,15 @@ public enum ErrorCode
     INDEX_NOT_READY(2013, "the broker is still rebuilding its key index", "Search again in a moment."),
     /** A later epoch of the producer has sent messages. */
     PRODUCER_REPLACED(2014, "another instance of the producer has taken over", "Stop this one."),
+    /** The properties of a half message are not valid. */
+    TRANSACTION_INVALID(2025, "the producer group or the immunity time of a transaction is not valid",
+        "Use up to 120 characters of a-z A-Z 0-9 % | - _, and a CHECK_IMMUNITY_TIME_IN_SECONDS from 0 to 259200."),
+    /** The half message is being read from the disk. Clients repeat their request by themselves. */
+    TRANSACTION_LOADING(2026, "the broker is reading the half message from its disk", "Ask again in a moment."),
+    /** The broker, or one of its replicas, may not support the records of transactions. */
+    TRANSACTIONS_UNSUPPORTED(2027, "the broker or one of its replicas may be too old for transactions",
+        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
+        "start the broker waits 6 s for unknown replicas."),
 
     /** The offset is before the first message of the queue. */
     OFFSET_TOO_SMALL(2101, "the offset is before the first message", "Continue at the minimum offset."),

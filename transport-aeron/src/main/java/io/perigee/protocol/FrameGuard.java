@@ -76,6 +76,12 @@ public final class FrameGuard
         texts(GroupStartDecoder.TEMPLATE_ID, GroupStartDecoder.BLOCK_LENGTH, 0);
         texts(GroupStartReplyDecoder.TEMPLATE_ID, GroupStartReplyDecoder.BLOCK_LENGTH, 0);
         texts(GroupDeleteDecoder.TEMPLATE_ID, GroupDeleteDecoder.BLOCK_LENGTH, 1);
+        texts(TransactionEndDecoder.TEMPLATE_ID, TransactionEndDecoder.BLOCK_LENGTH, 1);
+        texts(TransactionReadDecoder.TEMPLATE_ID, TransactionReadDecoder.BLOCK_LENGTH, 0);
+        bytes(TransactionReplyDecoder.TEMPLATE_ID, TransactionReplyDecoder.BLOCK_LENGTH);
+        texts(TransactionQueryDecoder.TEMPLATE_ID, TransactionQueryDecoder.BLOCK_LENGTH, 1);
+        texts(TransactionInfoDecoder.TEMPLATE_ID, TransactionInfoDecoder.BLOCK_LENGTH, 0);
+        group(TransactionInfoDecoder.TEMPLATE_ID, TransactionInfoDecoder.RowsDecoder.sbeBlockLength(), 2);
         texts(GroupPollDecoder.TEMPLATE_ID, GroupPollDecoder.BLOCK_LENGTH, 0);
         texts(GroupMembersDecoder.TEMPLATE_ID, GroupMembersDecoder.BLOCK_LENGTH, 0);
         group(GroupMembersDecoder.TEMPLATE_ID, GroupMembersDecoder.MembersDecoder.sbeBlockLength(), 1);

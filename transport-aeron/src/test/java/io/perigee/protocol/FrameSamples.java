@@ -36,6 +36,7 @@ final class FrameSamples
     {
         addSessionFrames();
         addRequestFrames();
+        addTransactionFrames();
         addDeliveryFrames();
         addNameServerFrames();
         addReplicationFrames();
@@ -150,6 +151,17 @@ final class FrameSamples
         final MessageQueryReplyEncoder found = begin(new MessageQueryReplyEncoder());
         found.messagesCount(2).next().position(1).next().position(2);
         add(found, new MessageQueryReplyDecoder());
+    }
+
+    private void addTransactionFrames()
+    {
+        add(begin(new TransactionEndEncoder()).groupName("shop"), new TransactionEndDecoder());
+        add(begin(new TransactionReadEncoder()), new TransactionReadDecoder());
+        add(begin(new TransactionReplyEncoder()).putPart(BODY, 0, BODY.length), new TransactionReplyDecoder());
+        add(begin(new TransactionQueryEncoder()).groupName("shop"), new TransactionQueryDecoder());
+        final TransactionInfoEncoder info = begin(new TransactionInfoEncoder());
+        info.rowsCount(2).next().topicName("orders").groupName("shop").next().topicName("a").groupName("bank");
+        add(info, new TransactionInfoDecoder());
     }
 
     private void addDeliveryFrames()

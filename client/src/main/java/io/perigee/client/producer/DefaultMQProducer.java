@@ -398,15 +398,20 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         return sender().client();
     }
 
-    private MessageSender sender() throws MQClientException
+    final MessageSender sender() throws MQClientException
     {
         final MessageSender running = sender;
         if (null == running)
         {
-            throw new MQClientException("The producer service state not OK, call start() first, and not after " +
-                "shutdown()", null);
+            throw notRunning();
         }
         return running;
+    }
+
+    static MQClientException notRunning()
+    {
+        return new MQClientException(
+            "The producer service state not OK, call start() first, and not after shutdown()", null);
     }
 
     private static MessageBatch batch(final Collection<Message> msgs) throws MQClientException

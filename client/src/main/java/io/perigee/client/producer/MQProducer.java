@@ -207,4 +207,17 @@ public interface MQProducer extends MQAdmin
     {
         throw new UnsupportedOperationException("recallMessage");
     }
+
+    /**
+     * Send a half message, make the local transaction, and commit or roll back as it says.
+     *
+     * @param arg for {@link TransactionListener#executeLocalTransaction}.
+     * @throws MQClientException             if the half message has failed; the local transaction is not made then.
+     * @throws UnsupportedOperationException unless this is a {@link TransactionMQProducer}.
+     */
+    default TransactionSendResult sendMessageInTransaction(final Message msg, final Object arg)
+        throws MQClientException
+    {
+        throw new UnsupportedOperationException("sendMessageInTransaction needs a TransactionMQProducer");
+    }
 }

@@ -15,6 +15,7 @@ public class SendResult
     private MessageQueue messageQueue;
     private long queueOffset;
     private String recallHandle;
+    private String transactionId;
     private String brokerName;
     private long bornTimestampMs;
     private long position;
@@ -152,6 +153,17 @@ public class SendResult
     public void setRecallHandle(final String recallHandle)
     {
         this.recallHandle = recallHandle;
+    }
+
+    /** The message id of a message in a transaction; otherwise null. */
+    public String getTransactionId()
+    {
+        return transactionId;
+    }
+
+    public void setTransactionId(final String transactionId)
+    {
+        this.transactionId = transactionId;
     }
 
     @Override

@@ -10,9 +10,6 @@ import java.util.Map;
 
 /**
  * A message to be sent: a topic, a body, and properties, with tag and keys among them.
- * <p>
- * Transactions are not supported by this version; their setters are missing, so that no
- * application relies on them.
  */
 public class Message implements Serializable
 {
@@ -22,6 +19,7 @@ public class Message implements Serializable
     private int flag;
     private Map<String, String> properties = new CompactProperties();
     private byte[] body;
+    private String transactionId;
 
     /**
      * A message without topic and body.
@@ -321,6 +319,17 @@ public class Message implements Serializable
     public void setBody(final byte[] body)
     {
         this.body = body;
+    }
+
+    /** The message id of a message that a TransactionListener gets; otherwise null. */
+    public String getTransactionId()
+    {
+        return transactionId;
+    }
+
+    public void setTransactionId(final String transactionId)
+    {
+        this.transactionId = transactionId;
     }
 
     @Override

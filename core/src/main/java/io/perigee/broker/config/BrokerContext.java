@@ -113,6 +113,17 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.delay.levels",
         "1s 5s 10s 30s 60s 120s 180s 240s 300s 360s 420s 480s 540s 600s 1200s 1800s 1h 2h", "1ms", "24h",
         "Delays of the levels of delayed messages and retries. The first retry has the third one.");
+    public static final Setting<Integer> MAX_TRANSACTIONS = count(
+        "perigee.broker.max.transactions", 50_000, 1, 1 << 20,
+        "Open transactions; a group gets half of the places that others leave. Each takes 700 bytes of the heap.");
+    public static final Setting<Long> TRANSACTION_TIMEOUT = duration(
+        "perigee.broker.transaction.timeout", "6s", "1ms", "24h",
+        "Time from a half message until its first check, unless the message has its own.");
+    public static final Setting<Long> TRANSACTION_CHECK_INTERVAL = duration(
+        "perigee.broker.transaction.check.interval", "30s", "1ms", "24h", "Time between two checks of a transaction.");
+    public static final Setting<Integer> TRANSACTION_MAX_CHECKS = count(
+        "perigee.broker.transaction.max.checks", 15, 1, 1 << 30,
+        "Checks without an outcome after which the message goes to the topic TRANS_CHECK_MAX_TIME_TOPIC.");
     public static final Setting<Integer> AUTO_CREATE_QUEUES = count(
         "perigee.broker.auto.create.queues", 0, 0, 1 << 16,
         "Queues of a topic that a producer or consumer creates by its first use; 0: only operators create topics.");

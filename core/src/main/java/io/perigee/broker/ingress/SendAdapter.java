@@ -7,6 +7,7 @@ import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.Delay;
@@ -275,7 +276,7 @@ public final class SendAdapter
         final int total = event.payloadLength;
         final long attributesLength = (long)event.keysLength + event.propertiesLength;
         if (event.keysLength < 0 || event.propertiesLength < 0 || event.messageCount < 1 ||
-            DelayedMessages.PRODUCER_ID == event.producerId)
+            DelayedMessages.PRODUCER_ID == event.producerId || TransactionTable.PRODUCER_ID == event.producerId)
         {
             return ErrorCode.REQUEST_INVALID;
         }

@@ -18,6 +18,8 @@ public final class RowType
     public static final int VERSION = 15;
     public static final int TIMERS = 16;
     public static final int RETRY = 17;
+    public static final int TRANSACTION = 18;
+    public static final int OUTCOME = 19;
 
     private RowType()
     {

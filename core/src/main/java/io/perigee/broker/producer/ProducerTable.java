@@ -5,6 +5,7 @@ import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
+import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -112,7 +113,7 @@ public final class ProducerTable implements ReplicatedTable
     public void apply(final RecordView record, final long position)
     {
         final int type = record.type();
-        if (!RecordType.isOfQueues(type))
+        if (!RecordType.isOfQueues(type) && RecordType.HALF != type)
         {
             if (RecordType.TIMER == type)
             {
@@ -122,7 +123,7 @@ public final class ProducerTable implements ReplicatedTable
         }
 
         final long producerId = record.producerId();
-        if (0 != producerId && DelayedMessages.PRODUCER_ID != producerId)
+        if (0 != producerId && DelayedMessages.PRODUCER_ID != producerId && TransactionTable.PRODUCER_ID != producerId)
         {
             final long endPosition = position + record.length();
             if (RecordType.BATCH == type)
@@ -145,7 +146,8 @@ public final class ProducerTable implements ReplicatedTable
     @Override
     public void revert(final RecordView record, final long position)
     {
-        final boolean isSend = RecordType.isOfQueues(record.type()) || RecordType.TIMER == record.type();
+        final boolean isSend = RecordType.isOfQueues(record.type()) || RecordType.TIMER == record.type() ||
+            RecordType.HALF == record.type();
         final Producer producer = isSend ? producers.get(record.producerId()) : null;
         if (null != producer)
         {

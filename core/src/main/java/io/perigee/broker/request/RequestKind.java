@@ -41,6 +41,12 @@ public enum RequestKind
     OFFSET_RESET(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
 
     SEND_BACK(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
+    TRANSACTION_END(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
+    /** Ends a transaction of any producer group. */
+    TRANSACTION_FORCE(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
+    /** Takes checks, or reads a half message. */
+    TRANSACTION_CHECK(ServedBy.WRITERS, Right.CLIENT, Quorum.NONE),
+    TRANSACTION_LIST(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
     MESSAGE_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
     LATENCY_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.NONE),
     REPLICA_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.NONE),

@@ -13,6 +13,7 @@ import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
 import io.perigee.broker.timer.TimerCoordinator;
+import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
@@ -47,6 +48,7 @@ public final class LogSequencer
     private final Feature[] features;
     private final Feature.Timed[] timed;
     private final TimerCoordinator timers;
+    private final TransactionCoordinator transactions;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final LatencyTracer tracer;
@@ -80,6 +82,7 @@ public final class LogSequencer
         this.features = features.toArray(Feature[]::new);
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
         timers = messages.timers();
+        transactions = messages.transactions();
         loop = new RequestLoop(ctx, stage, ring, writer, messages, groupCommit);
         obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
         positions = ctx.positions();
@@ -196,7 +199,7 @@ public final class LogSequencer
             {
                 workCount += feature.perform(nowNs);
             }
-            workCount += timers.perform(nowNs);
+            workCount += timers.perform(nowNs) + transactions.perform(nowNs);
         }
         publish();
 
@@ -297,6 +300,6 @@ public final class LogSequencer
             }
         }
 
-        return timers.isDue(nowNs);
+        return timers.isDue(nowNs) || transactions.isDue(nowNs);
     }
 }

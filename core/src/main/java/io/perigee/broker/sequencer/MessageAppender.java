@@ -11,6 +11,8 @@ import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.broker.transaction.HalfMessages;
+import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
@@ -20,6 +22,7 @@ import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
@@ -52,6 +55,7 @@ public final class MessageAppender
     private final TopicTable topics;
     private final ProducerTable producers;
     private final TimerCoordinator timers;
+    private final TransactionCoordinator transactions;
     private final PayloadSlab slab;
     private final LargePayloadPool largePayloads;
 
@@ -82,6 +86,7 @@ public final class MessageAppender
         final TopicTable topics,
         final ProducerTable producers,
         final TimerCoordinator timers,
+        final TransactionCoordinator transactions,
         final PayloadSlab slab,
         final LargePayloadPool largePayloads)
     {
@@ -90,6 +95,7 @@ public final class MessageAppender
         this.topics = topics;
         this.producers = producers;
         this.timers = timers;
+        this.transactions = transactions;
         this.slab = slab;
         this.largePayloads = largePayloads;
     }
@@ -112,6 +118,13 @@ public final class MessageAppender
         if (EventKind.SEND_DELAYED == event.kind)
         {
             return appendDelayed(event);
+        }
+        if (isHalf(event))
+        {
+            final int result = appendHalf(event);
+            // The answer has the queue without the mark.
+            event.queueId = DONE == result ? queueId(event) : event.queueId;
+            return result;
         }
 
         // What has begun continues, even if the topic is deleted in the meantime. What is stored already is not refused
@@ -151,6 +164,11 @@ public final class MessageAppender
         return timers;
     }
 
+    TransactionCoordinator transactions()
+    {
+        return transactions;
+    }
+
     PayloadSlab slab()
     {
         return slab;
@@ -159,7 +177,7 @@ public final class MessageAppender
     private boolean findTarget(final BrokerEvent event)
     {
         final Topic topic = topics.byId(event.topicId);
-        target = null == topic ? null : topic.queue(event.queueId);
+        target = null == topic ? null : topic.queue(queueId(event));
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
             null == target ? ErrorCode.QUEUE_NOT_FOUND :
             areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus()).status();
@@ -170,12 +188,7 @@ public final class MessageAppender
     private int appendSingle(
         final BrokerEvent event, final TopicQueue queue, final UnsafeBuffer source, final int sourceOffset)
     {
-        keysLength = event.keysLength;
-        propertiesLength = event.propertiesLength;
-        bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
-        userFlag = event.userFlag;
-        tagHash = event.tagHash;
-
+        readFields(event);
         final int result = appendRecord(event, queue.nextAppendOffset, 0, source, sourceOffset);
         if (result < DONE)
         {
@@ -300,6 +313,65 @@ public final class MessageAppender
         return DONE;
     }
 
+    /** Append a half message, with the id of its transaction in the place of the queue offset. */
+    private int appendHalf(final BrokerEvent event)
+    {
+        final HalfMessages halves = transactions.halves();
+        final LargePayload large = event.largePayload;
+        final UnsafeBuffer source = null == large ? slab.buffer() : large.buffer();
+        final int sourceOffset = null == large ? slab.offset(event.slabPosition) : 0;
+        event.isSampled = false;
+        if (!isUnfinished())
+        {
+            final boolean isNew = !(0 != event.producerId && isDecided(event)) && findTarget(event);
+            final ErrorCode status = isNew ? halves.admit(event, source, sourceOffset) : ErrorCode.of(event.status);
+            if (null == status)
+            {
+                return NOT_READY;
+            }
+            if (!isNew || ErrorCode.OK != status)
+            {
+                event.status = status.status();
+                finish(event);
+                return DONE;
+            }
+        }
+
+        readFields(event);
+        final int result = appendRecord(event, halves.id(), 0, source, sourceOffset);
+        if (result < DONE)
+        {
+            return result;
+        }
+        if (DONE == result)
+        {
+            remember(event);
+            halves.onAppended(event);
+        }
+        finish(event);
+
+        return DONE;
+    }
+
+    private void readFields(final BrokerEvent event)
+    {
+        keysLength = event.keysLength;
+        propertiesLength = event.propertiesLength;
+        bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
+        userFlag = event.userFlag;
+        tagHash = event.tagHash;
+    }
+
+    private static boolean isHalf(final BrokerEvent event)
+    {
+        return HalfSend.isMarked(event.queueId) && EventKind.SEND == event.kind;
+    }
+
+    private static int queueId(final BrokerEvent event)
+    {
+        return isHalf(event) ? HalfSend.queueId(event.queueId) : event.queueId;
+    }
+
     /**
      * Whether an idempotent producer gets an answer without an append: the send is stored already, that is not known
      * any more, or another instance of the producer has taken over.
@@ -420,10 +492,10 @@ public final class MessageAppender
             return record;
         }
 
-        log.header().type(isTimer ? RecordType.TIMER : RecordType.MESSAGE)
+        log.header().type(isTimer ? RecordType.TIMER : isHalf(event) ? RecordType.HALF : RecordType.MESSAGE)
             .termAndTopic(writer.term(), event.topicId)
             .queueOffset(queueOffset)
-            .storeTimestampAndQueue(storeTimestampMs, event.queueId)
+            .storeTimestampAndQueue(storeTimestampMs, queueId(event))
             .tagHashAndUserFlag(tagHash, userFlag)
             .bornDelayAndLengths(bornDelayMs, keysLength, propertiesLength);
         if (isExtended)

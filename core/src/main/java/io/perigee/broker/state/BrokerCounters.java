@@ -83,6 +83,14 @@ public final class BrokerCounters
     public static final int TYPE_FILTER_EXAMINED = 7111;
     /** Those of them that have passed. */
     public static final int TYPE_FILTER_PASSED = 7112;
+    /** Checks of transactions that producers have taken. */
+    public static final int TYPE_TRANSACTION_CHECKS = 7080;
+    /** Commits that this broker has appended. */
+    public static final int TYPE_TRANSACTIONS_COMMITTED = 7081;
+    /** Rollbacks that this broker has appended. */
+    public static final int TYPE_TRANSACTIONS_ROLLED_BACK = 7082;
+    /** Transactions that this broker has given up after their last check. */
+    public static final int TYPE_TRANSACTIONS_GIVEN_UP = 7083;
 
     private final CounterFactory factory;
     private final AtomicCounter sessions;
@@ -306,6 +314,12 @@ public final class BrokerCounters
     public AtomicCounter repairedRecords()
     {
         return repairedRecords;
+    }
+
+    /** A counter that a feature keeps. */
+    public AtomicCounter newCounter(final int typeId, final String label)
+    {
+        return factory.newCounter(typeId, label);
     }
 
     public AtomicCounter maxCycleTime(final String roleName)

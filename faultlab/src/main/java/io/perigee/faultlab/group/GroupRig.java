@@ -61,6 +61,7 @@ final class GroupRig implements AutoCloseable
     private List<String> jvmOptions;
     private GroupNetwork network;
     private ChildProcess nameServer;
+    private String nameServers;
     private PerigeeClient client;
     private GroupLoad load;
     private AgentRunner runner;
@@ -74,13 +75,14 @@ final class GroupRig implements AutoCloseable
             new GroupNetwork(directory.path(), nodes, options.roundTripNs()) : null;
         final String host = host(GroupNetwork.CLIENTS);
         final int port = FreePorts.find(host, 2 * nodes + 2);
+        nameServers = host + ":" + port;
         nameServer = BrokerCluster.startNameServer(host, port, directory.resolve("nameserver.out"));
         final String list = IntStream.rangeClosed(1, nodes)
             .mapToObj((id) -> id + "=" + host(id) + ":" + (port + 2 * id)).collect(Collectors.joining(","));
         for (int id = 1; id <= nodes; id++)
         {
             settings.put(id, new BrokerSettings(directory.resolve("member-" + id).resolve("data"), port + 2 * id)
-                .registerWith(host + ":" + port, NAME)
+                .registerWith(nameServers, NAME)
                 .upgradeFrom(fault.firstDistribution())
                 .prefix(null == network ? List.of() : network.prefix(id))
                 .option("--id", Integer.toString(id), "--members", list, "--level", options.level())
@@ -96,7 +98,7 @@ final class GroupRig implements AutoCloseable
         final AeronClientContext aeron =
             new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
         client = PerigeeClient.connect(new ClientContext()
-            .set(ClientContext.ADMIN_TOKEN, TOKEN).nameServers(host + ":" + port).aeronContext(aeron));
+            .set(ClientContext.ADMIN_TOKEN, TOKEN).nameServers(nameServers).aeronContext(aeron));
         await(this::isHealthy, "the group does not form");
         try (Admin admin = client.admin(NAME).timeout(TIMEOUT))
         {
@@ -118,6 +120,17 @@ final class GroupRig implements AutoCloseable
     Path keep()
     {
         return directory.keep();
+    }
+
+    /** In the directory of the rig. */
+    Path file(final String name)
+    {
+        return directory.resolve(name);
+    }
+
+    String nameServers()
+    {
+        return nameServers;
     }
 
     PerigeeClient client()

@@ -253,6 +253,12 @@ public final class LogReader implements AutoCloseable
             BatchLayout.expand(buffer, offset, offset + distance, position, target, at, lengthBytes);
     }
 
+    /** Whether a record can be read now without the disk. Reads nothing. */
+    public boolean isInWindow(final long position)
+    {
+        return window.holds(position);
+    }
+
     /** Whether a position lies before the first segment. Reads nothing. */
     public boolean isRemoved(final long position)
     {

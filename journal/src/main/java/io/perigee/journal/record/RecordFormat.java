@@ -26,7 +26,8 @@ public final class RecordFormat
         RecordType.GROUP_DELETE, RecordType.MEMBERS);
     /** The records of this build. */
     public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
-        .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK);
+        .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
+        RecordType.HALF, RecordType.TRANSACTION_END);
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;

@@ -43,6 +43,10 @@ public final class RecordType
     public static final int TIMER_COPY = 18;
     /** How far the timers are delivered and copied, and the offset of their clock. */
     public static final int TIMER_MARK = 19;
+    /** A message that waits for the end of its transaction, whose id stands in the place of the queue offset. */
+    public static final int HALF = 20;
+    /** A transaction has ended without a message: its id as in a half message, its outcome in the user flag. */
+    public static final int TRANSACTION_END = 21;
 
     private RecordType()
     {
@@ -63,6 +67,6 @@ public final class RecordType
     /** Whether a record has keys, properties and a body, as a message has. */
     public static boolean hasMessage(final int type)
     {
-        return MESSAGE == type || DELAYED == type || TIMER == type || TIMER_COPY == type;
+        return MESSAGE == type || DELAYED == type || TIMER == type || TIMER_COPY == type || HALF == type;
     }
 }

@@ -120,6 +120,7 @@ public final class PerigeeCommand implements Runnable
             new BrokerCommand(terminal), new PubCommand(terminal), new SubCommand(terminal),
             new RequestCommand(terminal), new ReplyCommand(terminal),
             new ReplayCommand(terminal), new TopicsCommand(terminal), new GroupsCommand(terminal),
+            new TransactionsCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),
             new ConsoleCommand(terminal), new DoctorCommand(terminal), new JournalCommand(terminal),
             new SupportBundleCommand(terminal)))

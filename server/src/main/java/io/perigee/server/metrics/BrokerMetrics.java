@@ -45,6 +45,10 @@ public record BrokerMetrics(
             "Highest version of the records that this broker and its known slaves and mirrors support.").series()
             .value(monitor.supportedRecordVersion());
         counters.write(out);
+        out.metric("perigee_transactions_open", "Half messages that wait for the end of their transaction.").series()
+            .value(monitor.openTransactions());
+        out.metric("perigee_transactions_age_seconds", "Age of the one that is first in the log; 0 without one.")
+            .series().value(TimeUnit.MILLISECONDS.toNanos(monitor.transactionAgeMs()));
         writeDisk(out, monitor);
         out.metric("perigee_udp_events_total", "Signs of lost or foreign UDP packets, from the media driver.");
         AeronCounters.forEach(driverDirectory, (typeId, label, value) ->

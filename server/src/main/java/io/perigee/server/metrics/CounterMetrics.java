@@ -33,6 +33,10 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVE_LAG_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLAVE_LAG_TIME;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SLOW_CLIENTS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_COMMITTED;
+import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_GIVEN_UP;
+import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTIONS_ROLLED_BACK;
+import static io.perigee.broker.state.BrokerCounters.TYPE_TRANSACTION_CHECKS;
 
 /**
  * Creates the counters of a broker and exports some of them. Their metrics have names of their own, because alerts and
@@ -74,6 +78,12 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_SLAVE_LAG_TIME, "perigee_replication_lag_seconds",
             "Time from a force until all of them had it."),
         new Metric(TYPE_SHIPPED_BYTES, "perigee_replication_shipped_bytes_total", "Bytes sent to other replicas."),
+        new Metric(TYPE_TRANSACTION_CHECKS, "perigee_transaction_checks_total", "Checks that producers have taken."),
+        new Metric(TYPE_TRANSACTIONS_COMMITTED, "perigee_transactions_committed_total", "Commits of transactions."),
+        new Metric(TYPE_TRANSACTIONS_ROLLED_BACK, "perigee_transactions_rolled_back_total",
+            "Rollbacks of transactions."),
+        new Metric(TYPE_TRANSACTIONS_GIVEN_UP, "perigee_transactions_given_up_total",
+            "Transactions without an outcome after their last check."),
         new Metric(TYPE_MAX_CYCLE_TIME, "perigee_duty_cycle_max_seconds",
             "Longest duty cycle of a thread since the start."),
         new Metric(TYPE_ALLOCATED_BYTES, "perigee_thread_allocated_bytes_total", "Bytes that a thread has allocated."));

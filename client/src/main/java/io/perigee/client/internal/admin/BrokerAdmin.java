@@ -13,6 +13,7 @@ import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.TransactionInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.BrokerQuery;
 import io.perigee.client.internal.session.Connection;
@@ -54,6 +55,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private final PendingRequests pending;
     private final GroupRequests groups;
     private final MessageSearches searches;
+    private final TransactionRequests transactions;
     private Duration timeout = TIMEOUT_DEFAULT;
     private boolean isTokenDue;
     private boolean isClosed;
@@ -75,6 +77,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         this.pending = new PendingRequests(session);
         this.groups = new GroupRequests(requests, this::send);
         this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
+        this.transactions = new TransactionRequests(context, this, connection);
     }
 
     @Override
@@ -202,6 +205,24 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final long[] queueOffsets = new long[info.queueCount()];
         Arrays.setAll(queueOffsets, (queueId) -> searchOffset(topic, queueId, timestampMs).queueOffset());
         groups.reset(group, info, queueOffsets);
+    }
+
+    @Override
+    public List<TransactionInfo> listTransactions(final String group, final int maxCount)
+    {
+        return transactions.list(group, maxCount);
+    }
+
+    @Override
+    public StoredMessage halfMessage(final long transactionId)
+    {
+        return transactions.read(transactionId);
+    }
+
+    @Override
+    public void endTransaction(final long transactionId, final boolean isCommit)
+    {
+        transactions.end(transactionId, isCommit);
     }
 
     @Override
@@ -393,6 +414,21 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     PendingRequest send(final LongSupplier writer)
     {
         return awaitDone(add(writer));
+    }
+
+    /** Afterwards the session has the version of the broker. */
+    void awaitSession()
+    {
+        if (!session.isOpen())
+        {
+            send(() -> requests.topicDescribe("", 0));
+        }
+    }
+
+    String topicName(final int topicId)
+    {
+        return connection.namespace().strip(
+            await(add(() -> requests.topicDescribe("", topicId)), "topic id " + topicId).topic().name());
     }
 
     private int alterBroker(final int permission)

@@ -18,6 +18,8 @@ import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.TransactionInfoDecoder;
+import io.perigee.protocol.TransactionReplyDecoder;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +55,8 @@ final class PendingRequest implements AdminRequest
     private Admin.Replica replica;
     private MemberState member;
     private LatencyRequests.Part latency;
+    private TransactionRequests.Page transactions;
+    private byte[] part;
 
     /**
      * @param writer writes the request, and returns its sequence, or a negative transport result.
@@ -285,6 +289,30 @@ final class PendingRequest implements AdminRequest
     {
         latency = LatencyRequests.Part.decode(reply);
         onDone(ErrorCode.OK, "");
+    }
+
+    TransactionRequests.Page transactions()
+    {
+        return transactions;
+    }
+
+    void onTransactions(final TransactionInfoDecoder reply)
+    {
+        transactions = TransactionRequests.Page.decode(reply);
+        onDone(ErrorCode.of(reply.status()), "");
+    }
+
+    /** Of the record of a half message. */
+    byte[] part()
+    {
+        return part;
+    }
+
+    void onTransaction(final TransactionReplyDecoder reply)
+    {
+        part = new byte[reply.partLength()];
+        reply.getPart(part, 0, part.length);
+        onDone(ErrorCode.of(reply.status()), "");
     }
 
     void onReplica(final ReplicaReplyDecoder reply)

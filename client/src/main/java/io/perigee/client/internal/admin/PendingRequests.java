@@ -11,6 +11,8 @@ import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.TransactionInfoDecoder;
+import io.perigee.protocol.TransactionReplyDecoder;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -124,6 +126,18 @@ final class PendingRequests
                 final LatencyReplyDecoder reply =
                     new LatencyReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(reply.requestSequence()).onLatency(reply);
+            }
+            case TransactionInfoDecoder.TEMPLATE_ID ->
+            {
+                final TransactionInfoDecoder reply =
+                    new TransactionInfoDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+                find(reply.requestSequence()).onTransactions(reply);
+            }
+            case TransactionReplyDecoder.TEMPLATE_ID ->
+            {
+                final TransactionReplyDecoder reply =
+                    new TransactionReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
+                find(reply.requestSequence()).onTransaction(reply);
             }
             case ErrorReplyDecoder.TEMPLATE_ID ->
             {

@@ -300,6 +300,10 @@ final class BrokerSends implements AckHandler
         {
             send.completeExceptionally(SendFailure.tooLarge(send, publisher));
         }
+        else if (Publisher.TRANSACTIONS_UNSUPPORTED == result)
+        {
+            agent.onRefused(send, ErrorCode.TRANSACTIONS_UNSUPPORTED);
+        }
         else if (Publisher.DELAY_UNSUPPORTED == result)
         {
             agent.onRefused(send, ErrorCode.DELAY_UNSUPPORTED);

@@ -152,7 +152,7 @@ final class HookedSend
 
     private static MessageType typeOf(final Message message)
     {
-        if (Boolean.parseBoolean(message.getProperty(MessageConst.PROPERTY_TRANSACTION_PREPARED)))
+        if (message instanceof HalfMessage)
         {
             return MessageType.Trans_Msg_Half;
         }

@@ -8,6 +8,7 @@ import io.perigee.common.message.MessageAccessor;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
 import io.perigee.remoting.protocol.ResponseCode;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,6 +32,7 @@ final class MessageAttributes
     private final int flag;
     private final int tagHash;
     private final int keysLength;
+    private final boolean isHalf;
     private final MessageDelay delay;
 
     /**
@@ -44,6 +46,7 @@ final class MessageAttributes
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
+        isHalf = message instanceof HalfMessage;
         final boolean arePlain = CommonProperty.arePlain(message);
         delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
         bytes = null == compression && arePlain ?
@@ -71,6 +74,10 @@ final class MessageAttributes
     OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
         buffer.wrap(bytes);
+        if (isHalf)
+        {
+            message.queueId(HalfSend.mark(message.queueId()));
+        }
         return message.userFlag(flag).tagHash(tagHash).delay(delay.kind(), delay.value())
             .keys(buffer, 0, keysLength)
             .properties(buffer, keysLength, bytes.length - keysLength);

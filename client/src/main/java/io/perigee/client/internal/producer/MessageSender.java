@@ -187,7 +187,8 @@ public final class MessageSender implements AutoCloseable
     {
         final SendOperation send =
             prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
-        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK());
+        // Of two half messages a check would commit the one that is left.
+        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK() && !(msg instanceof HalfMessage));
 
         return awaitResult(send, timeoutMs);
     }

@@ -33,6 +33,8 @@ final class SendFailure
         ErrorCode.SESSION_TOO_SLOW,
         ErrorCode.NOT_MASTER,
         ErrorCode.SLAVES_BEHIND,
+        ErrorCode.TOO_MANY_TRANSACTIONS,
+        ErrorCode.TRANSACTIONS_UNSUPPORTED,
         ErrorCode.DELAY_UNSUPPORTED);
 
     private SendFailure()

@@ -14,6 +14,7 @@ import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
@@ -368,7 +369,12 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         }
         if (toQueueId < 0 || toQueueId >= target.queueCount())
         {
-            return target.unknownQueue(toQueueId);
+            if (!HalfSend.isMarked(toQueueId))
+            {
+                return target.unknownQueue(toQueueId);
+            }
+            return session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION ?
+                TRANSACTIONS_UNSUPPORTED : check(target, HalfSend.queueId(toQueueId), length, attributesLength);
         }
         if (attributesLength > maxAttributesLengthBytes())
         {

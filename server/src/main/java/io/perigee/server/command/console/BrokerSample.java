@@ -1,7 +1,10 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
+import io.perigee.client.TransactionInfo;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.ClusterTable;
@@ -45,6 +48,7 @@ record BrokerSample(
      * @param topics     by name.
      * @param topicNames by id.
      * @param groups     with their queues.
+     * @param open       the first open transactions.
      * @param totals     of all topics and groups.
      */
     record Content(
@@ -52,9 +56,11 @@ record BrokerSample(
         Map<String, Topic> topics,
         Map<Integer, String> topicNames,
         List<Admin.Group> groups,
+        List<TransactionInfo> open,
         ClusterTable.Content totals)
     {
-        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), null);
+        static final Content NONE = new Content(0, Map.of(), Map.of(), List.of(), List.of(), null);
+        private static final int SHOWN_TRANSACTIONS = 5;
 
         static Content read(final Admin admin, final Content previous)
         {
@@ -75,12 +81,28 @@ record BrokerSample(
 
             final List<Admin.Group> groups = admin.listGroups();
 
-            return new Content(nowMs, topics, topicNames, groups, new ClusterTable.Content(
+            return new Content(nowMs, topics, topicNames, groups, transactions(admin), new ClusterTable.Content(
                 admin.protocolVersion(), topics.size(),
                 topics.values().stream().mapToLong((topic) -> topic.sum.messages()).sum(),
                 Math.round(topics.values().stream().mapToDouble(Topic::perSecond).sum()),
                 groups.stream().mapToLong((group) -> GroupSum.of(group).lag()).sum(),
                 admin.isBrokerDrained() ? ClusterTable.DRAINED : ClusterTable.ACTIVE));
+        }
+
+        private static List<TransactionInfo> transactions(final Admin admin)
+        {
+            try
+            {
+                return admin.listTransactions("", SHOWN_TRANSACTIONS);
+            }
+            catch (final PerigeeException ex)
+            {
+                if (ErrorCode.TRANSACTIONS_UNSUPPORTED != ex.code())
+                {
+                    throw ex;
+                }
+                return List.of();
+            }
         }
     }
 }

@@ -71,6 +71,7 @@ final class ConsoleApi implements AutoCloseable
             case "topics" -> snapshot.topics().page(query);
             case "groups" -> snapshot.groups(query.text("topic", null)).page(query);
             case "brokers" -> snapshot.brokers();
+            case "transactions" -> snapshot.transactions();
             case "history" -> sampler.history(query.text("group", null), rangeS(query));
             case "latency" -> sampler.latency(query.text("broker", null))
                 .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));

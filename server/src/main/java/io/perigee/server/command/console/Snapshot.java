@@ -120,6 +120,16 @@ final class Snapshot
         return json.endArray().toString();
     }
 
+    /** The first open transactions of each broker. */
+    String transactions()
+    {
+        final Table table = new Table("=broker", "=id", "=group", "=topic", "=ageMs", "=checks");
+        brokers.forEach((broker) -> broker.content().open().forEach((open) -> table.row(broker.name(),
+            String.format("%016x", open.id()), open.group(), open.topic(), open.ageMs(), open.checkCount())));
+
+        return table.text(true);
+    }
+
     Listing topics()
     {
         final Map<String, TopicTotal> totals = new HashMap<>();

@@ -108,6 +108,8 @@ public final class RecordText
             case RecordType.TIMER -> "timer";
             case RecordType.TIMER_COPY -> "timer copy";
             case RecordType.TIMER_MARK -> "timer mark";
+            case RecordType.HALF -> "half message";
+            case RecordType.TRANSACTION_END -> "transaction end";
             default -> "unknown (" + type + ")";
         };
     }

@@ -35,9 +35,9 @@ const only = (columns, ...keys) => columns.filter(({key}) => keys.includes(key))
 const firstOf = (view, {rows, total}) => link(href(view), `${rows.length} of ${format.count(total)}`);
 
 export async function overview({seconds = 300}, status) {
-  const [history, busiest, latest, failing, latency] = await Promise.all([
+  const [history, busiest, latest, failing, open, latency] = await Promise.all([
     api('history', {seconds}), api('topics', {sort: '-perSecond', limit: 5}), api('groups', {sort: '-lag', limit: 5}),
-    api('groups', {sort: '-deadLetters', limit: 5}),
+    api('groups', {sort: '-deadLetters', limit: 5}), api('transactions'),
     status.brokers.length > 0 ? api('latency', {seconds: 1}) : {stages: []},
   ]);
   const total = (label, value, index, colour) =>
@@ -58,6 +58,10 @@ export async function overview({seconds = 300}, status) {
         table(only(GROUP_COLUMNS, 'name', 'state', 'lag'), latest.rows, 'There is no consumer group.'))),
     failing.rows[0]?.deadLetters > 0 && card('Most dead letters', null, table(
       only(GROUP_COLUMNS, 'name', 'waitingRetries', 'deadLetters'), failing.rows.filter((row) => row.deadLetters > 0))),
+    open.length > 0 && card('Oldest open transactions', null, table([
+      brokerColumn(open), wide(column('Id', 'id')), column('Producer group', 'group'),
+      column('Topic', 'topic', topicLink), numbers('Age', 'ageMs', format.millis), wide(numbers('Checks', 'checks')),
+    ], open)),
   ];
 }
 

@@ -201,6 +201,7 @@ public final class DirectReader
             case RecordType.BATCH -> onBatch(reader, record, length);
             case RecordType.PADDING, RecordType.OFFSETS, RecordType.DELAYED, RecordType.TOPIC, RecordType.GROUP -> true;
             case RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK -> true;
+            case RecordType.HALF, RecordType.TRANSACTION_END -> true;
             // A term, lease or permission may have changed: the broker decides who reads on.
             default -> stop();
         };

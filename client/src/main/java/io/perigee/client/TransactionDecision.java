@@ -1,0 +1,12 @@
+package io.perigee.client;
+
+/** What a {@link TransactionHandler} says about a transaction. */
+public enum TransactionDecision
+{
+    /** The local transaction is committed: deliver the message. */
+    COMMIT,
+    /** The local transaction is not committed, and never will be. */
+    ROLLBACK,
+    /** Leave it open, until it is ended by its id or the broker checks it. */
+    UNKNOWN
+}

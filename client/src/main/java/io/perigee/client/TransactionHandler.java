@@ -1,0 +1,41 @@
+package io.perigee.client;
+
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+
+/**
+ * Decides the transactions of a {@link TransactionPublisher}, which calls it from its poll. An exception leaves the
+ * transaction open, and is thrown by that poll.
+ */
+public interface TransactionHandler
+{
+    /**
+     * A half message is stored: make the local transaction now, or later in another thread.
+     *
+     * @param sequence      that {@link TransactionPublisher#prepare} has returned.
+     * @param transactionId for {@link TransactionPublisher#commit} and {@link TransactionPublisher#rollback}.
+     */
+    TransactionDecision onPrepared(long sequence, long transactionId);
+
+    /**
+     * A half message was refused: do not make the local transaction. With OUTCOME_UNKNOWN the broker may have it all
+     * the same, and checks it later.
+     */
+    void onFailure(long sequence, ErrorCode status);
+
+    /**
+     * The broker asks for the outcome of a transaction that any producer of the group has begun.
+     *
+     * @param message the half message; valid during the call.
+     */
+    TransactionDecision onCheck(TransactionInfo transaction, RecordView message);
+
+    /**
+     * The broker has answered a commit or a rollback.
+     *
+     * @param status OK if the transaction has that outcome.
+     */
+    default void onEnded(final long transactionId, final boolean isCommit, final ErrorCode status)
+    {
+    }
+}

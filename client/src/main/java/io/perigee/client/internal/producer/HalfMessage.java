@@ -1,0 +1,38 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageConst;
+import io.perigee.remoting.protocol.ResponseCode;
+
+import java.util.Map;
+
+/** The copy of a message that is sent in a transaction. The original stays a plain message. */
+final class HalfMessage extends Message
+{
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * @param group with its namespace.
+     */
+    HalfMessage(final Message original, final String group) throws MQClientException
+    {
+        setTopic(original.getTopic());
+        setFlag(original.getFlag());
+        setBody(original.getBody());
+        final Map<String, String> properties = getProperties();
+        properties.putAll(original.getProperties());
+        properties.put(MessageConst.PROPERTY_PRODUCER_GROUP, group);
+        properties.remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
+        // RocketMQ ignores it, too.
+        properties.remove(MessageConst.PROPERTY_DELAY_TIME_LEVEL);
+        for (final String name : properties.keySet())
+        {
+            if (name.startsWith("TIMER_") && MessageConst.STRING_HASH_SET.contains(name))
+            {
+                throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL,
+                    "a message in a transaction cannot be delayed: remove its property " + name);
+            }
+        }
+    }
+}

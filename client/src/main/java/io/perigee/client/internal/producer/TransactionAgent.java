@@ -1,0 +1,166 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.TransactionInfo;
+import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.Agent;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * Sends the ends of a producer's transactions, and takes checks. It has a session with every broker, because a producer
+ * that has just started does not know where its predecessor has left transactions. Runs in an I/O thread.
+ */
+final class TransactionAgent implements Agent, TopicRoutes.Listener
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    private static final String ALL_BROKERS = "";
+    private static final int MAX_PENDING_ENDS = 100_000;
+
+    private final Map<String, Broker> brokers = new TreeMap<>();
+    private final Queue<End> ends = new ConcurrentLinkedQueue<>();
+    private final InFlightLimit pending = new InFlightLimit(MAX_PENDING_ENDS, Long.MAX_VALUE);
+    private final PerigeeClient client;
+    private final String group;
+    private final TransactionSender sender;
+    private final TopicRoutes routes;
+    private final SharedAgent runner;
+    private volatile boolean isExpecting;
+    private volatile boolean isClosing;
+
+    private record End(String brokerName, long id, boolean isCommit)
+    {
+    }
+
+    /**
+     * @param client which must be open until {@link #close} has returned.
+     */
+    TransactionAgent(final PerigeeClient client, final String group, final TransactionSender sender)
+    {
+        this.client = client;
+        this.group = group;
+        this.sender = sender;
+        routes = client.followRoutes(this);
+        routes.add(ALL_BROKERS);
+        runner = new SharedAgent(this, client, () -> isExpecting);
+    }
+
+    void start()
+    {
+        runner.start();
+    }
+
+    /** Called by any thread. An end that finds no room is left to a check. */
+    void end(final String brokerName, final long id, final boolean isCommit)
+    {
+        if (pending.tryAcquire(0))
+        {
+            ends.add(new End(brokerName, id, isCommit));
+            runner.wake();
+        }
+    }
+
+    /** Take no more checks, wait for the answers to the ends, and stop. */
+    void close(final long timeoutMs)
+    {
+        isClosing = true;
+        pending.awaitEmpty(timeoutMs);
+        runner.close(() ->
+        {
+            routes.close();
+            brokers.values().forEach((broker) -> broker.session.close());
+        });
+    }
+
+    @Override
+    public int doWork()
+    {
+        End end;
+        while (null != (end = ends.poll()))
+        {
+            brokers.computeIfAbsent(end.brokerName, Broker::new).session.end(end.id, end.isCommit);
+        }
+        int workCount = routes.poll();
+        boolean isAnyExpecting = false;
+        for (final Broker broker : brokers.values())
+        {
+            workCount += broker.session.poll();
+            isAnyExpecting |= broker.session.isExpecting();
+        }
+        isExpecting = isAnyExpecting;
+
+        return workCount;
+    }
+
+    @Override
+    public String roleName()
+    {
+        return "transactions";
+    }
+
+    @Override
+    public void onRoute(final String topic, final List<BrokerInfo> route, final ErrorCode code)
+    {
+        onPartialRoute(topic, route);
+        for (final Broker broker : List.copyOf(brokers.values()))
+        {
+            if (ErrorCode.OK == code && !broker.session.isConnected() &&
+                route.stream().noneMatch((known) -> broker.name.equals(known.name())))
+            {
+                brokers.remove(broker.name).session.close();
+            }
+        }
+    }
+
+    @Override
+    public void onPartialRoute(final String topic, final List<BrokerInfo> route)
+    {
+        route.forEach((known) -> brokers.computeIfAbsent(known.name(), Broker::new));
+    }
+
+    private final class Broker implements TransactionSession.Listener
+    {
+        private final String name;
+        private final TransactionSession session;
+
+        Broker(final String name)
+        {
+            this.name = name;
+            this.session = client.addTransactionSession(name, group, this);
+        }
+
+        @Override
+        public int roomForChecks()
+        {
+            return isClosing ? 0 : sender.roomForChecks();
+        }
+
+        @Override
+        public void onCheck(final TransactionInfo transaction, final RecordView message)
+        {
+            sender.check(transaction, message, session.broker());
+        }
+
+        @Override
+        public void onEnded(final long id, final boolean isCommit, final ErrorCode status)
+        {
+            pending.release(0);
+            // With these the broker has the outcome, or checks the transaction.
+            if (ErrorCode.OK != status && ErrorCode.SLAVE_NOT_AVAILABLE != status &&
+                ErrorCode.OUTCOME_UNKNOWN != status)
+            {
+                LOGGER.log(System.Logger.Level.WARNING, String.format("broker %s refuses to %s transaction %016x: %s",
+                    name, isCommit ? "commit" : "roll back", id, SendFailure.describe(status)));
+            }
+        }
+    }
+}

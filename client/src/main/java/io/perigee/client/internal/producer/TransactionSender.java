@@ -1,0 +1,188 @@
+package io.perigee.client.internal.producer;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.TransactionInfo;
+import io.perigee.client.Validators;
+import io.perigee.client.exception.MQBrokerException;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.message.MessageReader;
+import io.perigee.client.internal.thread.TaskThreads;
+import io.perigee.client.producer.LocalTransactionState;
+import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.SendStatus;
+import io.perigee.client.producer.TransactionListener;
+import io.perigee.client.producer.TransactionMQProducer;
+import io.perigee.client.producer.TransactionSendResult;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageAccessor;
+import io.perigee.common.message.MessageClientIDSetter;
+import io.perigee.common.message.MessageConst;
+import io.perigee.common.message.MessageExt;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.journal.record.RecordView;
+import io.perigee.remoting.exception.RemotingException;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** The transactions of a running producer, as the threads of the application see them: sends, and checks. */
+public final class TransactionSender
+{
+    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    /** Of the half messages that wait for their checks; the last ones may exceed it. */
+    private static final long MAX_HELD_BYTES = 32 * 1024 * 1024;
+
+    private final AtomicInteger heldChecks = new AtomicInteger();
+    private final AtomicLong heldBytes = new AtomicLong();
+    private final TransactionMQProducer settings;
+    private final MessageSender sender;
+    private final String group;
+    private final int maxHeldChecks;
+    private final TaskThreads checkThreads;
+    /** That of the application; null without one. */
+    private final ExecutorService executor;
+    private final TransactionAgent agent;
+
+    public TransactionSender(final TransactionMQProducer settings, final MessageSender sender)
+    {
+        this.settings = settings;
+        this.sender = sender;
+        group = Namespace.of(sender.client().context()).qualify(settings.getProducerGroup());
+        maxHeldChecks = settings.getCheckRequestHoldMax();
+        executor = settings.getExecutorService();
+        checkThreads = new TaskThreads(settings.getCheckThreadPoolMaxSize(),
+            (task) -> new Thread(task, "PerigeeTransactionCheck"), sender.client().context().nanoClock());
+        agent = new TransactionAgent(sender.client(), group, this);
+        agent.start();
+    }
+
+    public TransactionSendResult send(final Message msg, final TransactionListener listener, final Object arg)
+        throws MQClientException
+    {
+        Validators.checkMessage(msg, settings.getMaxMessageSize());
+        if (null != msg.getTransactionId())
+        {
+            // The broker may have the half message of the last attempt, and its check must not find this one's commit.
+            MessageAccessor.clearProperty(msg, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
+        }
+        MessageClientIDSetter.setUniqID(msg);
+        msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
+
+        final SendResult half = sendHalf(new HalfMessage(msg, group));
+        final LocalTransactionState state = SendStatus.SEND_OK == half.getSendStatus() ?
+            ask(() -> listener.executeLocalTransaction(msg, arg), msg) : LocalTransactionState.ROLLBACK_MESSAGE;
+        final MessageQueue queue = half.getMessageQueue();
+        end(queue.getBrokerName(), half.getQueueOffset(), state);
+
+        final TransactionSendResult result = new TransactionSendResult();
+        result.setSendStatus(half.getSendStatus());
+        result.setMsgId(half.getMsgId());
+        result.setTransactionId(half.getMsgId());
+        result.setMessageQueue(queue);
+        result.setQueueOffset(-1);
+        result.setLocalTransactionState(state);
+
+        return result;
+    }
+
+    public void close()
+    {
+        agent.close(settings.getSendMsgTimeout());
+        checkThreads.close();
+        if (null != executor)
+        {
+            executor.shutdown();
+        }
+    }
+
+    int roomForChecks()
+    {
+        return null == settings.getTransactionListener() || heldBytes.get() >= MAX_HELD_BYTES ?
+            0 : maxHeldChecks - heldChecks.get();
+    }
+
+    /** Hand a check to its thread. One that the executor rejects comes again. */
+    void check(final TransactionInfo transaction, final RecordView record, final BrokerInfo broker)
+    {
+        hold(1, record);
+        try
+        {
+            (null == executor ? checkThreads : executor).execute(() ->
+            {
+                hold(-1, record);
+                final MessageExt msg = new MessageReader().read(record, transaction.topic(), broker);
+                msg.setQueueOffset(-1);
+                msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
+                MessageAccessor.putProperty(
+                    msg, MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
+                end(broker.name(), transaction.id(),
+                    ask(() -> settings.getTransactionListener().checkLocalTransaction(msg), msg));
+            });
+        }
+        catch (final RejectedExecutionException ex)
+        {
+            hold(-1, record);
+            LOGGER.log(System.Logger.Level.WARNING, "the executor has rejected the check of a transaction", ex);
+        }
+    }
+
+    private void hold(final int count, final RecordView record)
+    {
+        heldChecks.addAndGet(count);
+        heldBytes.addAndGet((long)count * record.length());
+    }
+
+    private SendResult sendHalf(final HalfMessage half) throws MQClientException
+    {
+        try
+        {
+            return sender.send(half, Destination.ANY, settings.getSendMsgTimeout());
+        }
+        catch (final MQBrokerException ex)
+        {
+            throw notSent(ex).setResponseCode(ex.getResponseCode());
+        }
+        catch (final RemotingException ex)
+        {
+            throw notSent(ex);
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+            throw notSent(ex);
+        }
+    }
+
+    private void end(final String brokerName, final long id, final LocalTransactionState state)
+    {
+        if (LocalTransactionState.UNKNOW != state)
+        {
+            agent.end(brokerName, id, LocalTransactionState.COMMIT_MESSAGE == state);
+        }
+    }
+
+    private static MQClientException notSent(final Exception cause)
+    {
+        return new MQClientException(
+            "the half message has failed, and the local transaction was not made: " + cause.getMessage(), cause);
+    }
+
+    private static LocalTransactionState ask(final Supplier<LocalTransactionState> listener, final Message msg)
+    {
+        try
+        {
+            final LocalTransactionState state = listener.get();
+            return null == state ? LocalTransactionState.UNKNOW : state;
+        }
+        catch (final Throwable failure)
+        {
+            LOGGER.log(System.Logger.Level.WARNING,
+                "the TransactionListener threw, so transaction " + msg.getTransactionId() + " stays open", failure);
+            return LocalTransactionState.UNKNOW;
+        }
+    }
+}

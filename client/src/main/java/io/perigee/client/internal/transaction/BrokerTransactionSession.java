@@ -1,0 +1,140 @@
+package io.perigee.client.internal.transaction;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.session.Connection;
+import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TransactionInfoDecoder;
+import io.perigee.protocol.TransactionReplyDecoder;
+import io.perigee.transport.FrameAction;
+import io.perigee.transport.session.BrokerSession;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/** Has a connection of its own, and writes what is unanswered again in its next session. */
+public final class BrokerTransactionSession implements TransactionSession, ConnectionHandler
+{
+    private static final int FRAME_LIMIT = 64;
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final TransactionReplyDecoder reply = new TransactionReplyDecoder();
+    private final TransactionInfoDecoder info = new TransactionInfoDecoder();
+    private final NanoClock clock;
+    private final Connection connection;
+    private final BrokerSession session;
+    private final TransactionProxy requests;
+    private final PendingEnds ends;
+    private final PendingChecks checks;
+    private long nowNs;
+
+    public BrokerTransactionSession(
+        final ClientContext context, final String brokerName, final String group, final Listener listener)
+    {
+        clock = context.nanoClock();
+        connection = new Connection(context, "", brokerName, Connection.MASTER, this);
+        session = connection.session();
+        requests = new TransactionProxy(session, connection.namespace(), group);
+        ends = new PendingEnds(listener);
+        checks = new PendingChecks(listener, connection.namespace());
+    }
+
+    @Override
+    public void end(final long id, final boolean isCommit)
+    {
+        ends.add(id, isCommit);
+    }
+
+    @Override
+    public int poll()
+    {
+        nowNs = clock.nanoTime();
+        final int workCount = connection.poll(nowNs, FRAME_LIMIT);
+        if (isTooOld())
+        {
+            ends.abandon(ErrorCode.TRANSACTIONS_UNSUPPORTED);
+        }
+
+        return isConnected() && !isTooOld() ?
+            workCount + ends.send(requests, nowNs) + checks.send(requests, nowNs) : workCount;
+    }
+
+    @Override
+    public int pendingEnds()
+    {
+        return ends.size();
+    }
+
+    @Override
+    public boolean isExpecting()
+    {
+        return isConnected() && (ends.size() > 0 || checks.isReading());
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return session.isOpen();
+    }
+
+    @Override
+    public BrokerInfo broker()
+    {
+        return connection.broker();
+    }
+
+    @Override
+    public ErrorCode fault()
+    {
+        return isTooOld() ? ErrorCode.TRANSACTIONS_UNSUPPORTED : connection.fault();
+    }
+
+    @Override
+    public void close()
+    {
+        connection.close();
+        ends.abandon(ErrorCode.OUTCOME_UNKNOWN);
+    }
+
+    @Override
+    public void onSessionOpen()
+    {
+        checks.onSessionOpen(nowNs);
+        connection.clearFailures();
+    }
+
+    @Override
+    public void onSessionEnded(final ErrorCode code, final String explanation)
+    {
+        ends.onSessionEnded();
+    }
+
+    @Override
+    public FrameAction onSessionFrame(final int templateId, final DirectBuffer buffer, final int offset)
+    {
+        if (TransactionInfoDecoder.TEMPLATE_ID == templateId)
+        {
+            checks.onChecks(info.wrapAndApplyHeader(buffer, offset, header), nowNs);
+        }
+        else if (TransactionReplyDecoder.TEMPLATE_ID != templateId || !onReply(buffer, offset))
+        {
+            session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
+        }
+
+        return FrameAction.CONTINUE;
+    }
+
+    private boolean onReply(final DirectBuffer buffer, final int offset)
+    {
+        return 0 == reply.wrapAndApplyHeader(buffer, offset, header).wanted() ?
+            checks.onPart(reply, nowNs) : ends.onAnswer(reply.transactionId(), ErrorCode.of(reply.status()), nowNs);
+    }
+
+    private boolean isTooOld()
+    {
+        return isConnected() && session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION;
+    }
+}

@@ -1,0 +1,12 @@
+package io.perigee.client.producer;
+
+/** The answer of a {@link TransactionListener}. */
+public enum LocalTransactionState
+{
+    /** The local transaction is committed: deliver the message. */
+    COMMIT_MESSAGE,
+    /** The local transaction is not committed, and never will be. */
+    ROLLBACK_MESSAGE,
+    /** The broker asks again later. (RocketMQ's spelling.) */
+    UNKNOW
+}

@@ -1,0 +1,142 @@
+package io.perigee.client.producer;
+
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.producer.TransactionSender;
+import io.perigee.common.message.Message;
+
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+
+/**
+ * A producer whose messages are delivered if, and only if, a local transaction is committed. While it runs it answers
+ * the checks of all brokers for its group, so all producers of a group must see the same local transactions.
+ */
+public class TransactionMQProducer extends DefaultMQProducer
+{
+    private volatile TransactionListener transactionListener;
+    private ExecutorService executorService;
+    private int checkThreadPoolMinSize = 1;
+    private int checkThreadPoolMaxSize = 1;
+    private int checkRequestHoldMax = 2000;
+    private volatile TransactionSender transactions;
+
+    public TransactionMQProducer()
+    {
+    }
+
+    public TransactionMQProducer(final String producerGroup)
+    {
+        super(producerGroup);
+    }
+
+    /**
+     * @param topics have no effect, because checks come for all topics.
+     */
+    public TransactionMQProducer(final String producerGroup, final List<String> topics)
+    {
+        super(producerGroup);
+    }
+
+    public TransactionMQProducer(final String namespace, final String producerGroup)
+    {
+        super(namespace, producerGroup);
+    }
+
+    @Override
+    public synchronized void start() throws MQClientException
+    {
+        if (checkThreadPoolMaxSize < 1 || checkRequestHoldMax < 1)
+        {
+            throw new MQClientException("checkThreadPoolMaxSize is " + checkThreadPoolMaxSize +
+                " and checkRequestHoldMax " + checkRequestHoldMax + ", but both must be 1 or more", null);
+        }
+        super.start();
+        transactions = new TransactionSender(this, sender());
+    }
+
+    /** Also waits for the answers to commits and rollbacks, as long as a send may take. */
+    @Override
+    public synchronized void shutdown()
+    {
+        final TransactionSender running = transactions;
+        transactions = null;
+        if (null != running)
+        {
+            running.close();
+        }
+        super.shutdown();
+    }
+
+    @Override
+    public TransactionSendResult sendMessageInTransaction(final Message msg, final Object arg)
+        throws MQClientException
+    {
+        final TransactionSender running = transactions;
+        final TransactionListener listener = transactionListener;
+        if (null == listener)
+        {
+            throw new MQClientException("TransactionListener is null: call setTransactionListener first", null);
+        }
+        if (null == running)
+        {
+            throw notRunning();
+        }
+
+        return running.send(msg, listener, arg);
+    }
+
+    public TransactionListener getTransactionListener()
+    {
+        return transactionListener;
+    }
+
+    /** Without one the producer takes no checks. */
+    public void setTransactionListener(final TransactionListener transactionListener)
+    {
+        this.transactionListener = transactionListener;
+    }
+
+    public ExecutorService getExecutorService()
+    {
+        return executorService;
+    }
+
+    /** Runs the checks in place of the producer's own threads. Set it before the start; the shutdown ends it. */
+    public void setExecutorService(final ExecutorService executorService)
+    {
+        this.executorService = executorService;
+    }
+
+    public int getCheckThreadPoolMinSize()
+    {
+        return checkThreadPoolMinSize;
+    }
+
+    /** Has no effect: threads start on demand. */
+    public void setCheckThreadPoolMinSize(final int checkThreadPoolMinSize)
+    {
+        this.checkThreadPoolMinSize = checkThreadPoolMinSize;
+    }
+
+    public int getCheckThreadPoolMaxSize()
+    {
+        return checkThreadPoolMaxSize;
+    }
+
+    /** Threads for checks, 1 by default. Set it before the start. */
+    public void setCheckThreadPoolMaxSize(final int checkThreadPoolMaxSize)
+    {
+        this.checkThreadPoolMaxSize = checkThreadPoolMaxSize;
+    }
+
+    public int getCheckRequestHoldMax()
+    {
+        return checkRequestHoldMax;
+    }
+
+    /** Checks that may wait for a thread, 2000 by default; further ones wait at the broker. */
+    public void setCheckRequestHoldMax(final int checkRequestHoldMax)
+    {
+        this.checkRequestHoldMax = checkRequestHoldMax;
+    }
+}

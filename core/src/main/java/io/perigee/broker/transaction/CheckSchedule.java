@@ -1,0 +1,112 @@
+package io.perigee.broker.transaction;
+
+import io.perigee.broker.config.BrokerContext;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * When transactions are checked, and when they are given up. A check counts once a producer has taken it, so a group
+ * without producers loses nothing. Only the leader has the counts: the next one starts them again. Part of the
+ * sequencer.
+ */
+final class CheckSchedule
+{
+    /** After its last check; the times rise. */
+    private final ArrayDeque<LastCheck> lastChecks = new ArrayDeque<>();
+    private final TransactionTable table;
+    private final TransactionCounters counters;
+    private final BrokerContext ctx;
+    private final LongSupplier skippedNs;
+    private final long timeoutMs;
+    private final long intervalMs;
+    private final int maxChecks;
+
+    private record LastCheck(long id, long endMs)
+    {
+    }
+
+    CheckSchedule(final BrokerContext ctx, final TransactionTable table, final TransactionCounters counters)
+    {
+        this.ctx = ctx;
+        this.table = table;
+        this.counters = counters;
+        skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
+        timeoutMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_TIMEOUT));
+        intervalMs = TimeUnit.NANOSECONDS.toMillis(ctx.get(BrokerContext.TRANSACTION_CHECK_INTERVAL));
+        maxChecks = ctx.get(BrokerContext.TRANSACTION_MAX_CHECKS);
+    }
+
+    /** The monotonic clock of the schedule. */
+    long nowMs()
+    {
+        return TimeUnit.NANOSECONDS.toMillis(ctx.nanoClock().nanoTime() + skippedNs.getAsLong());
+    }
+
+    /** Schedule all transactions at the start of a term. */
+    void restart(final long clockMs)
+    {
+        final long nowMs = nowMs();
+        lastChecks.clear();
+        table.all().forEach((open) -> start(open, clockMs, nowMs));
+    }
+
+    /** Schedule the first check. A wall clock that was wrong delays it by the immunity time at most. */
+    void start(final Transaction open, final long clockMs, final long nowMs)
+    {
+        final long immunityMs = open.immunitySeconds < 0 ? timeoutMs : TimeUnit.SECONDS.toMillis(open.immunitySeconds);
+        open.checkCount = 0;
+        table.schedule(open, nowMs + Math.max(0, immunityMs - Math.max(0, clockMs - open.startMs)));
+    }
+
+    /** The transaction of a group whose check is due first; null if none is due. */
+    Transaction due(final String group, final long nowMs)
+    {
+        final Collection<Transaction> ofGroup = table.ofGroup(group);
+        final Transaction first = ofGroup.isEmpty() ? null : ofGroup.iterator().next();
+
+        return null == first || first.dueMs > nowMs ? null : first;
+    }
+
+    /** A producer gets the check. */
+    void onCheck(final Transaction open, final long nowMs)
+    {
+        counters.onCheck();
+        open.checkCount++;
+        table.schedule(open, open.checkCount < maxChecks ? nowMs + intervalMs : Transaction.NEVER);
+        if (open.checkCount >= maxChecks)
+        {
+            lastChecks.add(new LastCheck(open.id, nowMs + intervalMs));
+        }
+    }
+
+    /** The first transactions whose last check has had no answer for an interval. */
+    List<Transaction> unanswered(final int limit, final long nowMs)
+    {
+        final List<Transaction> unanswered = new ArrayList<>();
+        for (final Iterator<LastCheck> checks = lastChecks.iterator(); checks.hasNext() && unanswered.size() < limit;)
+        {
+            final LastCheck check = checks.next();
+            final Transaction open = table.get(check.id);
+            if (null == open || open.isEnding())
+            {
+                checks.remove();
+            }
+            else if (check.endMs <= nowMs)
+            {
+                unanswered.add(open);
+            }
+            else
+            {
+                break;
+            }
+        }
+
+        return unanswered;
+    }
+}

@@ -1,0 +1,105 @@
+package io.perigee.broker.transaction;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordType;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
+import org.agrona.DirectBuffer;
+
+/** Opens a transaction for each half message that the sequencer appends. */
+public final class HalfMessages
+{
+    private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
+
+    private final RecordWriter writer;
+    private final TransactionTable table;
+    private final TopicTable topics;
+    private final CheckSchedule schedule;
+    private final long logId;
+    private final int maxOpen;
+    /** Of the message that was admitted last. */
+    private HalfProperties properties;
+    private long id;
+
+    HalfMessages(
+        final RecordWriter writer,
+        final TransactionTable table,
+        final TopicTable topics,
+        final CheckSchedule schedule,
+        final long logId,
+        final int maxOpen)
+    {
+        this.writer = writer;
+        this.table = table;
+        this.topics = topics;
+        this.schedule = schedule;
+        this.logId = logId;
+        this.maxOpen = maxOpen;
+    }
+
+    /**
+     * Decide on a half message, before its record is claimed.
+     *
+     * @param offset of its payload in the buffer.
+     * @return OK, why it is refused, or null to ask again in the next cycle.
+     */
+    public ErrorCode admit(final BrokerEvent send, final DirectBuffer buffer, final int offset)
+    {
+        properties = HalfProperties.read(buffer, offset + send.keysLength, send.propertiesLength);
+        if (null == properties || 0 == send.producerId)
+        {
+            return ErrorCode.TRANSACTION_INVALID;
+        }
+        // A group takes no more places than it leaves free, so that it cannot stop the others.
+        if (table.ofGroup(properties.group()).size() >= maxOpen - table.count())
+        {
+            return ErrorCode.TOO_MANY_TRANSACTIONS;
+        }
+        final int admitted = writer.gate().admit(RecordType.HALF);
+        if (admitted < 0)
+        {
+            return RecordWriter.NOT_READY == admitted ? null :
+                RecordWriter.TOO_OLD == admitted ? ErrorCode.TRANSACTIONS_UNSUPPORTED : ErrorCode.STORAGE_FULL;
+        }
+
+        // After a cut or a restore a position is used again, and an end that comes late must not meet its new message.
+        long hash = mix(mix(logId + writer.term()) + writer.appendPosition());
+        while (0 == (hash & HalfSend.MAX_ID) || null != table.get(hash & HalfSend.MAX_ID))
+        {
+            hash = mix(hash + 1);
+        }
+        id = hash & HalfSend.MAX_ID;
+
+        return ErrorCode.OK;
+    }
+
+    /** Of the transaction of the message that was admitted last. */
+    public long id()
+    {
+        return id;
+    }
+
+    /** The record of that message is appended. */
+    public void onAppended(final BrokerEvent send)
+    {
+        if (null == topics.byId(send.topicId))
+        {
+            // It was deleted while a large message was copied.
+            return;
+        }
+        final Transaction open = new Transaction(id, properties.group(), send.topicId,
+            HalfSend.queueId(send.queueId), writer.storeTimestampMs(), properties.immunitySeconds());
+        table.add(open, send.position, send.recordLength);
+        schedule.start(open, open.startMs, schedule.nowMs());
+    }
+
+    /** A permutation of the numbers that spreads close ones. */
+    private static long mix(final long value)
+    {
+        final long product = (value ^ value >>> Integer.SIZE) * GOLDEN_RATIO;
+
+        return (product ^ product >>> Integer.SIZE) * GOLDEN_RATIO;
+    }
+}

@@ -1,0 +1,62 @@
+package io.perigee.broker.transaction;
+
+import io.perigee.protocol.TransactionOutcome;
+
+/** An open transaction. Belongs to the owner of its table. */
+final class Transaction
+{
+    /** Of {@link #dueMs}: no check is to come. */
+    static final long NEVER = Long.MAX_VALUE;
+
+    final long id;
+    final String group;
+    final int topicId;
+    final int queueId;
+    /** When the half message was stored first, since 1970. */
+    final long startMs;
+    /** Time from then until the first check; negative for that of the broker. */
+    final int immunitySeconds;
+    /** Of the record that has the half message now. */
+    long position;
+    int lengthBytes;
+
+    // The rest is in the memory of a leader only.
+    /** When the next check is due, by the monotonic clock. Changed by the table, which sorts by it. */
+    long dueMs = NEVER;
+    int checkCount;
+    /** That of a record which is appended and not committed yet, and the end of that record. */
+    TransactionOutcome outcome = TransactionOutcome.NONE;
+    long endPosition;
+    /** Whether a copy of the half message is appended and not committed yet. */
+    boolean isMoving;
+    boolean isLoading;
+    /** Until when the record at its position counts as in memory, by the monotonic clock. */
+    long loadedUntilMs = Long.MIN_VALUE;
+
+    Transaction(
+        final long id,
+        final String group,
+        final int topicId,
+        final int queueId,
+        final long startMs,
+        final int immunitySeconds)
+    {
+        this.id = id;
+        this.group = group;
+        this.topicId = topicId;
+        this.queueId = queueId;
+        this.startMs = startMs;
+        this.immunitySeconds = immunitySeconds;
+    }
+
+    boolean isEnding()
+    {
+        return TransactionOutcome.NONE != outcome;
+    }
+
+    @Override
+    public String toString()
+    {
+        return String.format("the transaction %016x of the producer group %s", id, group);
+    }
+}

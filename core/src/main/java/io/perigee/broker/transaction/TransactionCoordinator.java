@@ -1,0 +1,162 @@
+package io.perigee.broker.transaction;
+
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.Feature;
+import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.topic.TopicCoordinator;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+import io.perigee.pipeline.Duty;
+import io.perigee.protocol.TransactionOutcome;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Has the parts that the requests of transactions share. By itself it gives up transactions after their last check, and
+ * moves old half messages to the end of the log. Part of the sequencer.
+ */
+public final class TransactionCoordinator implements Feature
+{
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** Transactions that one duty cycle gives up at most, and the same for moves. */
+    private static final int STEP_COUNT = 64;
+    /** Bytes that are copied in one duty cycle; the last message may exceed them. */
+    private static final int COPY_LENGTH = 256 * 1024;
+    /** Segments after which a half message is moved, so that the first ones can be deleted; on a full disk one. */
+    private static final int KEPT_SEGMENTS = 4;
+    /** The same for many messages, as a multiple of their length: otherwise copies would cause further copies. */
+    private static final int KEPT_COPIES = 4;
+
+    final TransactionTable table;
+    final TopicTable topics;
+    final RecordWriter writer;
+    final CheckSchedule schedule;
+    final TransactionWriter records;
+    private final TopicCoordinator topicCoordinator;
+    private final HalfMessageLoader loader;
+    private final TransactionCounters counters;
+    private final HalfMessages halves;
+    private final long segmentLength;
+    private long nextNs;
+
+    public TransactionCoordinator(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final RecordWriter writer,
+        final TransactionTable table,
+        final TopicTable topics,
+        final TopicCoordinator topicCoordinator)
+    {
+        this.writer = writer;
+        this.table = table;
+        this.topics = topics;
+        this.topicCoordinator = topicCoordinator;
+        loader = new HalfMessageLoader(log.newReader(), ctx.errorHandler());
+        counters = new TransactionCounters(ctx);
+        schedule = new CheckSchedule(ctx, table, counters);
+        records = new TransactionWriter(writer, table, topics, loader, log.newReader(), counters,
+            ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
+        halves = new HalfMessages(
+            writer, table, topics, schedule, log.logId(), ctx.get(BrokerContext.MAX_TRANSACTIONS));
+        segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+    }
+
+    public HalfMessages halves()
+    {
+        return halves;
+    }
+
+    /** For a thread that may wait. */
+    public Duty loader()
+    {
+        return loader;
+    }
+
+    /** For a thread that may wait. */
+    public Duty reporter()
+    {
+        return counters;
+    }
+
+    @Override
+    public void addRequests(final RequestTable requests)
+    {
+        requests.add(() -> new TransactionEndRequest(this));
+        requests.add(() -> new TransactionQueryRequest(this));
+        requests.add(() -> new TransactionReadRequest(this));
+    }
+
+    @Override
+    public boolean beginTerm(final long nowNs)
+    {
+        schedule.restart(writer.clockMs());
+        nextNs = nowNs;
+
+        return true;
+    }
+
+    /** As for a timed feature, but called directly: a third class would make that call megamorphic. */
+    public boolean isDue(final long nowNs)
+    {
+        return nowNs - nextNs >= 0 && table.count() > 0;
+    }
+
+    public int perform(final long nowNs)
+    {
+        if (!isDue(nowNs) || !writer.hasWindow())
+        {
+            return 0;
+        }
+
+        final long nowMs = schedule.nowMs();
+        final long limitPosition = writer.appendPosition() + COPY_LENGTH;
+        final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition, nowMs);
+        nextNs = count > 0 ? nowNs : nowNs + INTERVAL_NS;
+
+        return count;
+    }
+
+    /** They stay open while the broker has no room for the topic that gets them. */
+    private int giveUpUnanswered(final long limitPosition, final long nowMs)
+    {
+        final List<Transaction> unanswered = schedule.unanswered(STEP_COUNT, nowMs);
+        final TopicQueue queue = unanswered.isEmpty() ? null : topics.queue(
+            topicCoordinator.findOrCreate(new TransactionEndRequest(this), TransactionOutcome.GIVEN_UP_TOPIC), 0);
+        int count = 0;
+        for (final Transaction open : unanswered)
+        {
+            if (null != queue && writer.appendPosition() < limitPosition && records.giveUp(open, queue, nowMs) > 0)
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    private int moveOldest(final long limitPosition, final long nowMs)
+    {
+        final long keptPosition = writer.appendPosition() - Math.max(KEPT_COPIES * table.lengthBytes(),
+            writer.isStorageLimited() ? segmentLength : KEPT_SEGMENTS * segmentLength);
+        if (table.oldestPosition() >= keptPosition)
+        {
+            return 0;
+        }
+
+        int count = 0;
+        for (final Transaction open : table.all().stream().limit(STEP_COUNT).toList())
+        {
+            if (open.position < keptPosition && !open.isMoving && !open.isEnding() &&
+                writer.appendPosition() < limitPosition && records.move(open, nowMs) > 0)
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+}

@@ -1,0 +1,59 @@
+package io.perigee.broker.transaction;
+
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.request.Server;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.TransactionEndDecoder;
+import io.perigee.protocol.TransactionOutcome;
+import org.agrona.DirectBuffer;
+
+/** Commits a transaction, or rolls it back. The first end decides; a later one gets that outcome. */
+final class TransactionEndRequest extends TransactionRequest
+{
+    /** Empty for an operator. */
+    private String group;
+
+    TransactionEndRequest(final TransactionCoordinator transactions)
+    {
+        super(TransactionEndDecoder.TEMPLATE_ID, transactions);
+    }
+
+    @Override
+    public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
+    {
+        final TransactionEndDecoder frame = new TransactionEndDecoder().wrapAndApplyHeader(buffer, offset, header);
+        id = frame.transactionId();
+        wanted = TransactionOutcome.of(frame.wanted());
+        group = frame.groupName();
+
+        return group.isEmpty() ? RequestKind.TRANSACTION_FORCE : RequestKind.TRANSACTION_END;
+    }
+
+    @Override
+    public boolean serve(final Server server, final long nowNs)
+    {
+        final Transaction open = transactions.table.get(id);
+        if (TransactionOutcome.COMMITTED != wanted && TransactionOutcome.ROLLED_BACK != wanted)
+        {
+            return finish(ErrorCode.REQUEST_INVALID);
+        }
+        if (null != open && !group.isEmpty() && !group.equals(open.group))
+        {
+            return finish(ErrorCode.TRANSACTION_OF_OTHER_GROUP);
+        }
+        if (null == open || open.isEnding())
+        {
+            return finishEnded(open);
+        }
+
+        return finishAppend(open, TransactionOutcome.COMMITTED == wanted ?
+            transactions.records.commit(open, transactions.schedule.nowMs()) : transactions.records.rollBack(open));
+    }
+
+    @Override
+    public boolean storesMessage()
+    {
+        return ErrorCode.OK.status() == status;
+    }
+}

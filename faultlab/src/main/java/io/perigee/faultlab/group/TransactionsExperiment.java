@@ -1,0 +1,178 @@
+package io.perigee.faultlab.group;
+
+import io.perigee.client.Admin;
+import io.perigee.faultlab.experiment.Counts;
+import io.perigee.faultlab.experiment.Experiment;
+import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.JavaCommand;
+import io.perigee.testkit.process.RunException;
+import io.perigee.testkit.process.Shell;
+import io.perigee.testkit.process.Shutdown;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.SleepingMillisIdleStrategy;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Each run makes transactions at a new Raft group, and kills producers and leaders until all have begun. */
+final class TransactionsExperiment implements Experiment, GroupFault
+{
+    private static final int PRODUCERS = 2;
+    private static final int QUEUES = 4;
+    private static final int MAX_PAUSE_MS = 1_000;
+    private static final int POLL_MS = 200;
+
+    private final ChildProcess[] producers = new ChildProcess[PRODUCERS];
+    private final GroupOptions options;
+    private final int count;
+    private final long perSecond;
+    private TransactionLedger ledger;
+    private int startCount;
+
+    TransactionsExperiment(final GroupOptions options, final int count, final long perSecond)
+    {
+        options.require(count > 0 && count <= 100_000_000, "--count must be from 1 to 100000000");
+        options.require(perSecond > 0 && perSecond <= 1_000_000, "--per-second must be from 1 to 1000000");
+        options.require(options.nodes(minNodes()) >= minNodes(), "--nodes must be at least " + minNodes());
+        options.require(options.rate() > 0, "--rate must be at least 1");
+        this.options = options;
+        this.count = count;
+        this.perSecond = perSecond;
+    }
+
+    /** Checks come soon, and the members leave the cores to processes that start. */
+    @Override
+    public List<String> jvmOptions()
+    {
+        return List.of("-Dperigee.broker.transaction.timeout=1s", "-Dperigee.broker.transaction.check.interval=1s",
+            "-Dperigee.broker.idle.strategy=backoff");
+    }
+
+    @Override
+    public void run(final ExperimentRun run)
+    {
+        try (GroupRig rig = new GroupRig())
+        {
+            try
+            {
+                rig.start(options, this);
+                transact(rig, run);
+            }
+            catch (final RuntimeException | AssertionError ex)
+            {
+                if (Shutdown.isRequested())
+                {
+                    throw ex;
+                }
+                throw new RunException(ex.getMessage() + "; kept in " + rig.keep(), ex);
+            }
+            finally
+            {
+                CloseHelper.quietCloseAll(producers);
+            }
+        }
+    }
+
+    /** Kills the leader, a producer, or both at once. */
+    @Override
+    public void inject(final GroupRig rig, final ExperimentRun run)
+    {
+        final int choice = run.random().nextInt(3);
+        if (choice > 0)
+        {
+            final int index = run.random().nextInt(PRODUCERS);
+            producers[index].awaitLine(TransactionHost.READY, GroupRig.TIMEOUT);
+            producers[index].kill();
+            producers[index].close();
+            producers[index] = startProducer(rig);
+            run.counts().count("kills: producer");
+        }
+        if (choice < 2)
+        {
+            KillTarget.LEADER.kill(rig, run);
+            rig.awaitRecovery();
+        }
+    }
+
+    private void transact(final GroupRig rig, final ExperimentRun run)
+    {
+        ledger = TransactionLedger.create(rig.file("ledger").toFile(), count);
+        try (Admin admin = rig.client().admin(GroupRig.NAME).timeout(GroupRig.TIMEOUT))
+        {
+            admin.createTopic(TransactionHost.TOPIC, QUEUES);
+        }
+        final TransactionReader reader = new TransactionReader(rig.client(), ledger);
+        try (AgentRunner runner = new AgentRunner(new SleepingMillisIdleStrategy(), reader::onError, null, reader))
+        {
+            AgentRunner.startOnThread(runner);
+            for (int i = 0; i < PRODUCERS; i++)
+            {
+                producers[i] = startProducer(rig);
+            }
+            while (!ledger.haveAllBegun())
+            {
+                inject(rig, run);
+                rig.hold(run.random().nextInt(MAX_PAUSE_MS));
+                check(reader);
+            }
+            awaitOutcomes(rig, reader);
+            run.counts().add("bytes equal in all logs", rig.compareLogs());
+            report(reader, run.counts());
+        }
+    }
+
+    private ChildProcess startProducer(final GroupRig rig)
+    {
+        return new ChildProcess("a producer", Shell.inOwnSession(JavaCommand.of(
+            List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
+            TransactionHost.class.getName(), List.of(rig.nameServers(), rig.file("ledger").toString(),
+            Long.toString(PRODUCERS * TimeUnit.SECONDS.toNanos(1) / perSecond)))),
+            rig.file("producer-" + startCount++ + ".out"));
+    }
+
+    private void awaitOutcomes(final GroupRig rig, final TransactionReader reader)
+    {
+        try (Admin admin = rig.client().admin(GroupRig.NAME).timeout(GroupRig.TIMEOUT))
+        {
+            final boolean areEnded = Deadline.after(GroupRig.TIMEOUT).await(() ->
+            {
+                rig.hold(POLL_MS);
+                check(reader);
+                return admin.listTransactions("", 1).isEmpty() && reader.count() == count(TransactionLedger.COMMITTED);
+            });
+            if (!areEnded)
+            {
+                throw new AssertionError(count(TransactionLedger.COMMITTED) + " transactions are committed, and " +
+                    reader.count() + " delivered; open are " + admin.listTransactions("", PRODUCERS));
+            }
+        }
+    }
+
+    private void check(final TransactionReader reader)
+    {
+        reader.count();
+        List.of(producers).forEach(ChildProcess::checkAlive);
+    }
+
+    private void report(final TransactionReader reader, final Counts counts)
+    {
+        if (reader.count() != count(TransactionLedger.COMMITTED))
+        {
+            throw new AssertionError("a transaction was committed after the last one had ended, and is not delivered");
+        }
+        counts.add("transactions", count);
+        counts.add("transactions committed and delivered once", reader.count());
+        counts.add("transactions rolled back", count(TransactionLedger.ROLLED_BACK));
+        counts.add("transactions without a stored half message", count(TransactionLedger.UNDECIDED));
+        counts.add("checks", ledger.checks());
+    }
+
+    private long count(final int outcome)
+    {
+        return IntStream.range(0, count).filter((number) -> outcome == ledger.outcome(number)).count();
+    }
+}

@@ -1,0 +1,92 @@
+package io.perigee.server.command;
+
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.producer.LocalTransactionState;
+import io.perigee.client.producer.TransactionListener;
+import io.perigee.client.producer.TransactionMQProducer;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageExt;
+import io.perigee.journal.JournalContext;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.Servers;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("system")
+@Timeout(60)
+class TransactionsCommandSystemTest implements TransactionListener
+{
+    private String nameServer;
+
+    @Override
+    public LocalTransactionState executeLocalTransaction(final Message msg, final Object arg)
+    {
+        return LocalTransactionState.UNKNOW;
+    }
+
+    @Override
+    public LocalTransactionState checkLocalTransaction(final MessageExt msg)
+    {
+        return LocalTransactionState.UNKNOW;
+    }
+
+    @Test
+    void shouldListShowAndEndTransactions(@TempDir final Path directory) throws MQClientException
+    {
+        try (PerigeeServer server = Servers.launch(
+            Servers.context(directory).set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024).topic("orders", 1)))
+        {
+            nameServer = server.nameServer();
+            leaveOpen("dropped", "kept");
+            final List<String> rows = run("transactions --group shop").out().lines().map(String::strip).toList();
+            assertEquals("ID GROUP TOPIC QUEUE AGE MS CHECKS", rows.get(0).replaceAll(" +", " "));
+            assertTrue(rows.get(2).matches("[0-9a-f]{16} +shop +orders +0 +[0-9]+ +[01]"), rows.toString());
+            final String dropped = rows.get(1).substring(0, 16);
+            final String kept = rows.get(2).substring(0, 16);
+            assertEquals("[]\n", run("transactions --group bank -o json").out());
+            assertTrue(run("transactions --limit 1").err().contains("raise --limit"));
+            assertTrue(run("transactions show " + kept).out().endsWith("kept\n"));
+
+            assertEquals("rolled back " + dropped + "\n", run("transactions rollback " + dropped).out());
+            assertEquals("committed " + kept + "\n", run("transactions commit " + kept).out());
+            assertTrue(run("sub orders --count 1").out().endsWith("kept\n"));
+            assertTrue(run("transactions commit " + dropped).expect(1).err().contains("PG-1037"));
+            assertTrue(run("transactions show 0000000000000001").expect(1).err().contains("PG-1035"));
+            assertTrue(run("transactions commit 1").err().contains("16 hexadecimal digits"));
+        }
+    }
+
+    private void leaveOpen(final String... bodies) throws MQClientException
+    {
+        final TransactionMQProducer producer = new TransactionMQProducer("shop");
+        producer.setNamesrvAddr(nameServer);
+        producer.setSendMsgTimeout(20_000);
+        producer.setTransactionListener(this);
+        producer.start();
+        try
+        {
+            for (final String body : bodies)
+            {
+                producer.sendMessageInTransaction(new Message("orders", body.getBytes(StandardCharsets.UTF_8)), null);
+            }
+        }
+        finally
+        {
+            producer.shutdown();
+        }
+    }
+
+    private Commands.Result run(final String arguments)
+    {
+        return Commands.runAt(nameServer, arguments.split(" "));
+    }
+}
