@@ -170,6 +170,25 @@ class StoredSamplesTest
     }
 
     @Test
+    void shouldDeliverTimersThatAreNotRecalled()
+    {
+        final Sample sample = new Sample("format-3-timers");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final SampleCluster before = new SampleCluster(sample.endTimeMs()).startAlone(storage);
+        assertEquals(sample.listing(), before.listing());
+        before.stop();
+
+        final SampleCluster after = new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(storage);
+        try (Admin admin = after.client().admin())
+        {
+            after.await(() -> 0 == admin.describeReplica().storage().delayedMessages());
+        }
+        assertEquals(List.of("'due'", "'waiting'", "'waiting'"), after.listing().stream()
+            .filter((line) -> line.startsWith("message later"))
+            .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+    }
+
+    @Test
     void shouldPromoteSlaveAndDeliverItsRetries()
     {
         final Sample sample = new Sample("format-3-slave");

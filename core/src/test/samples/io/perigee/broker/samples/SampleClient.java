@@ -71,6 +71,7 @@ public final class SampleClient
                 case "fill" -> sample.fill();
                 case "finish" -> sample.finish();
                 case "retry" -> sample.retry();
+                case "delay" -> sample.delay();
                 case "runs" -> sample.runs();
                 case "retry-run" -> sample.retryRun();
                 case "list" -> Listing.of(sample.client, () -> LockSupport.parkNanos(1_000_000))
@@ -146,6 +147,21 @@ public final class SampleClient
             publisher.awaitAnswers(TIMEOUT);
         }
         consume("billing", "orders", 1, 11);
+    }
+
+    /** One message is due at once, and of two that wait two hours the last is recalled. Older clients lack the API. */
+    private void delay() throws Exception
+    {
+        admin.createTopic("later", 1);
+        Object result = null;
+        for (final String body : List.of("due", "waiting", "recalled"))
+        {
+            final Message message = new Message("later", body.getBytes(StandardCharsets.UTF_8));
+            message.getProperties().put("TIMER_DELAY_SEC", "due".equals(body) ? "0" : "7200");
+            result = producer.send(message);
+        }
+        producer.getClass().getMethod("recallMessage", String.class, String.class)
+            .invoke(producer, "later", result.getClass().getMethod("getRecallHandle").invoke(result));
     }
 
     private void retryRun() throws Exception
