@@ -25,6 +25,13 @@ class LongRetryTest extends RetryFixture
     private static final int MAX_PAYLOAD_LENGTH = MAX_MESSAGE_LENGTH + 1024;
     private static final String ID = "ORIGIN_MESSAGE_ID";
 
+    /** With timers, every retry raises the version. */
+    @Override
+    int maxRecordVersion()
+    {
+        return 3;
+    }
+
     @Test
     void shouldRaiseTheVersionOnlyForARetryThatIsLongerThanAnyMessage()
     {

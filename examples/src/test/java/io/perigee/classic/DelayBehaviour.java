@@ -6,9 +6,11 @@ import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
+import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.ResponseCode;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +69,26 @@ interface DelayBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldDeliverOnceAcrossTheRestartOfABroker() throws Exception
+    {
+        final Application app = app();
+        final List<String> bodies = new ArrayList<>();
+        for (int i = 0; i < 20; i++)
+        {
+            final Message message = app.newMessage();
+            message.setDelayTimeMs(100L * i);
+            bodies.add(Inbox.text(message));
+            sendDelayed(message, app.firstQueue());
+        }
+
+        app.cluster.restartBroker();
+        app.newConsumer("*").start();
+
+        app.inbox.expect(bodies);
+        assertEquals(bodies.size(), app.producer.maxOffset(app.firstQueue()));
+    }
+
+    @Test
     default void shouldRefuseBadDelaysAndHandles() throws Exception
     {
         final Application app = app();
@@ -101,6 +123,27 @@ interface DelayBehaviour extends Behaviour
         message.setKeys("key");
         message.putUserProperty("name", "value");
         delay.accept(message);
-        return app().producer.send(message, app().lastQueue());
+        return sendDelayed(message, app().lastQueue());
+    }
+
+    /** A broker that an earlier test has restarted may take some seconds until its log can have timers. */
+    private SendResult sendDelayed(final Message message, final MessageQueue queue) throws Exception
+    {
+        final long deadlineMs = app().cluster.nowMs() + Application.TIMEOUT_MS;
+        while (true)
+        {
+            try
+            {
+                return app().producer.send(message, queue);
+            }
+            catch (final MQBrokerException ex)
+            {
+                if (ResponseCode.VERSION_NOT_SUPPORTED != ex.getResponseCode() || app().cluster.nowMs() > deadlineMs)
+                {
+                    throw ex;
+                }
+                app().cluster.pause();
+            }
+        }
     }
 }

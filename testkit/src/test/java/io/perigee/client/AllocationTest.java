@@ -52,6 +52,30 @@ class AllocationTest extends ClientFixture
     }
 
     @Test
+    void shouldDelayAndRecallWithoutAllocating()
+    {
+        final Publisher publisher = client().addIdempotentPublisher("orders", "", 0);
+        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) -> handled += count);
+        publisher.awaitConnected(TIMEOUT);
+        message.body(body, 0, 100).delayMs(1);
+
+        assertNoAllocation(() -> allocatedBy(() ->
+        {
+            for (int i = 0; i < WINDOW; i += 2)
+            {
+                publisher.offer(message);
+                publisher.recall(1, 1);
+            }
+        }) + allocatedBy(() ->
+        {
+            while (link(Lane.REQUEST).hasUnread())
+            {
+                publisher.poll();
+            }
+        }));
+    }
+
+    @Test
     void shouldSubscribeWithoutAllocating()
     {
         final Publisher publisher = other.addPublisher("orders", 0);

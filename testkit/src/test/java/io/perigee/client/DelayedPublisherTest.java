@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.SendDelayedDecoder;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,44 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
 
         assertEquals(ErrorCode.DELAY_UNSUPPORTED, answer(publisher.offer(with("delayed").delayMs(1))).code);
         assertEquals(ErrorCode.OK, answer(publisher.offer(with("plain"))).code);
+    }
+
+    @Test
+    void shouldSendNoDelayToABrokerOfAnOlderVersion()
+    {
+        // The version is the last field of the header.
+        edit(ConnectReplyDecoder.TEMPLATE_ID, ALWAYS, (block) -> block.byteArray()[block.wrapAdjustment() - 2] = 11);
+        connect();
+
+        assertEquals(Publisher.DELAY_UNSUPPORTED, publisher.offer(with("delayed").delayMs(1)));
+        assertEquals(Publisher.DELAY_UNSUPPORTED, publisher.recall(1, 1));
+        assertEquals(ErrorCode.OK, answer(publisher.offer(with("plain"))).code);
+    }
+
+    @Test
+    void shouldDeliverToARemainingQueueOfADrainedBrokerAndDropWithTheTopic()
+    {
+        connect();
+        final Admin admin = broker.admin();
+        admin.createTopic("deleted", 1);
+        final PublishedTopic deleted = publisher.addTopic("deleted");
+        passMs(100, publisher::poll);
+        answer(publisher.offer(with("dropped").topic(deleted).delayMs(900)));
+        answer(publisher.offer(with("moved").queueId(2).delayMs(1_000)));
+        final Answer recalled = answer(publisher.offer(with("recalled").delayMs(1_000)));
+
+        admin.deleteTopic("deleted");
+        admin.createTopic("deleted", 1);
+        admin.alterTopic("orders", 2, 2, Admin.UNCHANGED);
+        admin.drainBroker();
+        passMs(100, publisher::poll);
+        assertEquals(ErrorCode.OK, answer(publisher.recall(recalled.dueTime, recalled.position)).code);
+        assertEquals(1, admin.describeReplica().storage().delayedMessages());
+        passMs(1_000);
+
+        assertEquals(List.of("moved"), stored());
+        assertEquals(0, admin.queueOffsets("deleted", 0).maxOffset());
+        assertEquals(0, admin.describeReplica().storage().delayedMessages());
     }
 
     @Test
