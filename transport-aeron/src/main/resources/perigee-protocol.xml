@@ -555,6 +555,43 @@
     <field name="creditLimitBytes" id="6" type="int64" description="-1: the client reads on; otherwise the broker sends records again, and counts credit from 0"/>
   </sbe:message>
 
+  <sbe:message name="LastValuesRequest" id="114" sinceVersion="12" description="Reads or changes the limits of a topic's last values; answered by LastValuesReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="maxKeys" id="3" type="int32" description="0: keep none; -1: change nothing"/>
+    <field name="maxLengthBytes" id="4" type="int32" description="Of key, properties and body together; 0: as before, at first 256"/>
+    <data name="topicName" id="5" type="text"/>
+  </sbe:message>
+
+  <sbe:message name="LastValuesReply" id="115" sinceVersion="12" description="The limits of a topic's last values">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="status" id="4" type="int32"/>
+    <field name="maxKeys" id="5" type="int32" description="0 if the topic keeps none"/>
+    <field name="maxLengthBytes" id="6" type="int32"/>
+    <field name="keyCount" id="7" type="int32" description="Keys that have a value"/>
+    <field name="reachedLimit" id="8" type="int64" description="As in TopicReply"/>
+  </sbe:message>
+
+  <sbe:message name="PullLastValues" id="116" sinceVersion="12" description="Precedes a Pull that reads last values; its queueOffset is the highest maxQueueOffset that the client has received">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="snapshotOffset" id="4" type="int64" description="Of the SnapshotMark that started the last snapshot; -1 for a new snapshot"/>
+    <field name="resumeOffset" id="5" type="int64" description="The client has the last values before this offset"/>
+    <field name="isInSnapshot" id="6" type="int32" description="1: the end of that snapshot is still to come"/>
+    <field name="conflates" id="7" type="int32" description="1: last values follow the snapshot, in any order; 0: all messages"/>
+  </sbe:message>
+
+  <sbe:message name="SnapshotMark" id="117" sinceVersion="12" description="The start or the end of a snapshot of last values">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="pullId" id="3" type="int64"/>
+    <field name="queueOffset" id="4" type="int64" description="Start: the end of the queue. End: where the changes continue"/>
+    <field name="isEnd" id="5" type="int32"/>
+  </sbe:message>
+
   <!-- NameServer: datagrams, one question and one answer. -->
   <sbe:message name="FilterPart" id="111" sinceVersion="12" description="The next part of the text of a SQL filter, which lasts as long as the session">
     <field name="sessionId" id="1" type="int64"/>

@@ -188,6 +188,28 @@ public interface Admin extends AutoCloseable
     TopicInfo alterTopic(String topic, int readQueueCount, int writeQueueCount, int permission);
 
     /**
+     * Let a topic keep the last message of each key from now on, beyond retention, or change the limits for that. The
+     * broker then rejects messages without a key, longer ones, and those with one key too many. A message with an empty
+     * body deletes its key.
+     *
+     * @param maxKeys        at this broker, in all queues together; 0 to keep no values, and drop those that are kept.
+     * @param maxLengthBytes of key, properties and body together; 0 to leave it as it is, at first 256.
+     * @see Subscription#fromLastValues()
+     */
+    default LastValueInfo keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    {
+        throw new UnsupportedOperationException("keepLastValues");
+    }
+
+    /**
+     * The limits of a topic's last values, and the number of its keys.
+     */
+    default LastValueInfo describeLastValues(final String topic)
+    {
+        throw new UnsupportedOperationException("describeLastValues");
+    }
+
+    /**
      * Delete a topic with its messages and the offsets of all groups. One that is created again starts empty.
      *
      * @throws PerigeeException with {@link ErrorCode#TOPIC_NOT_FOUND} if there is no such topic.

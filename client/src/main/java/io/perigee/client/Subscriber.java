@@ -40,6 +40,15 @@ public interface Subscriber extends AutoCloseable
     boolean isConnected();
 
     /**
+     * Whether the subscriber is connected, and has had the snapshot of each queue that it reads
+     * {@linkplain Subscription#fromLastValues() from its last values}.
+     */
+    default boolean isSnapshotComplete()
+    {
+        return isConnected();
+    }
+
+    /**
      * Whether the queues that this member of a group reads are certainly still its own. While they are not, because the
      * broker was not reached for the session timeout, no message of them may be consumed. Any thread.
      *

@@ -28,6 +28,8 @@ public final class Subscription
     /** Begins the name of the topic that has the messages which a group gets again. */
     public static final String RETRY_TOPIC_PREFIX = MessageConst.RETRY_TOPIC_PREFIX;
 
+    private static final int CONFLATION_CREDIT_BYTES = 4 * 1024;
+
     private final List<TopicFilter> topics = new ArrayList<>();
     private String group = "";
     private String broker = "";
@@ -143,6 +145,52 @@ public final class Subscription
     public Subscription fromTime(final long timestampMs)
     {
         last().startAt(TopicFilter.BY_TIME, () -> timestampMs);
+        return this;
+    }
+
+    /**
+     * Start each queue with a snapshot of its last values, and continue with every later message, without a gap or a
+     * duplicate. The topic must {@linkplain Admin#keepLastValues keep last values}. This replaces any other start, and
+     * the offsets of the group. A message with an empty body deletes its key.
+     *
+     * @return this.
+     * @see SubscriptionListener#onSnapshotStart
+     * @see Subscriber#isSnapshotComplete()
+     */
+    public Subscription fromLastValues()
+    {
+        last().fromLastValues();
+        return this;
+    }
+
+    /**
+     * Like {@link #fromLastValues()}, but a subscriber that falls behind gets the newest value of each changed key
+     * instead of a backlog. The values of one key arrive in order; those of different keys may not. At most 4 KiB of
+     * records are on their way.
+     *
+     * @return this.
+     */
+    public Subscription conflate()
+    {
+        return conflate(CONFLATION_CREDIT_BYTES);
+    }
+
+    /**
+     * Like {@link #conflate()}, with another credit. More credit gives more throughput over a long distance, and older
+     * values to a slow subscriber, because a value that is on its way is not replaced.
+     *
+     * @param creditBytes of records that may be on their way, for all queues of the topic together; 1 or more. Each
+     *                    queue may always have one record on its way.
+     * @return this.
+     */
+    public Subscription conflate(final int creditBytes)
+    {
+        if (creditBytes < 1)
+        {
+            throw new PerigeeException(
+                ErrorCode.CONFIGURATION_INVALID, "the credit of conflation is at least 1 byte, not " + creditBytes);
+        }
+        last().conflate(creditBytes);
         return this;
     }
 
@@ -441,6 +489,11 @@ public final class Subscription
     void check()
     {
         last();
+        if (topics.stream().anyMatch((topic) -> topic.readsLastValues() && !topic.sql().isEmpty()))
+        {
+            throw new PerigeeException(
+                ErrorCode.CONFIGURATION_INVALID, "last values cannot be selected by SQL: select them by tag");
+        }
         if (commitsDelivered && !hasGroup())
         {
             throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, "commitsDelivered needs a group");

@@ -54,6 +54,25 @@ public interface SubscriptionListener
     }
 
     /**
+     * A snapshot of the {@linkplain Subscription#fromLastValues() last values} of a queue starts. It leaves out deleted
+     * keys, so forget the values of that queue. Called for each queue that the subscriber starts or acquires, and
+     * again if it may have missed a change: after {@link #onOffsetMoved} or {@link #onMessageDamaged}, or if the broker
+     * has dropped a deletion marker that it has not read.
+     */
+    default void onSnapshotStart(final String topic, final int queueId)
+    {
+    }
+
+    /**
+     * The snapshot of a queue is complete: each key has had its value, and the following messages are changes.
+     *
+     * @param queueOffset from which the changes follow. Without conflation the snapshot is exactly the state before it.
+     */
+    default void onSnapshotEnd(final String topic, final int queueId, final long queueOffset)
+    {
+    }
+
+    /**
      * This member of the group reads a queue from now on. Also called for each queue if the group has no other member.
      */
     default void onQueueAcquired(final String topic, final int queueId)

@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.exception.MQClientException;
 import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageConst;
 import io.perigee.remoting.protocol.ResponseCode;
 
 /**
@@ -59,7 +60,7 @@ public final class Validators
         {
             throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message body is null");
         }
-        if (0 == body.length)
+        if (0 == body.length && !msg.hasProperty(MessageConst.PROPERTY_DELETES_KEY))
         {
             throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message body length is zero");
         }

@@ -22,6 +22,7 @@ import io.perigee.broker.delivery.Dispatcher;
 import io.perigee.broker.delivery.WakeQueue;
 import io.perigee.broker.ingress.Ingress;
 import io.perigee.broker.ingress.SendAdapter;
+import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.member.RaftReplica;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
@@ -91,6 +92,7 @@ public final class Broker implements AutoCloseable
     private BrokerRole role;
     private RecordWriter writer;
     private Dispatcher dispatcher;
+    private LastValueFeed lastValues;
     private Checkpointer checkpointer;
     private KeyIndex keyIndex;
     private BrokerMonitor monitor;
@@ -367,6 +369,7 @@ public final class Broker implements AutoCloseable
         {
             final long end = role.finalPosition();
             positions.commit().set(end);
+            lastValues.close();
             while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition))
             {
                 dispatcher.perform(ctx.nanoClock().nanoTime());
@@ -427,19 +430,22 @@ public final class Broker implements AutoCloseable
         final LogSequencer sequencer = new LogSequencer(
             ctx, stages[0], ring, writer,
             new MessageAppender(
-                writer, topics, tables.producers, features.timers, features.transactions, slab, largePayloads),
+                writer, topics, tables.producers, features.timers, features.transactions, tables.lastValues,
+                slab, largePayloads),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);
         final Duty ingress = new Ingress(ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
             features.newRequests(role, sequencer));
-        dispatcher = new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, recovery.startPosition());
+        lastValues = new LastValueFeed(tables.lastValues.restoredValues());
+        dispatcher =
+            new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, lastValues, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(
             ctx.counters().corruptRecords(), null == role.repairs() ? (position) -> {} : role.repairs());
         consumeQueues.repairs(role.repairs());
         final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
-            ctx, deliveryAcceptor, topics, commitLog, consumeQueues, wakeQueue, damaged, shipper);
+            ctx, deliveryAcceptor, topics, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(
             ctx, stages[1], ring, role.ackPolicy(), new SessionPublisher(ctx, logId()), slowClients);

@@ -5,6 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.group.CommittedOffset;
 import io.perigee.broker.group.FailedMessages;
 import io.perigee.broker.group.Group;
+import io.perigee.broker.lastvalue.TopicKeys;
 import io.perigee.broker.latency.Stage;
 import io.perigee.broker.latency.StageHistogram;
 import io.perigee.broker.timer.TimerCoordinator;
@@ -129,6 +130,18 @@ public final class BrokerMonitor
         addTopics(rows, (queue) -> queue.sentMessages);
     }
 
+    /** For each topic that keeps last values the keys that have one. */
+    public void lastValueKeys(final Rows rows)
+    {
+        addLastValues(rows, TopicKeys::count);
+    }
+
+    /** For the same topics the most keys. */
+    public void lastValueMaxKeys(final Rows rows)
+    {
+        addLastValues(rows, (keys) -> keys.limits().maxKeys());
+    }
+
     /** For each queue in which a group has committed an offset, that offset. */
     public void groupOffsets(final Rows rows)
     {
@@ -220,6 +233,18 @@ public final class BrokerMonitor
         for (final Group group : tables.groups.shared())
         {
             rows.accept(group.name(), value.applyAsLong(group, byGroup.get(group.name())));
+        }
+    }
+
+    private void addLastValues(final Rows rows, final ToLongFunction<TopicKeys> value)
+    {
+        for (final Topic topic : tables.topics.all())
+        {
+            final TopicKeys keys = tables.lastValues.topic(topic.id());
+            if (null != keys)
+            {
+                rows.add(null, topic.name(), ALL_QUEUES, value.applyAsLong(keys));
+            }
         }
     }
 

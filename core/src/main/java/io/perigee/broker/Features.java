@@ -5,6 +5,7 @@ import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delay.DelayedMessageLoader;
 import io.perigee.broker.group.GroupCoordinator;
+import io.perigee.broker.lastvalue.LastValuesRequest;
 import io.perigee.broker.member.MemberRequest;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
@@ -34,6 +35,8 @@ final class Features
     private final BrokerContext ctx;
     private final CommitLog log;
     private final Tables tables;
+    private final RecordWriter writer;
+    private final UncommittedMetadata uncommitted;
 
     Features(
         final BrokerContext ctx,
@@ -45,6 +48,9 @@ final class Features
         this.ctx = ctx;
         this.log = log;
         this.tables = tables;
+        this.writer = writer;
+        this.uncommitted = uncommitted;
+        tables.lastValues.commitPosition(ctx.positions().commit()::get);
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         delayedLoader = new DelayedMessageLoader(log.newReader(), ctx.errorHandler());
         timerLoader = new TimerLoader(ctx, log, tables.timers);
@@ -63,6 +69,8 @@ final class Features
         final RequestTable requests = new RequestTable();
         all.forEach((feature) -> feature.addRequests(requests));
         requests.add(() -> new ReplicaRequest(ctx, log, tables::waiting));
+        requests.add(() -> new LastValuesRequest(
+            tables.topics, tables.lastValues, writer, uncommitted, ctx.get(BrokerContext.MAX_LAST_VALUES_LENGTH)));
         requests.add(() -> new LatencyQueryRequest(ctx));
         requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));
 

@@ -2,6 +2,8 @@ package io.perigee.broker;
 
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
+import io.perigee.broker.lastvalue.LastValueKeys;
+import io.perigee.broker.lastvalue.LastValueTable;
 import io.perigee.broker.member.MembersTable;
 import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.metadata.RecordVersions;
@@ -21,6 +23,8 @@ final class Tables
     final DelayedMessages delayed;
     final TimerTable timers;
     final TransactionTable transactions;
+    /** Only the sequencer's tables have keys in the place of values. */
+    final LastValueKeys lastValues = new LastValueKeys();
     final Metadata all;
 
     /**
@@ -37,7 +41,8 @@ final class Tables
         delayed = new DelayedMessages(topics);
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
-        all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions);
+        all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions,
+            isServed ? lastValues : new LastValueTable());
     }
 
     /** Delayed messages and retries that wait for a topic. Any thread. */

@@ -101,6 +101,37 @@ class AllocationTest extends ClientFixture
     }
 
     @Test
+    void shouldConflateWithoutAllocating()
+    {
+        broker.admin().keepLastValues("orders", WINDOW, 0);
+        final Publisher publisher = other.addPublisher("orders", 0);
+        final Subscriber subscriber =
+            client().addSubscriber(new Subscription().topic("orders").queue(0).conflate(1 << 20));
+        final MessageHandler handler = (record) -> handled++;
+        final UnsafeBuffer key = new UnsafeBuffer(new byte[Integer.BYTES]);
+        publisher.awaitConnected(TIMEOUT);
+        subscriber.awaitConnected(TIMEOUT);
+
+        assertNoAllocation(() ->
+        {
+            for (int i = 0; i < WINDOW; i++)
+            {
+                key.putInt(0, i);
+                publisher.offer(message.keys(key, 0, Integer.BYTES).body(body, 0, 100));
+            }
+            publisher.awaitAnswers(TIMEOUT);
+            passMs(50);
+            return allocatedBy(() ->
+            {
+                while (link(Lane.DELIVERY).hasUnread())
+                {
+                    subscriber.poll(handler, 3);
+                }
+            });
+        });
+    }
+
+    @Test
     void shouldCarryATraceParentWithoutAllocating()
     {
         final Publisher publisher = other.addPublisher("orders", 0);

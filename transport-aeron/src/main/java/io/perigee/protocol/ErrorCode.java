@@ -110,6 +110,16 @@ public enum ErrorCode
     /** The broker has no room for another SQL filter. */
     TOO_MANY_FILTERS(1042, "the broker has reached its limit of SQL filters",
         "Close consumers that have filters, or raise perigee.broker.max.filters.length (by default 2 MiB)."),
+    /** A subscription asks for last values that its topic does not keep. */
+    LAST_VALUES_NOT_KEPT(1045, "the topic keeps no last values",
+        "Let it keep them: topics last-values NAME --max-keys N."),
+    /** A message has a new key, and its topic keeps as many last values as it may. */
+    TOO_MANY_KEYS(1046, "the key is new, and the topic has reached its limit of keys (max-keys)",
+        "Delete a key, or raise the limit: topics last-values NAME --max-keys N."),
+    /** The limits of a topic's last values are not allowed. */
+    LAST_VALUE_LIMITS_INVALID(1047, "the limits of the last values are not valid",
+        "Allow 1 to 10,000,000 keys, no fewer than the topic has, and 1 to 65,536 bytes. " +
+        "A topic whose name starts with '%' cannot keep last values."),
 
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
@@ -179,6 +189,18 @@ public enum ErrorCode
     TRANSACTION_LOADING(2026, "the broker is reading the half message from its disk", "Ask again in a moment."),
     /** The broker, or one of its replicas, may not support the records of transactions. */
     TRANSACTIONS_UNSUPPORTED(2027, "the broker or one of its replicas may be too old for transactions",
+        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
+        "start the broker waits 6 s for unknown replicas."),
+    /** A message without a key was sent to a topic that keeps last values. */
+    KEY_MISSING(2035, "the topic keeps last values, and the message has no key", "Give the message a key."),
+    /** A message is longer than the last values of its topic may be. */
+    VALUE_TOO_LARGE(2036, "key, properties and body are longer than the topic's last values may be (max-length)",
+        "Send less, or raise the limit: topics last-values NAME --max-length BYTES."),
+    /** A delayed or transactional message was sent to a topic that keeps last values. */
+    VALUE_DEFERRED(2037, "the topic keeps last values, and takes no delayed or transactional messages",
+        "Send an ordinary message, or use another topic."),
+    /** One of the replicas may not support the record of last values. */
+    LAST_VALUES_UNSUPPORTED(2038, "one of the broker's replicas may be too old for last values",
         "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
         "start the broker waits 6 s for unknown replicas."),
 

@@ -105,6 +105,10 @@ public final class FrameGuard
         bytes(RecordsDecoder.TEMPLATE_ID, RecordsDecoder.BLOCK_LENGTH);
         bytes(RecordPartDecoder.TEMPLATE_ID, RecordPartDecoder.BLOCK_LENGTH);
         texts(PullEndDecoder.TEMPLATE_ID, PullEndDecoder.BLOCK_LENGTH, 0);
+        texts(LastValuesRequestDecoder.TEMPLATE_ID, LastValuesRequestDecoder.BLOCK_LENGTH, 1);
+        texts(LastValuesReplyDecoder.TEMPLATE_ID, LastValuesReplyDecoder.BLOCK_LENGTH, 0);
+        texts(PullLastValuesDecoder.TEMPLATE_ID, PullLastValuesDecoder.BLOCK_LENGTH, 0);
+        texts(SnapshotMarkDecoder.TEMPLATE_ID, SnapshotMarkDecoder.BLOCK_LENGTH, 0);
         texts(WindowRequestDecoder.TEMPLATE_ID, WindowRequestDecoder.BLOCK_LENGTH, 0);
         texts(WindowReplyDecoder.TEMPLATE_ID, WindowReplyDecoder.BLOCK_LENGTH, 1);
         texts(DirectStartDecoder.TEMPLATE_ID, DirectStartDecoder.BLOCK_LENGTH, 0);

@@ -22,7 +22,10 @@ public enum Limit
     /** Brokers of a NameServer. */
     REGISTERED_BROKERS("perigee.nameserver.max.brokers", "brokers"),
     /** Topics of a NameServer. */
-    REGISTERED_TOPICS("perigee.nameserver.max.topics", "topics, each counted once for every broker");
+    REGISTERED_TOPICS("perigee.nameserver.max.topics", "topics, each counted once for every broker"),
+    /** Memory that the limits of the topics reserve for last values. */
+    LAST_VALUES("perigee.broker.max.last.values.length",
+        "bytes for the last values of all topics, each key counted with its longest value and 160 bytes");
 
     /** The field of a reply that names no limit. */
     public static final long NONE = 0;

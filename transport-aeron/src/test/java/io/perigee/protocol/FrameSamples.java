@@ -200,6 +200,10 @@ final class FrameSamples
         member.electionsCount(1).next();
         add(member.members("1=a:1").explanation("none"), new MemberReplyDecoder());
         add(begin(new TraceEncoder()), new TraceDecoder());
+        add(begin(new LastValuesRequestEncoder()).topicName("prices"), new LastValuesRequestDecoder());
+        add(begin(new LastValuesReplyEncoder()), new LastValuesReplyDecoder());
+        add(begin(new PullLastValuesEncoder()), new PullLastValuesDecoder());
+        add(begin(new SnapshotMarkEncoder()), new SnapshotMarkDecoder());
         add(begin(new LatencyQueryEncoder()), new LatencyQueryDecoder());
         final LatencyReplyEncoder latency = begin(new LatencyReplyEncoder());
         latency.bucketsCount(1).next();

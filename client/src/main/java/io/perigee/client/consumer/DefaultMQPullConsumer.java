@@ -287,6 +287,11 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         final long waitMs)
         throws MQClientException, InterruptedException
     {
+        if (expression.readsLastValues())
+        {
+            throw new MQClientException(
+                "a pull reads from an offset: subscribe to last values with a push or lite pull consumer", null);
+        }
         if (null == queue || offset < 0 || maxCount <= 0)
         {
             throw new MQClientException(

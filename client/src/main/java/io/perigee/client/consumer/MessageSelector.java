@@ -9,6 +9,8 @@ public final class MessageSelector
 {
     private final String type;
     private final String expression;
+    private boolean isFromLastValues;
+    private boolean isConflated;
 
     private MessageSelector(final String type, final String expression)
     {
@@ -34,6 +36,41 @@ public final class MessageSelector
     public static MessageSelector bySql(final String sql)
     {
         return new MessageSelector(ExpressionType.SQL92, sql);
+    }
+
+    /**
+     * The same selection, but each queue starts with the last value of each key, whatever the group has committed. The
+     * topic must keep last values. A message with an empty body deletes its key. Only an orderly listener gets the
+     * values of a key in order.
+     *
+     * @see SnapshotListener
+     */
+    public MessageSelector fromLastValues()
+    {
+        final MessageSelector copy = new MessageSelector(type, expression);
+        copy.isFromLastValues = true;
+        copy.isConflated = isConflated;
+        return copy;
+    }
+
+    /**
+     * Like {@link #fromLastValues()}, and a slow consumer gets the newest value of each key instead of a backlog.
+     */
+    public MessageSelector conflate()
+    {
+        final MessageSelector copy = fromLastValues();
+        copy.isConflated = true;
+        return copy;
+    }
+
+    public boolean isFromLastValues()
+    {
+        return isFromLastValues;
+    }
+
+    public boolean isConflated()
+    {
+        return isConflated;
     }
 
     /**

@@ -18,6 +18,7 @@ abstract class PushConsumerSettings extends ConsumerSettings
     private static final int DEFAULT_RETRIES = 16;
 
     private MessageListener messageListener;
+    private SnapshotListener snapshotListener;
     private int consumeThreadMin = 20;
     private int consumeThreadMax = 20;
     private int consumeConcurrentlyMaxSpan = 2000;
@@ -72,6 +73,22 @@ abstract class PushConsumerSettings extends ConsumerSettings
     public void setListenerOnPollingThread(final boolean listenerOnPollingThread)
     {
         this.isListenerOnPollingThread = listenerOnPollingThread;
+    }
+
+    public SnapshotListener getSnapshotListener()
+    {
+        return snapshotListener;
+    }
+
+    /**
+     * Set the listener for the snapshots of topics that are read {@linkplain MessageSelector#fromLastValues() from
+     * their last values}.
+     *
+     * @param snapshotListener null for none.
+     */
+    public void setSnapshotListener(final SnapshotListener snapshotListener)
+    {
+        this.snapshotListener = snapshotListener;
     }
 
     public int getConsumeThreadMin()
@@ -281,6 +298,12 @@ abstract class PushConsumerSettings extends ConsumerSettings
     {
         return new Options()
         {
+            @Override
+            public SnapshotListener snapshotListener()
+            {
+                return snapshotListener;
+            }
+
             @Override
             public int maxCountOfTopic()
             {

@@ -32,6 +32,8 @@ public final class TopicFilter
     private long startOffset = EARLIEST;
     private LongSupplier startTimestampMs;
     private boolean isOptional;
+    private boolean readsLastValues;
+    private int conflationCreditBytes;
 
     public TopicFilter(final String name)
     {
@@ -91,7 +93,7 @@ public final class TopicFilter
      */
     public long startOffset()
     {
-        return startOffset;
+        return readsLastValues ? 0 : startOffset;
     }
 
     /**
@@ -116,6 +118,33 @@ public final class TopicFilter
     public boolean isOptional()
     {
         return isOptional;
+    }
+
+    /**
+     * Whether each queue starts with a snapshot, in the place of any other start.
+     */
+    public boolean readsLastValues()
+    {
+        return readsLastValues;
+    }
+
+    /**
+     * Credit of all its queues together; 0 without conflation.
+     */
+    public int conflationCreditBytes()
+    {
+        return conflationCreditBytes;
+    }
+
+    public void fromLastValues()
+    {
+        readsLastValues = true;
+    }
+
+    public void conflate(final int creditBytes)
+    {
+        readsLastValues = true;
+        conflationCreditBytes = creditBytes;
     }
 
     public void optional()

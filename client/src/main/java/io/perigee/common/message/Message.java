@@ -93,6 +93,18 @@ public class Message implements Serializable
     }
 
     /**
+     * A message that deletes the last value of a key. Its body is empty.
+     *
+     * @param tags the tag of the key's values, so that their consumers get it; may be null or empty.
+     */
+    public static Message deletionOf(final String topic, final String tags, final String key)
+    {
+        final Message marker = new Message(topic, tags, key, new byte[0]);
+        marker.putProperty(MessageConst.PROPERTY_DELETES_KEY, "true");
+        return marker;
+    }
+
+    /**
      * Set a property of the application's own.
      *
      * @param name  of the property; not one of {@link MessageConst#STRING_HASH_SET}.

@@ -18,6 +18,8 @@ public class MessageConst
     public static final String PROPERTY_TAGS = "TAGS";
     /** Whether the sender waits until the message is safe. */
     public static final String PROPERTY_WAIT_STORE_MSG_OK = "WAIT";
+    /** Allows the empty body that deletes a last value. */
+    public static final String PROPERTY_DELETES_KEY = "DELETES_KEY";
     /** Delay level. */
     public static final String PROPERTY_DELAY_TIME_LEVEL = "DELAY";
     /** Topic that a retried message came from. */

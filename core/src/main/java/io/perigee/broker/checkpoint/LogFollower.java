@@ -135,6 +135,11 @@ public final class LogFollower
 
     private void apply()
     {
+        if (metadata.needsBody(reader.buffer(), reader.offset()))
+        {
+            reader.loadBody();
+        }
+
         final UnsafeBuffer buffer = reader.buffer();
         final int offset = reader.offset();
         metadata.apply(buffer, offset, reader.position());

@@ -105,6 +105,9 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> MAX_OFFSETS = count(
         "perigee.broker.max.offsets", 250_000, 1, 1 << 30,
         "Offsets of all groups, one for each queue that a group has read. Each takes 200 bytes of the heap.");
+    public static final Setting<Integer> MAX_LAST_VALUES_LENGTH = size(
+        "perigee.broker.max.last.values.length", "48m", "0", "1g",
+        "Bytes that all topics may reserve for last values. Full topics take four times that of the heap.");
     public static final Setting<Integer> MAX_DELAYED_MESSAGES = count(
         "perigee.broker.max.delayed.messages", 100_000, 1, 1 << 24,
         "Retries that may wait while the log's record version is below 4; a group gets half of the places that " +

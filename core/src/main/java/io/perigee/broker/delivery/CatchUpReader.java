@@ -1,12 +1,14 @@
 package io.perigee.broker.delivery;
 
+import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.protocol.ErrorCode;
 
 /**
  * Serves pulls whose next messages may lie on the disk: it reads what the prefetcher has brought into memory, and
  * verifies every record. Every pull starts here; the {@link TailReader} takes over when it has caught up. A pull with a
- * SQL filter stays, and gets the messages that the {@link FilterEvaluator} has selected.
+ * SQL filter stays, and gets the messages that the {@link FilterEvaluator} has selected. A pull of last values
+ * stays while the {@link LastValueReader} serves it.
  */
 final class CatchUpReader implements PullReader
 {
@@ -14,11 +16,13 @@ final class CatchUpReader implements PullReader
 
     private final VerifiedRecordReader records;
     private final RecordPublisher publisher;
+    private final LastValueReader lastValues;
 
-    CatchUpReader(final VerifiedRecordReader records, final RecordPublisher publisher)
+    CatchUpReader(final VerifiedRecordReader records, final RecordPublisher publisher, final LastValueFeed feed)
     {
         this.records = records;
         this.publisher = publisher;
+        this.lastValues = new LastValueReader(feed, new LastValuePublisher(publisher));
     }
 
     @Override
@@ -28,6 +32,10 @@ final class CatchUpReader implements PullReader
         if (null != pull.startSearch && !pull.startSearch.isFound(pull, records))
         {
             return false;
+        }
+        if (null != pull.lastValues)
+        {
+            return lastValues.send(pull);
         }
         if (nowNs - pull.prefetchedNs >= TailReader.RESIDENT_NS)
         {

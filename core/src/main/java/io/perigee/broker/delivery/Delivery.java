@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.session.SessionPublisher;
@@ -18,6 +19,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullDecoder;
+import io.perigee.protocol.PullLastValuesDecoder;
 import io.perigee.protocol.PullStopDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WindowRequestDecoder;
@@ -53,6 +55,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private final Prefetcher prefetcher;
     private final FilterEvaluator evaluator;
     private final FilterAdapter filters;
+    private final LastValueFeed lastValues;
     private final LogShipper shipper;
     private final BrokerPositions positions;
     private final int maxPulls;
@@ -66,7 +69,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         final TopicTable topics,
         final CommitLog log,
         final ConsumeQueueStore consumeQueues,
-        final WakeQueue wakeQueue,
+        final Dispatcher dispatcher,
         final DamagedRecordReporter damaged,
         final LogShipper shipper)
     {
@@ -78,10 +81,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         this.evaluator = new FilterEvaluator(
             ctx, scans, new VerifiedRecordReader(hotTail, log.newReader(), null), this::signalEvaluator);
         this.filters = new FilterAdapter(ctx, evaluator);
+        this.lastValues = dispatcher.lastValues();
         this.pulls = new PullScheduler(
             ctx, new TailReader(hotTail, records),
-            new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records), records,
-            direct, wakeQueue, consumeQueues, scans);
+            new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records, lastValues),
+            records, direct, dispatcher.wakeQueue(), consumeQueues, scans);
         this.publisher = new SessionPublisher(ctx, log.logId());
         this.pullAdapter = new PullAdapter(ctx, topics, log);
         this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
@@ -124,8 +128,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             term = positions.term();
             endAll(ErrorCode.TERM_ENDED);
         }
-        final int workCount =
-            direct.publish() + poll(nowNs) + pulls.doWork(nowNs) + shipper.doWork(nowNs) + filters.doWork();
+        final int workCount = direct.publish() + lastValues.drain() + poll(nowNs) + pulls.doWork(nowNs) +
+            shipper.doWork(nowNs) + filters.doWork();
         if (nowNs - nextTickNs >= 0)
         {
             nextTickNs = nowNs + TICK_NS;
@@ -192,6 +196,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             case PullDecoder.TEMPLATE_ID:
                 pullDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 openPull(session);
+                break;
+
+            case PullLastValuesDecoder.TEMPLATE_ID:
+                session.nextLastValues =
+                    new LastValuePull(new PullLastValuesDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
                 break;
 
             case PullStopDecoder.TEMPLATE_ID:
@@ -283,6 +292,11 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
         }
         final PullSession pull = pullAdapter.open(session, pullDecoder, count >= maxPulls, nowNs());
         pull.nextSample = tracer.dispatchedCount();
+        if (null != session.nextLastValues && pull.id() == session.nextLastValues.pullId)
+        {
+            pull.lastValues = session.nextLastValues;
+        }
+        session.nextLastValues = null;
         session.pulls.put(pull.id(), pull);
         pulls.add(pull, nowNs());
     }

@@ -22,6 +22,8 @@ final class DeliverySession extends Session
     boolean isWindowReplyDue;
     /** Whether the client has mapped the tail window. */
     boolean hasWindow;
+    /** For the next pull, if that has the same id. */
+    LastValuePull nextLastValues;
 
     DeliverySession(final Link link, final long nowNs)
     {

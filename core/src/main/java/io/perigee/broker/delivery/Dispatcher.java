@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.state.PlainMessages;
 import io.perigee.broker.state.ReplicaState;
@@ -29,6 +30,7 @@ public final class Dispatcher implements Duty
     private final LogReader reader;
     private final TopicTable topics;
     private final WakeQueue wakeQueue;
+    private final LastValueFeed lastValues;
     private final Position commit;
     private final ReplicaState replica;
     private final Position dispatch;
@@ -46,11 +48,13 @@ public final class Dispatcher implements Duty
         final LogReader reader,
         final TopicTable topics,
         final WakeQueue wakeQueue,
+        final LastValueFeed lastValues,
         final long startPosition)
     {
         this.reader = reader;
         this.topics = topics;
         this.wakeQueue = wakeQueue;
+        this.lastValues = lastValues;
         this.commit = ctx.positions().commit();
         this.replica = ctx.replica();
         this.dispatch = ctx.positions().dispatch();
@@ -101,6 +105,16 @@ public final class Dispatcher implements Duty
         return "dispatcher";
     }
 
+    WakeQueue wakeQueue()
+    {
+        return wakeQueue;
+    }
+
+    LastValueFeed lastValues()
+    {
+        return lastValues;
+    }
+
     /** Returns the number of messages, 1 for any other record, or 0 if a queue has no room now. */
     private int enter()
     {
@@ -114,10 +128,18 @@ public final class Dispatcher implements Duty
         if (!RecordLayout.isPlainMessage(buffer, offset))
         {
             plainPosition = reader.cursor();
+            if (!lastValues.onRecord(reader))
+            {
+                return 0;
+            }
         }
 
-        final ConsumeQueue queue = RecordType.MESSAGE != type ? null :
-            pass(RecordLayout.topicId(buffer, offset), RecordLayout.queueId(buffer, offset));
+        return RecordType.MESSAGE == type ? enterMessage(reader.buffer(), reader.offset()) : 1;
+    }
+
+    private int enterMessage(final UnsafeBuffer buffer, final int offset)
+    {
+        final ConsumeQueue queue = pass(RecordLayout.topicId(buffer, offset), RecordLayout.queueId(buffer, offset));
         return null == queue || queue.append(
             RecordLayout.queueOffset(buffer, offset),
             reader.position(),
@@ -139,7 +161,12 @@ public final class Dispatcher implements Duty
             ConsumeQueue queue = first;
             if (BatchLayout.isFull(buffer, entry))
             {
-                queue = pass(BatchLayout.topicId(buffer, record, entry), BatchLayout.queueId(buffer, record, entry));
+                final int topicId = BatchLayout.topicId(buffer, record, entry);
+                if (lastValues.keeps(topicId) && !lastValues.offer(buffer, record, position))
+                {
+                    return 0;
+                }
+                queue = pass(topicId, BatchLayout.queueId(buffer, record, entry));
                 isPlain &= 0 == BatchLayout.keysLength(buffer, entry) + BatchLayout.propertiesLength(buffer, entry);
             }
             final int alike = BatchLayout.countAlike(buffer, entry, record + reader.length());

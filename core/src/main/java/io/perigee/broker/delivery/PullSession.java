@@ -70,6 +70,8 @@ final class PullSession
     boolean isCatchingUp = true;
     /** Finds where it starts; null once that is known. */
     StartSearch startSearch;
+    /** Null if it reads the log. */
+    LastValuePull lastValues;
     /** Null without a SQL filter. With one the pull never stops catching up, and the evaluator prefetches for it. */
     FilterScan scan;
     /** Queue offset of the first message to prefetch. */

@@ -39,9 +39,9 @@ final class RecordPublisher
     private static final int MAX_SLICES = 512;
     /** Messages that a pull does not want and that are passed for a frame. */
     private static final int MAX_SKIPS = 256;
-    private static final int RECORDS_HEADER_LENGTH =
+    static final int RECORDS_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + RecordsEncoder.BLOCK_LENGTH + RecordsEncoder.recordsHeaderLength();
-    private static final int PART_HEADER_LENGTH =
+    static final int PART_HEADER_LENGTH =
         MessageHeaderEncoder.ENCODED_LENGTH + RecordPartEncoder.BLOCK_LENGTH + RecordPartEncoder.sliceHeaderLength();
 
     private final LogReader reader;
@@ -481,7 +481,8 @@ final class RecordPublisher
         return false;
     }
 
-    private boolean claim(final DeliverySession session, final int length)
+    /** Claim a frame; false if the session has no room, and is blocked for this cycle. */
+    boolean claim(final DeliverySession session, final int length)
     {
         if (session.tryClaim(length))
         {

@@ -44,6 +44,20 @@ public final class Metadata
         }
     }
 
+    /** Whether a table needs the body of the record at an offset of a buffer. Only messages with keys are kept. */
+    public boolean needsBody(final DirectBuffer buffer, final int offset)
+    {
+        boolean isNeeded = false;
+        if (RecordType.MESSAGE == record.wrap(buffer, offset).type() && record.keysLength() > 0)
+        {
+            for (final ReplicatedTable table : messageTables)
+            {
+                isNeeded |= table.needsBody(record);
+            }
+        }
+        return isNeeded;
+    }
+
     /** Take back a record that will not be committed, or only in another term. */
     public void revert(final DirectBuffer buffer, final int offset, final long position)
     {

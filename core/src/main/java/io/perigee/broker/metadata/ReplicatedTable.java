@@ -38,6 +38,12 @@ public interface ReplicatedTable
         return false;
     }
 
+    /** Whether {@link #apply} needs the body of this message. A reader of the log leaves it out by default. */
+    default boolean needsBody(final RecordView message)
+    {
+        return false;
+    }
+
     /** Do a bounded step before {@link #writeRows}; true once the table is exact at the position of the snapshot. */
     default boolean prepareRows(final long position)
     {

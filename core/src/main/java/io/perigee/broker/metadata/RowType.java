@@ -20,6 +20,8 @@ public final class RowType
     public static final int RETRY = 17;
     public static final int TRANSACTION = 18;
     public static final int OUTCOME = 19;
+    public static final int LAST_VALUES = 20;
+    public static final int LAST_VALUE = 21;
 
     private RowType()
     {

@@ -102,8 +102,14 @@ public final class RowWriter
     /** The last field of a row. */
     public void putBytes(final byte[] bytes)
     {
-        buffer.putBytes(length, bytes);
-        extend(bytes.length);
+        putBytes(bytes, bytes.length);
+    }
+
+    /** The last field of a row, from the start of an array. */
+    public void putBytes(final byte[] bytes, final int count)
+    {
+        buffer.putBytes(length, bytes, 0, count);
+        extend(count);
     }
 
     /** The last field of a row. */

@@ -1,6 +1,8 @@
 package io.perigee.broker.sequencer;
 
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.lastvalue.LastValueKeys;
+import io.perigee.broker.lastvalue.TopicKeys;
 import io.perigee.broker.producer.Producer;
 import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
@@ -56,6 +58,7 @@ public final class MessageAppender
     private final ProducerTable producers;
     private final TimerCoordinator timers;
     private final TransactionCoordinator transactions;
+    private final LastValueKeys lastValues;
     private final PayloadSlab slab;
     private final LargePayloadPool largePayloads;
 
@@ -69,6 +72,8 @@ public final class MessageAppender
     private TopicQueue target;
     /** Of the delayed send at hand. */
     private long dueMs;
+    /** Null if the topic of the target keeps no last values. */
+    private TopicKeys targetKeys;
     private int batchRecordsLeft;
     private boolean areSlavesBehind;
     private int openPayload = NONE;
@@ -87,6 +92,7 @@ public final class MessageAppender
         final ProducerTable producers,
         final TimerCoordinator timers,
         final TransactionCoordinator transactions,
+        final LastValueKeys lastValues,
         final PayloadSlab slab,
         final LargePayloadPool largePayloads)
     {
@@ -96,6 +102,7 @@ public final class MessageAppender
         this.producers = producers;
         this.timers = timers;
         this.transactions = transactions;
+        this.lastValues = lastValues;
         this.slab = slab;
         this.largePayloads = largePayloads;
     }
@@ -129,7 +136,7 @@ public final class MessageAppender
 
         // What has begun continues, even if the topic is deleted in the meantime. What is stored already is not refused
         // because of its topic: the producer would send it to another broker, too.
-        if (!isUnfinished() && (0 != event.producerId && isDecided(event) || !findTarget(event)))
+        if (!isUnfinished() && (0 != event.producerId && isDecided(event) || !findTarget(event) || !fitsKeys(event)))
         {
             finish(event);
             return DONE;
@@ -169,6 +176,11 @@ public final class MessageAppender
         return transactions;
     }
 
+    LastValueKeys lastValues()
+    {
+        return lastValues;
+    }
+
     PayloadSlab slab()
     {
         return slab;
@@ -178,11 +190,31 @@ public final class MessageAppender
     {
         final Topic topic = topics.byId(event.topicId);
         target = null == topic ? null : topic.queue(queueId(event));
+        targetKeys = lastValues.topic(event.topicId);
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
             null == target ? ErrorCode.QUEUE_NOT_FOUND :
             areSlavesBehind ? ErrorCode.SLAVES_BEHIND : target.writeStatus()).status();
 
         return ErrorCode.OK.status() == event.status;
+    }
+
+    /** Whether the messages of an event are within the limits of their topic's last values, if it keeps any. */
+    private boolean fitsKeys(final BrokerEvent event)
+    {
+        if (null != targetKeys)
+        {
+            final LargePayload large = event.largePayload;
+            event.status = lastValues.check(targetKeys, event, null == large ? slab.buffer() : large.buffer(),
+                null == large ? slab.offset(event.slabPosition) : 0).status();
+        }
+        return ErrorCode.OK.status() == event.status;
+    }
+
+    /** The limits of last values are checked when a message enters its queue, so its send must do that. */
+    private boolean takesDeferred(final BrokerEvent event)
+    {
+        event.status = (null == targetKeys ? ErrorCode.OK : ErrorCode.VALUE_DEFERRED).status();
+        return null == targetKeys;
     }
 
     private int appendSingle(
@@ -292,7 +324,7 @@ public final class MessageAppender
     /** Returns {@link #UNFINISHED} if the timer is to be appended. */
     private int admitDelayed(final BrokerEvent event, final boolean isRecall)
     {
-        if (!(0 != event.producerId && isDecided(event)) && (isRecall || findTarget(event)))
+        if (!(0 != event.producerId && isDecided(event)) && (isRecall || findTarget(event) && takesDeferred(event)))
         {
             final int admitted = timers.admit();
             if (NOT_READY == admitted)
@@ -323,7 +355,8 @@ public final class MessageAppender
         event.isSampled = false;
         if (!isUnfinished())
         {
-            final boolean isNew = !(0 != event.producerId && isDecided(event)) && findTarget(event);
+            final boolean isNew =
+                !(0 != event.producerId && isDecided(event)) && findTarget(event) && takesDeferred(event);
             final ErrorCode status = isNew ? halves.admit(event, source, sourceOffset) : ErrorCode.of(event.status);
             if (null == status)
             {
@@ -461,6 +494,10 @@ public final class MessageAppender
 
         final long position = log.position();
         event.endPosition = EventKind.SEND_DELAYED == event.kind ? writer.publishMetadata() : writer.publish();
+        if (null != targetKeys)
+        {
+            lastValues.onAppended(log.buffer(), openPayload - extensionLength - RecordLayout.HEADER_LENGTH, position);
+        }
         openPayload = NONE;
         if (0 == index)
         {
@@ -527,6 +564,7 @@ public final class MessageAppender
         if (batchIndex > 0)
         {
             log.cut(startPosition);
+            lastValues.revert(startPosition);
             batchIndex = 0;
             batchOffset = 0;
         }

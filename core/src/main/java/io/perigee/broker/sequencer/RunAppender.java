@@ -1,6 +1,7 @@
 package io.perigee.broker.sequencer;
 
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
@@ -32,6 +33,7 @@ final class RunAppender
     private final TopicTable topics;
     private final ProducerTable producers;
     private final MessageAppender messages;
+    private final LastValueKeys lastValues;
     private final PayloadSlab slab;
     private final UnsafeBuffer entries;
     private final RunResults results = new RunResults();
@@ -46,6 +48,7 @@ final class RunAppender
         log = writer.appender();
         topics = messages.topics();
         producers = messages.producers();
+        lastValues = messages.lastValues();
         slab = messages.slab();
         entries = slab.buffer();
     }
@@ -60,6 +63,7 @@ final class RunAppender
 
         final TopicQueue first = 0 == run.doneCount ? messages.targetIfNew(run) : null;
         final boolean isBatch = null != first && (run.stride > 0 || findQueues(run, first)) &&
+            lastValues.fitsRun(run, entries, slab.offset(run.slabPosition)) &&
             0 == writer.gate().admit(RecordType.BATCH) &&
             0 == writer.room(RecordLayout.maxRecordLength(run.payloadLength), 1);
         final int record = isBatch ? writer.claim(RecordLayout.EXTENSION_LENGTH + run.payloadLength) : 0;
@@ -130,6 +134,10 @@ final class RunAppender
         log.buffer().putBytes(
             record + BatchLayout.FIRST_ENTRY_OFFSET, entries, slab.offset(run.slabPosition), run.payloadLength);
         writer.publish();
+        if (0 == run.stride)
+        {
+            lastValues.onAppended(log.buffer(), record, run.position - BatchLayout.FIRST_ENTRY_OFFSET);
+        }
     }
 
     private void assignOffsets(final BrokerEvent run)

@@ -3,8 +3,6 @@ package io.perigee.broker.simulation;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.history.DeliveredRecords;
 import io.perigee.client.Admin;
-import io.perigee.client.ClientContext;
-import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.AckLevel;
@@ -13,11 +11,8 @@ import io.perigee.protocol.FrameGuard;
 import io.perigee.protocol.PeerMessageDecoder;
 import io.perigee.protocol.RecordsDecoder;
 import io.perigee.sim.FrameTap;
-import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.Simulation;
-import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.sim.TraceKind;
-import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 
 import java.time.Duration;
@@ -114,21 +109,6 @@ final class RaftSet extends SimulatedSet
         member.die(false, ELECTION_NS);
         member.storage = new SimulatedStorageIo();
         rules.forgetVotes(member);
-    }
-
-    /** A client of the test itself: the simulation runs while its methods wait. */
-    PerigeeClient client()
-    {
-        final SimulatedHost host = network.host("10.0.3.1", nameServers.get(0).actor().id(), () -> {});
-
-        return PerigeeClient.connect(new ClientContext()
-            .nameServers(SimulatedNameServer.ADDRESSES).clientId("operator")
-            .set(ClientContext.ADMIN_TOKEN, "token")
-            .set(ClientContext.RECONNECT_MAX, 2 * ELECTION_NS)
-            .transport(host.clientTransport()).datagrams(host.datagramTransport())
-            .nanoClock(simulation.clock("operator")).epochClock(simulation.clock("operator"))
-            .random(simulation.random("operator" + simulation.nowNs()))
-            .idleStrategy(() -> new SteppingIdleStrategy(() -> pass(TimeUnit.MICROSECONDS.toNanos(500)))));
     }
 
     /** Make a request as an operator, and return its status. */

@@ -2,10 +2,14 @@ package io.perigee.broker.simulation;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.history.History;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.journal.JournalContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
+import io.perigee.sim.SteppingIdleStrategy;
 import io.perigee.sim.server.SimulatedNameServer;
 import org.agrona.DirectBuffer;
 
@@ -85,6 +89,21 @@ abstract class SimulatedSet
             simulation, network, swarm, history, isMember ? groupOffsets : null, replicas, nextClient++);
         readers.add(reader);
         return reader;
+    }
+
+    /** A client of the test itself: the simulation runs while its methods wait. */
+    PerigeeClient client()
+    {
+        final SimulatedHost host = network.host("10.0.3.1", nameServers.get(0).actor().id(), () -> {});
+
+        return PerigeeClient.connect(new ClientContext()
+            .nameServers(SimulatedNameServer.ADDRESSES).clientId("operator")
+            .set(ClientContext.ADMIN_TOKEN, "token")
+            .set(ClientContext.RECONNECT_MAX, TimeUnit.MILLISECONDS.toNanos(200))
+            .transport(host.clientTransport()).datagrams(host.datagramTransport())
+            .nanoClock(simulation.clock("operator")).epochClock(simulation.clock("operator"))
+            .random(simulation.random("operator" + simulation.nowNs()))
+            .idleStrategy(() -> new SteppingIdleStrategy(() -> pass(TimeUnit.MICROSECONDS.toNanos(500)))));
     }
 
     /** Fail unless a condition, which may take long to evaluate, soon holds. */

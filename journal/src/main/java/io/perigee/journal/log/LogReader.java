@@ -66,6 +66,7 @@ public final class LogReader implements AutoCloseable
     private final SegmentMapping[] viewMappings = new SegmentMapping[VIEWS];
     private RecordDefect defect = RecordDefect.NONE;
     private long cursor;
+    private boolean copiesBody;
 
     private final ByteBuffer windowView;
     private final UnsafeBuffer copy = new UnsafeBuffer(ByteBuffer.allocateDirect(BatchLayout.MAX_LENGTH));
@@ -149,6 +150,23 @@ public final class LogReader implements AutoCloseable
     public int at(final long position)
     {
         return isGone(position) || !load(position) ? NO_RECORD : length;
+    }
+
+    /**
+     * Read the current record again, with the body of its message. The {@link #buffer()} and {@link #offset()} may
+     * change. Retention must not have passed the record.
+     */
+    public void loadBody()
+    {
+        copiesBody = true;
+        try
+        {
+            load(position);
+        }
+        finally
+        {
+            copiesBody = false;
+        }
     }
 
     /**
@@ -402,7 +420,7 @@ public final class LogReader implements AutoCloseable
         final UnsafeBuffer source = window.buffer();
         final int start = window.offset(newPosition);
         final int recordLength = RecordLayout.lengthAcquire(source, start);
-        final int copyLength = RecordType.hasMessage(RecordLayout.type(source, start)) ?
+        final int copyLength = !copiesBody && RecordType.hasMessage(RecordLayout.type(source, start)) ?
             RecordLayout.bodyOffset(source, start) - start : RecordLayout.contentLength(source, start);
         final boolean isPlausible = recordLength >= RecordLayout.HEADER_LENGTH &&
             recordLength <= segmentLength - start && copyLength > 0 && copyLength <= recordLength;

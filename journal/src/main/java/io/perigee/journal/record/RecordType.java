@@ -47,6 +47,8 @@ public final class RecordType
     public static final int HALF = 20;
     /** A transaction has ended without a message: its id as in a half message, its outcome in the user flag. */
     public static final int TRANSACTION_END = 21;
+    /** A topic starts or stops keeping the last value of each key, or changes the limits for that. */
+    public static final int LAST_VALUES = 23;
 
     private RecordType()
     {

@@ -10,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupDeleteEncoder;
 import io.perigee.protocol.GroupDescribeEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
+import io.perigee.protocol.LastValuesRequestEncoder;
 import io.perigee.protocol.LatencyQueryEncoder;
 import io.perigee.protocol.MemberRequestEncoder;
 import io.perigee.protocol.OffsetResetEncoder;
@@ -71,6 +72,15 @@ final class AdminProxy extends RequestProxy
             .permission(permission)
             .topicName(namespace.qualify(topic));
         return write(topicAlterEncoder.encodedLength());
+    }
+
+    /**
+     * @param maxKeys -1 to change nothing.
+     */
+    long lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    {
+        return write(new LastValuesRequestEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .maxKeys(maxKeys).maxLengthBytes(maxLengthBytes).topicName(namespace.qualify(topic)).encodedLength());
     }
 
     long topicDelete(final String topic)

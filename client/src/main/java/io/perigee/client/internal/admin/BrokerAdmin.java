@@ -5,6 +5,7 @@ import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.FoundMessages;
+import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
@@ -104,6 +105,22 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final String name = Names.checkTopic(topic);
         return await(
             add(() -> requests.topicAlter(name, readQueueCount, writeQueueCount, permission)), topic).topic();
+    }
+
+    @Override
+    public LastValueInfo keepLastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    {
+        if (maxKeys < 0)
+        {
+            throw new PerigeeException(ErrorCode.LAST_VALUE_LIMITS_INVALID, topic);
+        }
+        return lastValues(topic, maxKeys, maxLengthBytes);
+    }
+
+    @Override
+    public LastValueInfo describeLastValues(final String topic)
+    {
+        return lastValues(topic, UNCHANGED, 0);
     }
 
     @Override
@@ -429,6 +446,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         return connection.namespace().strip(
             await(add(() -> requests.topicDescribe("", topicId)), "topic id " + topicId).topic().name());
+    }
+
+    private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
+    {
+        final String name = Names.checkTopic(topic);
+        return await(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes)), topic).lastValues();
     }
 
     private int alterBroker(final int permission)

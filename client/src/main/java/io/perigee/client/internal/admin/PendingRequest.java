@@ -2,12 +2,14 @@ package io.perigee.client.internal.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
+import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.LastValuesReplyDecoder;
 import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MemberReplyDecoder;
@@ -41,6 +43,7 @@ final class PendingRequest implements AdminRequest
     private String explanation = "";
     private long reachedLimit = Limit.NONE;
     private TopicInfo topic;
+    private LastValueInfo lastValues;
     private int topicCount;
     private int brokerPermission;
     private long queueOffset = -1;
@@ -239,6 +242,18 @@ final class PendingRequest implements AdminRequest
             new TopicInfo(name, topicId, readQueueCount, writeQueueCount, permission);
         brokerPermission = reply.brokerPermission();
         topicCount = reply.topicCount();
+        reachedLimit = reply.reachedLimit();
+        onDone(ErrorCode.of(reply.status()), "");
+    }
+
+    LastValueInfo lastValues()
+    {
+        return lastValues;
+    }
+
+    void onLastValues(final LastValuesReplyDecoder reply)
+    {
+        lastValues = new LastValueInfo(reply.maxKeys(), reply.maxLengthBytes(), reply.keyCount());
         reachedLimit = reply.reachedLimit();
         onDone(ErrorCode.of(reply.status()), "");
     }

@@ -4,6 +4,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.LastValuesReplyDecoder;
 import io.perigee.protocol.LatencyReplyDecoder;
 import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -90,6 +91,7 @@ final class PendingRequests
                 topicReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(topicReplyDecoder.requestSequence()).onTopic(topicReplyDecoder);
             }
+            case LastValuesReplyDecoder.TEMPLATE_ID -> onLastValues(buffer, offset);
             case GroupReplyDecoder.TEMPLATE_ID ->
             {
                 groupReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -149,6 +151,12 @@ final class PendingRequests
         }
 
         return FrameAction.CONTINUE;
+    }
+
+    private void onLastValues(final DirectBuffer buffer, final int offset)
+    {
+        final LastValuesReplyDecoder reply = new LastValuesReplyDecoder();
+        find(reply.wrapAndApplyHeader(buffer, offset, headerDecoder).requestSequence()).onLastValues(reply);
     }
 
     /** The request that an answer belongs to; a dummy if there is none. */

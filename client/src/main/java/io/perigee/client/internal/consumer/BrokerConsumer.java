@@ -80,7 +80,8 @@ public final class BrokerConsumer
         this.commitIntervalNs = TimeUnit.MILLISECONDS.toNanos(settings.getPersistConsumerOffsetInterval());
         this.localOffsets = localOffsets;
         this.nextCommitNs = clock.nanoTime();
-        this.ownership = new QueueOwnership(settings, topics, subscribers, dispatcher, limits, localOffsets, clock);
+        this.ownership = new QueueOwnership(
+            settings, new HashMap<>(subscription), subscribers, dispatcher, limits, localOffsets, clock);
         this.subscriber = ownership.subscriber;
         this.queues = ownership.queues;
         this.log = ownership.log;

@@ -133,13 +133,18 @@ final class BrokerQueues implements MessageHandler
             arriving.window().queue().getQueueId() != queueId)
         {
             arriving = open(subscriber.topic(topicId), topicId, queueId);
-            if (!arriving.isActive())
-            {
-                arriving.isActive(true);
-                active.add(arriving);
-            }
+            activate(arriving);
         }
         arriving.hold(view, subscriber.deferHandled(view.position()));
+    }
+
+    /** Call a listener between the messages of a queue that have arrived and the later ones. */
+    void mark(final String topic, final int queueId, final long queueOffset, final Consumer<MessageQueue> listener)
+    {
+        final QueueIntake intake = open(topic, subscriber.topicId(topic), queueId);
+        final QueueWindow window = intake.window();
+        activate(intake);
+        intake.hold(new SnapshotMark(window, dispatcher, () -> listener.accept(window.queue())), queueOffset);
     }
 
     /** Whether messages are cached, or wait for room. */
@@ -212,6 +217,15 @@ final class BrokerQueues implements MessageHandler
     long commitOffset(final QueueIntake intake)
     {
         return dispatcher.commitOffset(intake.window().queue(), position(intake));
+    }
+
+    private void activate(final QueueIntake intake)
+    {
+        if (!intake.isActive())
+        {
+            intake.isActive(true);
+            active.add(intake);
+        }
     }
 
     private int handOver(final QueueIntake intake)

@@ -2,6 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.MessageQueueListener;
+import io.perigee.client.consumer.SnapshotListener;
 import io.perigee.client.internal.Namespace;
 import io.perigee.common.consumer.ConsumeFromWhere;
 
@@ -91,6 +92,12 @@ public interface ConsumerOptions
     default int maxReconsumeCount()
     {
         return 0;
+    }
+
+    /** Null for none. */
+    default SnapshotListener snapshotListener()
+    {
+        return null;
     }
 
     /** Whether the consumer gets the messages that members of its group have sent back. */

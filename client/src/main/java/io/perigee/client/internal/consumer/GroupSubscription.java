@@ -192,6 +192,7 @@ final class GroupSubscription
         topics.forEach((topic, expression) ->
         {
             expression.addTo(selected.topic(topic));
+            expression.addLastValues(selected);
             switch (fromWhere)
             {
                 case CONSUME_FROM_FIRST_OFFSET -> selected.fromEarliest();

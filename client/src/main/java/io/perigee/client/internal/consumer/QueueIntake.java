@@ -18,7 +18,7 @@ final class QueueIntake
     /**
      * A copy of a record that waits.
      *
-     * @param head        of the record, up to its body.
+     * @param head        of the record, up to its body; null in the place of a {@link SnapshotMark}.
      * @param body        which the message will have, unless it is compressed.
      * @param queueOffset of its message.
      * @param lengthBytes of the record.
@@ -32,6 +32,8 @@ final class QueueIntake
     private final ConsumerOptions settings;
     private final CacheLimits.Share share;
     private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
+    /** Each stands for the next held record that has no head. */
+    private final ArrayDeque<SnapshotMark> marks = new ArrayDeque<>(0);
     private long heldBytes;
     private long pullStartNs;
     private int pullCount;
@@ -78,6 +80,13 @@ final class QueueIntake
         heldBytes += record.lengthBytes;
     }
 
+    /** @param queueOffset before which the queue is consumed when the mark is reached. */
+    void hold(final SnapshotMark mark, final long queueOffset)
+    {
+        marks.addLast(mark);
+        held.addLast(new HeldRecord(null, null, queueOffset, 0, null));
+    }
+
     /**
      * Put the records that the limits let pass into the window. Only while it {@link #isHolding()}.
      *
@@ -86,6 +95,12 @@ final class QueueIntake
     void admit(final QueueReader reader, final List<CachedMessage> run, final int limit, final long nowNs)
     {
         updateShare();
+        if (null == held.getFirst().head)
+        {
+            passMark();
+            return;
+        }
+
         final CachedMessage oldest = window.first();
         final long spanEnd = settings.maxSpan() + (null == oldest ? held.getFirst().queueOffset : oldest.queueOffset());
         // The span lets one batch pass: the messages of a rare tag lie far apart.
@@ -93,8 +108,9 @@ final class QueueIntake
         try
         {
             HeldRecord record;
-            while (run.size() < limit && null != (record = held.peekFirst()) && share.hasRoom() &&
-                (record.queueOffset <= spanEnd || run.size() < minCount) && tryPull(record.lengthBytes, nowNs))
+            while (run.size() < limit && null != (record = held.peekFirst()) && null != record.head &&
+                share.hasRoom() && (record.queueOffset <= spanEnd || run.size() < minCount) &&
+                tryPull(record.lengthBytes, nowNs))
             {
                 final CachedMessage message = reader.read(record);
                 run.add(message);
@@ -134,6 +150,7 @@ final class QueueIntake
         window.drop(nowNs);
         window.skipped((int)heldBytes);
         held.clear();
+        marks.clear();
         heldBytes = 0;
         share.leave();
     }
@@ -142,6 +159,15 @@ final class QueueIntake
     void close()
     {
         share.update(0, 0);
+    }
+
+    private void passMark()
+    {
+        if (marks.getFirst().tryPass())
+        {
+            marks.removeFirst();
+            held.removeFirst();
+        }
     }
 
     /** With a pull interval a queue passes one batch in each interval, as if it were pulled. */

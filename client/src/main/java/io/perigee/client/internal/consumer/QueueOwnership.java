@@ -2,13 +2,14 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.consumer.SnapshotListener;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.NanoClock;
 
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -24,7 +25,9 @@ final class QueueOwnership implements SubscriptionListener
     final FailedMessages failedMessages;
     final long handOverTimeoutNs;
 
-    private final Set<String> topics;
+    private final Map<String, SubscriptionExpression> topics;
+    /** Null for none. */
+    private final SnapshotListener snapshots;
     private final MessageDispatcher dispatcher;
     private final LocalOffsets localOffsets;
     private final NanoClock clock;
@@ -36,7 +39,7 @@ final class QueueOwnership implements SubscriptionListener
      */
     QueueOwnership(
         final ConsumerOptions settings,
-        final Set<String> topics,
+        final Map<String, SubscriptionExpression> topics,
         final Function<SubscriptionListener, Subscriber> subscribers,
         final MessageDispatcher dispatcher,
         final CacheLimits limits,
@@ -44,6 +47,7 @@ final class QueueOwnership implements SubscriptionListener
         final NanoClock clock)
     {
         this.topics = topics;
+        this.snapshots = settings.snapshotListener();
         this.dispatcher = dispatcher;
         this.localOffsets = localOffsets;
         this.clock = clock;
@@ -93,6 +97,24 @@ final class QueueOwnership implements SubscriptionListener
         {
             dispatcher.onMoved(queue);
             restart(queue);
+        }
+    }
+
+    @Override
+    public void onSnapshotStart(final String topic, final int queueId)
+    {
+        if (null != snapshots && !isClosed)
+        {
+            queues.mark(topic, queueId, 0, snapshots::onSnapshotStart);
+        }
+    }
+
+    @Override
+    public void onSnapshotEnd(final String topic, final int queueId, final long queueOffset)
+    {
+        if (null != snapshots && !isClosed)
+        {
+            queues.mark(topic, queueId, queueOffset, snapshots::onSnapshotEnd);
         }
     }
 
@@ -167,7 +189,7 @@ final class QueueOwnership implements SubscriptionListener
             window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
         if (null != localOffsets && !isClosed)
         {
-            topics.forEach(this::resume);
+            topics.keySet().forEach(this::resume);
             isResumed = true;
         }
     }
@@ -191,7 +213,10 @@ final class QueueOwnership implements SubscriptionListener
         {
             if (null == queues.find(topic, queueId))
             {
-                localOffsets.resume(subscriber, queue(topic, queueId));
+                if (!topics.get(topic).readsLastValues())
+                {
+                    localOffsets.resume(subscriber, queue(topic, queueId));
+                }
                 open(topic, queueId);
             }
         }

@@ -23,6 +23,8 @@ public final class SubscriptionExpression
 
     private final String text;
     private final Set<String> tags;
+    private boolean readsLastValues;
+    private boolean conflates;
     private final boolean isSql;
 
     private SubscriptionExpression(final String text, final Set<String> tags, final boolean isSql)
@@ -71,6 +73,10 @@ public final class SubscriptionExpression
         {
             return of(ALL);
         }
+        if (selector.isFromLastValues())
+        {
+            return ofLastValues(selector);
+        }
         if (!ExpressionType.isTagType(selector.getExpressionType()))
         {
             try
@@ -83,6 +89,24 @@ public final class SubscriptionExpression
             }
         }
         return of(selector.getExpression());
+    }
+
+    public boolean readsLastValues()
+    {
+        return readsLastValues;
+    }
+
+    /** Let the topic that a subscription has named last start with its last values, if they are selected. */
+    void addLastValues(final Subscription subscription)
+    {
+        if (conflates)
+        {
+            subscription.conflate();
+        }
+        else if (readsLastValues)
+        {
+            subscription.fromLastValues();
+        }
     }
 
     public String text()
@@ -122,12 +146,27 @@ public final class SubscriptionExpression
     @Override
     public boolean equals(final Object other)
     {
-        return other instanceof SubscriptionExpression that && text.equals(that.text) && isSql == that.isSql;
+        return other instanceof SubscriptionExpression that && text.equals(that.text) && isSql == that.isSql &&
+            readsLastValues == that.readsLastValues && conflates == that.conflates;
     }
 
     @Override
     public int hashCode()
     {
         return text.hashCode();
+    }
+
+    private static SubscriptionExpression ofLastValues(final MessageSelector selector) throws MQClientException
+    {
+        if (!ExpressionType.isTagType(selector.getExpressionType()))
+        {
+            throw new MQClientException(
+                ResponseCode.SUBSCRIPTION_PARSE_FAILED, "last values cannot be selected by SQL: select them by tag");
+        }
+        final SubscriptionExpression byTags = of(selector.getExpression());
+        final SubscriptionExpression expression = new SubscriptionExpression(byTags.text, byTags.tags, false);
+        expression.readsLastValues = true;
+        expression.conflates = selector.isConflated();
+        return expression;
     }
 }

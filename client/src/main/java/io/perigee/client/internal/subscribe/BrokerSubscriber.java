@@ -79,6 +79,19 @@ public final class BrokerSubscriber implements Subscriber
     }
 
     @Override
+    public boolean isSnapshotComplete()
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (queue.awaitsSnapshot())
+            {
+                return false;
+            }
+        }
+        return isConnected();
+    }
+
+    @Override
     public boolean hasLease()
     {
         return membership.isLeaseValid(context.nanoClock().nanoTime());
@@ -189,7 +202,7 @@ public final class BrokerSubscriber implements Subscriber
     public Position position(final int topicId, final int queueId)
     {
         final QueueSubscription queue = queue(topicId, queueId);
-        return null == queue ? null : queue.position().toStore();
+        return null == queue ? null : queue.positionToStore();
     }
 
     @Override

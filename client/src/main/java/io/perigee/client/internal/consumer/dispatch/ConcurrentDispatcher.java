@@ -52,6 +52,12 @@ public final class ConcurrentDispatcher implements MessageDispatcher
     }
 
     @Override
+    public void execute(final Runnable task)
+    {
+        threads.execute(task);
+    }
+
+    @Override
     public int doWork()
     {
         return threads.runDue();

@@ -47,6 +47,14 @@ public interface MessageDispatcher
     }
 
     /**
+     * Run a task of the application, in a thread of its listener if it has one. Called by the I/O thread.
+     */
+    default void execute(final Runnable task)
+    {
+        task.run();
+    }
+
+    /**
      * Do what is due by now. Called by the I/O thread in each duty cycle.
      *
      * @return how much was done.

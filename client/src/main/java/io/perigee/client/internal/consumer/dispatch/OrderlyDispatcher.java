@@ -64,6 +64,12 @@ public final class OrderlyDispatcher implements MessageDispatcher
     }
 
     @Override
+    public void execute(final Runnable task)
+    {
+        threads.execute(task);
+    }
+
+    @Override
     public int doWork()
     {
         return threads.runDue();

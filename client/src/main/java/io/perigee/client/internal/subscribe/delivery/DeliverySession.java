@@ -24,6 +24,7 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.PullEndDecoder;
 import io.perigee.protocol.RecordPartDecoder;
 import io.perigee.protocol.RecordsDecoder;
+import io.perigee.protocol.SnapshotMarkDecoder;
 import io.perigee.protocol.TraceDecoder;
 import io.perigee.protocol.WindowReplyDecoder;
 import io.perigee.transport.FrameAction;
@@ -264,6 +265,9 @@ public final class DeliverySession implements SessionFrameHandler
                 filters.onReply(buffer, offset);
                 break;
 
+            case SnapshotMarkDecoder.TEMPLATE_ID:
+                return onSnapshotMark(new SnapshotMarkDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
+
             case TraceDecoder.TEMPLATE_ID:
                 session.tracer().onTrace(buffer, offset);
                 break;
@@ -292,7 +296,7 @@ public final class DeliverySession implements SessionFrameHandler
             return FrameAction.CONTINUE;
         }
 
-        queue.onConfirmed();
+        queue.onRecords(recordsDecoder.maxQueueOffset());
         if (isDropping)
         {
             return FrameAction.CONTINUE;
@@ -339,7 +343,7 @@ public final class DeliverySession implements SessionFrameHandler
             return onExcerpt(queue, buffer, offset, length);
         }
         final long queueOffset = RecordLayout.queueOffset(buffer, offset);
-        if (!isNext(queue, queueOffset))
+        if (!isNext(queue, queueOffset) && !queue.isLastValue(queueOffset))
         {
             return onOther(queue, queueOffset, length);
         }
@@ -409,7 +413,7 @@ public final class DeliverySession implements SessionFrameHandler
             return FrameAction.CONTINUE;
         }
 
-        queue.onConfirmed();
+        queue.onRecords(partDecoder.maxQueueOffset());
         if (isDropping)
         {
             return FrameAction.CONTINUE;
@@ -452,6 +456,32 @@ public final class DeliverySession implements SessionFrameHandler
         return invoker.isAtLimit() ? FrameAction.BREAK : FrameAction.CONTINUE;
     }
 
+    private FrameAction onSnapshotMark(final SnapshotMarkDecoder mark)
+    {
+        final QueueSubscription queue = pulls.find(mark.pullId());
+        if (null == queue || isDropping)
+        {
+            return FrameAction.CONTINUE;
+        }
+        if (!queue.onSnapshotMark(1 == mark.isEnd(), mark.queueOffset()))
+        {
+            return refuseFrame(SnapshotMarkDecoder.TEMPLATE_ID);
+        }
+
+        if (0 == mark.isEnd())
+        {
+            subscription.listener().onSnapshotStart(queue.topic().name(), queue.queueId());
+            return FrameAction.CONTINUE;
+        }
+        if (subscription.commitsDelivered())
+        {
+            commits.commit(queue, mark.queueOffset());
+        }
+        subscription.listener().onSnapshotEnd(queue.topic().name(), queue.queueId(), mark.queueOffset());
+        // So that the caller of the poll can see the state at the end of the snapshot.
+        return FrameAction.BREAK;
+    }
+
     int maxRecordLength()
     {
         return RecordLayout.maxRecordLength(context.get(MAX_MESSAGE_LENGTH) + MAX_ATTRIBUTES_LENGTH);
@@ -459,7 +489,7 @@ public final class DeliverySession implements SessionFrameHandler
 
     private void onReadTo(final QueueSubscription queue, final long nextQueueOffset, final long maxQueueOffset)
     {
-        queue.position().skipTo(nextQueueOffset);
+        queue.onReadTo(nextQueueOffset);
         if (queue.topic().hasSql() && subscription.commitsDelivered())
         {
             commits.commit(queue, queue.position().nextOffset());

@@ -62,7 +62,7 @@ final class PullEndAdapter
         {
             case OK, LONG_POLL_EXPIRED, PULL_STOPPED:
                 queue.onConfirmed();
-                queue.position().skipTo(toOffset);
+                queue.onReadTo(toOffset);
                 break;
 
             case CORRUPT:

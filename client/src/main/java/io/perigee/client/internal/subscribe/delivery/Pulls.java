@@ -189,9 +189,10 @@ public final class Pulls
     public void giveCredit(final QueueSubscription queue)
     {
         final Pull pull = queue.pull();
-        if (0 != pull.id() && pull.isCreditDue(creditBytes))
+        final int queueCreditBytes = queue.topic().creditBytes(creditBytes);
+        if (0 != pull.id() && pull.isCreditDue(queueCreditBytes))
         {
-            final long limitBytes = pull.nextCreditLimitBytes(creditBytes);
+            final long limitBytes = pull.nextCreditLimitBytes(queueCreditBytes);
             if (requests(queue).credit(pull.id(), limitBytes) > 0)
             {
                 pull.onCreditSent(limitBytes);
@@ -277,7 +278,8 @@ public final class Pulls
     private boolean pull(final QueueSubscription queue, final int index)
     {
         // The next message confirms the position. Without that, the application may be unable to make room.
-        queue.pull().start(++pullCount << INDEX_BITS | index, creditBytes, queue.commit().isHeld());
+        queue.pull().start(
+            ++pullCount << INDEX_BITS | index, queue.topic().creditBytes(creditBytes), queue.commit().isHeld());
         // New messages are awaited at the master. After a refusal, an early end shows that the queue is readable.
         final boolean isBrief = queue.pull().isAtSlave() || ErrorCode.OK != queue.refusal();
         if (requests(queue).pull(membership, queue, isBrief ? 1 : longPollMs) > 0)

@@ -39,6 +39,8 @@ public final class QueueSubscription
     private final QueueCommit commit = new QueueCommit();
     private final QueueLease lease = new QueueLease();
     private final Pull pull = new Pull();
+    /** Null unless the topic is read from its last values. */
+    private final LastValueRead lastValues;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private long requestSequence;
@@ -57,6 +59,7 @@ public final class QueueSubscription
     {
         this.topic = topic;
         this.queueId = queueId;
+        this.lastValues = topic.newLastValueRead();
     }
 
     public TopicSubscription topic()
@@ -228,7 +231,7 @@ public final class QueueSubscription
     /** Another member owns the queue: when it returns, the committed offset of the group counts. */
     public void forget()
     {
-        position.moveTo(UNKNOWN);
+        moveTo(UNKNOWN);
         commit.forget();
         clearRefusal();
         isSought = false;
@@ -257,7 +260,7 @@ public final class QueueSubscription
         // Offsets of two logs do not compare; in another log the broker names the position.
         if (isReset || queueOffset > position.nextOffset() && !isSought && position.isInBrokersLog())
         {
-            position.moveTo(queueOffset);
+            moveTo(queueOffset);
         }
         startAtFixedOffset();
         transition(afterGroupOffset(), "group offset " + queueOffset);
@@ -284,6 +287,10 @@ public final class QueueSubscription
     public void seek(final Subscriber.Position newPosition)
     {
         position.moveTo(newPosition);
+        if (null != lastValues)
+        {
+            lastValues.seek(newPosition.queueOffset());
+        }
         isSought = true;
         clearRefusal();
         pull.end();
@@ -304,6 +311,78 @@ public final class QueueSubscription
         refusal = ErrorCode.OK;
     }
 
+    /** Null unless the broker sends last values now, and not all messages. */
+    LastValueRead lastValues()
+    {
+        return null != lastValues && lastValues.isActive() ? lastValues : null;
+    }
+
+    public boolean awaitsSnapshot()
+    {
+        return null != lastValues && !lastValues.isSnapshotComplete() && State.NOT_OWNED != state;
+    }
+
+    /** Whether a message that does not have the next offset is a last value. */
+    public boolean isLastValue(final long queueOffset)
+    {
+        return null != lastValues() && (lastValues.conflates() || queueOffset > position.nextOffset());
+    }
+
+    /** The offset before which nothing is left to read. Conflated values arrive in any order. */
+    long resumeOffset()
+    {
+        return null != lastValues && lastValues.conflates() ? lastValues.resumeOffset() : position.nextOffset();
+    }
+
+    public Subscriber.Position positionToStore()
+    {
+        return position.isKnown() ? new Subscriber.Position(resumeOffset(), position.logId(), position.term()) :
+            position.toStore();
+    }
+
+    /** A frame of messages has arrived, and names the end of the queue. */
+    public void onRecords(final long endOffset)
+    {
+        onConfirmed();
+        if (null != lastValues)
+        {
+            lastValues.onQueueEnd(endOffset);
+        }
+    }
+
+    /** The broker has sent or left out all messages before an offset. */
+    public void onReadTo(final long queueOffset)
+    {
+        if (null != lastValues())
+        {
+            lastValues.onReadTo(queueOffset);
+            position.moveTo(queueOffset);
+        }
+        position.skipTo(queueOffset);
+    }
+
+    /** Returns false if the pull has not asked for last values. */
+    public boolean onSnapshotMark(final boolean isEnd, final long queueOffset)
+    {
+        if (null == lastValues())
+        {
+            return false;
+        }
+
+        if (isEnd)
+        {
+            lastValues.onSnapshotEnd(queueOffset);
+        }
+        else
+        {
+            lastValues.onSnapshotStart(queueOffset);
+        }
+        position.moveTo(lastValues.resumeOffset());
+        maxOffset = lastValues.endOffset();
+        onConfirmed();
+        return true;
+    }
+
     public void onPullEnd(final ErrorCode status)
     {
         pull.end();
@@ -313,7 +392,7 @@ public final class QueueSubscription
     /** The broker goes on at another offset. */
     public void onMoved(final long queueOffset)
     {
-        position.moveTo(queueOffset);
+        moveTo(queueOffset);
         commit.moveBackTo(queueOffset);
     }
 
@@ -328,6 +407,16 @@ public final class QueueSubscription
     {
         refusal = ErrorCode.OK;
         isPaused = false;
+    }
+
+    /** Messages are left out or repeated, so the last values need a new snapshot. */
+    private void moveTo(final long queueOffset)
+    {
+        position.moveTo(queueOffset);
+        if (null != lastValues)
+        {
+            lastValues.restart();
+        }
     }
 
     private State afterGroupOffset()

@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.TopicFilter;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.client.internal.start.StartPoint;
 import io.perigee.protocol.CreditEncoder;
@@ -15,6 +16,7 @@ import io.perigee.protocol.LeaseRequestEncoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.PullEncoder;
+import io.perigee.protocol.PullLastValuesEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.WindowRequestEncoder;
@@ -37,6 +39,7 @@ public final class SubscriberProxy extends RequestProxy
     private final SendBackEncoder sendBackEncoder = new SendBackEncoder();
     private final PullEncoder pullEncoder = new PullEncoder();
     private final FilterPartEncoder filterPartEncoder = new FilterPartEncoder();
+    private final PullLastValuesEncoder lastValuesEncoder = new PullLastValuesEncoder();
     private final CreditEncoder creditEncoder = new CreditEncoder();
     private final PullStopEncoder pullStopEncoder = new PullStopEncoder();
     private final WindowRequestEncoder windowRequestEncoder = new WindowRequestEncoder();
@@ -147,6 +150,13 @@ public final class SubscriberProxy extends RequestProxy
 
     public long pull(final GroupMembership membership, final QueueSubscription queue, final int longPollMs)
     {
+        final LastValueRead lastValues = queue.lastValues();
+        final long announced = null == lastValues ? 1 : pullLastValues(queue, lastValues);
+        if (announced <= 0)
+        {
+            return announced;
+        }
+
         final long[] tagHashes = queue.topic().tagHashes();
         final PullEncoder.TagHashesEncoder hashes = pullEncoder
             .wrapAndApplyHeader(scratch, 0, headerEncoder)
@@ -168,6 +178,14 @@ public final class SubscriberProxy extends RequestProxy
         {
             hashes.next().tagHash(hash);
         }
+        if (null != lastValues && lastValues.needsSnapshot())
+        {
+            pullEncoder.queueOffset(TopicFilter.LATEST).lastTerm(0).logId(0).positionTerm(0);
+        }
+        else if (null != lastValues)
+        {
+            pullEncoder.queueOffset(lastValues.endOffset()).lastTerm(0);
+        }
 
         return write(pullEncoder.encodedLength());
     }
@@ -183,6 +201,17 @@ public final class SubscriberProxy extends RequestProxy
             .lengthBytes(topic.sql().length)
             .putSlice(topic.sql(), offset, length);
         return write(filterPartEncoder.encodedLength()) > 0 ? length : 0;
+    }
+
+    private long pullLastValues(final QueueSubscription queue, final LastValueRead lastValues)
+    {
+        lastValuesEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(queue.pull().id())
+            .snapshotOffset(lastValues.snapshotOffset())
+            .resumeOffset(queue.resumeOffset())
+            .isInSnapshot(lastValues.isSnapshotComplete() ? 0 : 1)
+            .conflates(lastValues.conflates() ? 1 : 0);
+        return write(lastValuesEncoder.encodedLength());
     }
 
     public long credit(final long pullId, final long creditLimitBytes)

@@ -95,6 +95,19 @@ public final class TopicSubscription
         return tagHashes.length > 0 || hasSql();
     }
 
+    /** The credit of one queue, given that of a topic without conflation. */
+    public int creditBytes(final int usualBytes)
+    {
+        final int totalBytes = filter.conflationCreditBytes();
+        return 0 == totalBytes ? usualBytes : Math.max(1, totalBytes / Math.max(1, queues.length));
+    }
+
+    /** For a new queue; null if the topic is not read from its last values. */
+    LastValueRead newLastValueRead()
+    {
+        return filter.readsLastValues() ? new LastValueRead(filter.conflationCreditBytes() > 0) : null;
+    }
+
     /** Whether the latest message is that of a certain moment, and not that of the time when a queue is located. */
     public boolean hasTimedStart(final boolean hasGroup)
     {

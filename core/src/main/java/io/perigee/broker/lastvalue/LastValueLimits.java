@@ -1,0 +1,61 @@
+package io.perigee.broker.lastvalue;
+
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.RecordView;
+import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+/**
+ * The limits of a topic's last values. They are the body of a LAST_VALUES record: two i32 in this order.
+ *
+ * @param maxKeys        0 if the topic keeps no values.
+ * @param maxLengthBytes of the key, properties and body of a message together.
+ */
+public record LastValueLimits(int maxKeys, int maxLengthBytes)
+{
+    static final LastValueLimits NONE = new LastValueLimits(0, 0);
+    static final int BODY_LENGTH = 2 * Integer.BYTES;
+    static final int MOST_KEYS = 10_000_000;
+    static final int MOST_LENGTH = 64 * 1024;
+    static final int MOST_RECORD_LENGTH = RecordLayout.maxRecordLength(MOST_LENGTH);
+
+    /** Counted for each value besides its length: its header, and its place in the table. */
+    private static final int OVERHEAD_LENGTH = 160;
+    private static final int MOST_SPARE_SLOTS = 1024;
+
+    static LastValueLimits of(final RecordView record)
+    {
+        return new LastValueLimits(
+            record.buffer().getInt(record.bodyOffset(), LITTLE_ENDIAN),
+            record.buffer().getInt(record.bodyOffset() + Integer.BYTES, LITTLE_ENDIAN));
+    }
+
+    void put(final MutableDirectBuffer body)
+    {
+        body.putInt(0, maxKeys, LITTLE_ENDIAN);
+        body.putInt(Integer.BYTES, maxLengthBytes, LITTLE_ENDIAN);
+    }
+
+    boolean isValid()
+    {
+        return maxKeys > 0 && maxKeys <= MOST_KEYS && maxLengthBytes > 0 && maxLengthBytes <= MOST_LENGTH;
+    }
+
+    /** Values and deletion markers together, so that a full topic still keeps some markers. */
+    int slotCount()
+    {
+        return maxKeys + Math.min(maxKeys, MOST_SPARE_SLOTS);
+    }
+
+    long reservedBytes()
+    {
+        return (long)slotCount() * (maxLengthBytes + OVERHEAD_LENGTH);
+    }
+
+    /** A delayed message that was sent before the limits were set may not fit. */
+    boolean fits(final int keyLength, final int payloadLength)
+    {
+        return keyLength > 0 && payloadLength <= maxLengthBytes;
+    }
+}

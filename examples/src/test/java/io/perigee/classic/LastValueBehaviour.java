@@ -1,0 +1,153 @@
+package io.perigee.classic;
+
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.consumer.DefaultLitePullConsumer;
+import io.perigee.client.consumer.DefaultMQPullConsumer;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.consumer.MessageSelector;
+import io.perigee.client.consumer.SnapshotListener;
+import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.exception.MQBrokerException;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageQueue;
+import io.perigee.remoting.protocol.heartbeat.MessageModel;
+import org.junit.jupiter.api.Test;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Last values and conflation.
+ */
+interface LastValueBehaviour extends Behaviour
+{
+    @Test
+    default void shouldConsumeLastValuesAndThenChangesOverARestart() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 3);
+        send(app, "a=1", "b=1", "c=1", "a=2", "c=");
+        final List<String> events = new CopyOnWriteArrayList<>();
+        newConsumer(app, MessageSelector.byTag("*").fromLastValues(), events).start();
+        app.cluster.await("the snapshot has ended", () -> events.contains("end"));
+
+        app.cluster.restartBroker();
+        send(app, "a=3", "a=4", "b=");
+        app.cluster.await("the changes have arrived", () -> events.size() >= 7);
+        assertEquals(List.of("start", "b=1", "a=2", "end", "a=3", "a=4", "b="), events);
+    }
+
+    @Test
+    default void shouldConflateForASuspendedBroadcastingConsumer() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 2);
+        send(app, "a=0", "b=0");
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final DefaultMQPushConsumer consumer = newConsumer(app, MessageSelector.byTag("*").conflate(), events);
+        consumer.setMessageModel(MessageModel.BROADCASTING);
+        consumer.start();
+        app.cluster.await("the snapshot has ended", () -> events.contains("end"));
+        assertEquals(List.of("start", "a=0", "b=0", "end"), events);
+
+        consumer.suspend();
+        for (int i = 1; i <= 40; i++)
+        {
+            send(app, "a=" + i);
+        }
+        consumer.resume();
+        app.cluster.await("the newest value has arrived", () -> events.contains("a=40"));
+        assertTrue(events.size() < 20, events::toString);
+    }
+
+    @Test
+    default void shouldPollLastValuesAndRefuseOneKeyTooMany() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 1);
+        send(app, "a=1", "a=2");
+        assertTrue(assertThrows(MQBrokerException.class, () -> send(app, "b=1")).getMessage().contains("PG-1046"));
+
+        final MessageSelector selector = MessageSelector.byTag("*").fromLastValues();
+        final DefaultLitePullConsumer consumer = app.newLitePullConsumer();
+        consumer.subscribe(app.topic, selector);
+        consumer.start();
+        final List<String> values = new ArrayList<>();
+        app.cluster.await("a value has arrived",
+            () -> values.addAll(consumer.poll(10).stream().map(LastValueBehaviour::text).toList()));
+        assertEquals(List.of("a=2"), values);
+
+        final DefaultMQPullConsumer puller = app.newPullConsumer();
+        puller.start();
+        assertThrows(MQClientException.class, () -> puller.pull(app.firstQueue(), selector, 0, 1));
+    }
+
+    private static void keepLastValues(final Application app, final int maxKeys)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(app.cluster.nameServers())))
+        {
+            for (final String broker : app.cluster.topology().brokerNames())
+            {
+                try (Admin admin = client.admin(broker).timeout(Duration.ofMillis(Application.TIMEOUT_MS)))
+                {
+                    admin.keepLastValues(app.topic, maxKeys, 0);
+                }
+            }
+        }
+    }
+
+    /** It reports the snapshots of the first queue. */
+    private static DefaultMQPushConsumer newConsumer(
+        final Application app, final MessageSelector selector, final List<String> events) throws MQClientException
+    {
+        final DefaultMQPushConsumer consumer = app.newConsumer("*");
+        consumer.subscribe(app.topic, selector);
+        consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
+        {
+            messages.forEach((message) -> events.add(text(message)));
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+        consumer.setSnapshotListener(new SnapshotListener()
+        {
+            @Override
+            public void onSnapshotStart(final MessageQueue queue)
+            {
+                events.addAll(app.firstQueue().equals(queue) ? List.of("start") : List.of());
+            }
+
+            @Override
+            public void onSnapshotEnd(final MessageQueue queue)
+            {
+                events.addAll(app.firstQueue().equals(queue) ? List.of("end") : List.of());
+            }
+        });
+        return consumer;
+    }
+
+    /** Sends messages of the form KEY=BODY to the first queue. */
+    private static void send(final Application app, final String... texts) throws Exception
+    {
+        for (final String text : texts)
+        {
+            final String[] parts = text.split("=");
+            app.send(1 == parts.length ? Message.deletionOf(app.topic, "", parts[0]) :
+                new Message(app.topic, "", parts[0], parts[1].getBytes(StandardCharsets.UTF_8)), app.firstQueue());
+        }
+    }
+
+    private static String text(final Message message)
+    {
+        return message.getKeys() + "=" + Inbox.text(message);
+    }
+}
