@@ -44,6 +44,8 @@ final class ReadOptions
 
     private Set<String> brokerNames;
     private boolean isBrokerMissing;
+    private boolean readsLastValues;
+    private boolean conflates;
 
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
@@ -102,6 +104,19 @@ final class ReadOptions
         }
     }
 
+    /** Start with the last values, and end after them if there is an end. */
+    void fromLastValues(final boolean isConflated)
+    {
+        if (spec.commandLine().getParseResult().hasMatchedOption("--from") ||
+            null != untilMs && TopicReader.NEVER != untilMs)
+        {
+            throw new ParameterException(
+                spec.commandLine(), "--last-values and --conflate go with neither --from nor --until TIME");
+        }
+        readsLastValues = true;
+        conflates = isConflated;
+    }
+
     /** Read no messages that are stored from now on. */
     void limitToStored()
     {
@@ -122,6 +137,11 @@ final class ReadOptions
             brokerNames = brokers.areSeveral() ?
                 brokers.request((admin) -> admin.describeTopic(topic)).keySet() : Set.copyOf(brokers.names());
             final Map<TopicReader.Queue, Long> starts = from.lastCount() > 0 ? offsets(brokers, this::start) : Map.of();
+            if (readsLastValues &&
+                brokers.request((admin) -> admin.describeLastValues(topic).maxKeys()).containsValue(0))
+            {
+                throw new PerigeeException(ErrorCode.LAST_VALUES_NOT_KEPT, topic);
+            }
             limit(reader, perigee, brokers);
             isBrokerMissing = ExitCode.OK != brokers.report(terminal);
             brokerNames.forEach((broker) -> subscribers.put(broker, perigee.addSubscriber(settings.apply(
@@ -152,6 +172,10 @@ final class ReadOptions
             subscription.tags(tags.toArray(new String[0]));
         }
 
+        if (readsLastValues)
+        {
+            return conflates ? subscription.conflate() : subscription.fromLastValues();
+        }
         if (null != from.time())
         {
             return subscription.fromTime(from.time().toEpochMilli());
@@ -167,6 +191,11 @@ final class ReadOptions
             return;
         }
 
+        if (readsLastValues)
+        {
+            reader.endAfterSnapshots(offsets(brokers, this::end).keySet());
+            return;
+        }
         if (TopicReader.NEVER == untilMs || untilMs <= System.currentTimeMillis())
         {
             reader.endAt(offsets(brokers, this::end));

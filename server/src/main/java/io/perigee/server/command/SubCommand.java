@@ -72,6 +72,16 @@ final class SubCommand implements Callable<Integer>
             "of them, %%t topic, %%b broker, %%p queue, %%o offset, %%d time. See docs/commands.md for more.")
     private MessageFormat format;
 
+    @Option(
+        names = "--last-values",
+        description = "Start with the last value of each key; with --until end, exit after those.")
+    private boolean readsLastValues;
+
+    @Option(
+        names = "--conflate",
+        description = "Like --last-values, and skip replaced values instead of falling behind.")
+    private boolean conflates;
+
     SubCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -89,6 +99,10 @@ final class SubCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "--format goes with neither --raw nor --output json");
         }
         read.check(null != group);
+        if (readsLastValues || conflates)
+        {
+            read.fromLastValues(conflates);
+        }
 
         final long startNs = System.nanoTime();
         try (PerigeeClient perigee = client.connect(); TopicReader reader = open(perigee))

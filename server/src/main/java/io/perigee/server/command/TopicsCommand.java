@@ -1,11 +1,13 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Admin;
+import io.perigee.client.LastValueInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.TopicQueues;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.PermissionText;
@@ -118,6 +120,35 @@ final class TopicsCommand implements Callable<Integer>
     }
 
     @Command(
+        name = "last-values",
+        description = "Show or set how many last values a topic keeps at each broker. A topic that keeps them " +
+        "takes only messages with a key; an empty body deletes the key.")
+    int lastValues(
+        @Mixin final ClientOptions options,
+        @Parameters(paramLabel = "NAME", description = "Name of the topic.") final String name,
+        @Option(
+            names = "--max-keys",
+            paramLabel = "N",
+            description = "Most keys with a value; 0 drops all values and keeps no more.") final Integer maxKeys,
+        @Option(
+            names = "--max-length",
+            paramLabel = "BYTES",
+            description = "Longest key, properties and body together. Default: as before, at first 256.")
+        final int maxLength)
+        {
+        return options.request(terminal, name, (brokers) ->
+        {
+            final String text = LastValueReport.text(
+                brokers, (admin) -> lastValues(admin, name, maxKeys, maxLength), options.isJson());
+            if (null != maxKeys || 0 != maxLength)
+            {
+                brokers.checkAllAnswered("topic '" + name + "' was altered");
+            }
+            return text;
+        });
+    }
+
+    @Command(
         name = "delete",
         description = "Delete a topic with its messages and the offsets of all groups, at each broker.")
     int delete(
@@ -186,6 +217,22 @@ final class TopicsCommand implements Callable<Integer>
             throw ErrorCode.QUEUE_COUNT_INVALID != ex.code() ? ex :
                 new CommandException(ex.code(), "topic '" + name + "' cannot have " + queues + " queues" + limit);
         }
+    }
+
+    private static LastValueInfo lastValues(
+        final Admin admin, final String name, final Integer maxKeys, final int maxLength)
+    {
+        if (null != maxKeys)
+        {
+            return admin.keepLastValues(name, maxKeys, maxLength);
+        }
+
+        final LastValueInfo info = admin.describeLastValues(name);
+        if (0 != maxLength && 0 == info.maxKeys())
+        {
+            throw new PerigeeException(ErrorCode.LAST_VALUES_NOT_KEPT, name);
+        }
+        return 0 == maxLength ? info : admin.keepLastValues(name, info.maxKeys(), maxLength);
     }
 
     private static boolean delete(final Admin admin, final String name)

@@ -114,6 +114,10 @@ public record BrokerMetrics(
         monitor.sentMessages(rows);
         out.metric("perigee_delayed_messages", "Delayed messages and retries that are not due yet.");
         out.series().value(monitor.delayedMessages());
+        out.metric("perigee_topic_last_value_keys", "Keys of a topic that have a last value.");
+        monitor.lastValueKeys(rows);
+        out.metric("perigee_topic_last_value_max_keys", "Keys of a topic that may have a last value.");
+        monitor.lastValueMaxKeys(rows);
         out.metric("perigee_group_offset", "Offset that a group has committed in a queue.");
         monitor.groupOffsets(rows);
         out.metric("perigee_group_lag_messages", "Messages of a queue that a group has not consumed.");

@@ -129,6 +129,27 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldKeepAndPrintLastValues()
+    {
+        final String nameServer = server.nameServer();
+        run("", "topics create prices");
+        assertTrue(Commands.runAt(nameServer, "sub", "prices", "--conflate").expect(1).err().contains("PG-1045"));
+        run("", "topics last-values prices --max-keys 2");
+        run("a:1\nb:1\na:2\nb:\nc:1\n", "pub prices --key-separator : --queue 0");
+        final Commands.Result refused = Commands.runAt(nameServer, "pub", "prices", "1", "--key", "d");
+        assertTrue(0 != refused.exitCode() && refused.err().contains("PG-1046"), refused.err());
+
+        for (final String mode : List.of("--last-values", "--conflate"))
+        {
+            assertEquals("a=2\nc=1\n",
+                Commands.runAt(nameServer, "sub", "prices", mode, "--until", "end", "-f", "%k=%v\\n").expect(0).out());
+            Commands.runAt(nameServer, "sub", "prices", mode, "--from", "latest").expect(2);
+        }
+        assertTrue(Commands.runAt(nameServer, "topics", "last-values", "prices", "--max-length", "99", "-o", "json")
+            .expect(0).out().contains("\"keys\":2,\"maxKeys\":2,\"maxLength\":99"));
+    }
+
+    @Test
     void shouldPrintLastMessagesOfEachQueue()
     {
         run("a\nb\nc\n", "pub last --queue 0");

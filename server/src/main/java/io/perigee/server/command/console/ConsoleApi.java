@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.DeadLetterResend;
 import io.perigee.server.command.admin.GroupReport;
+import io.perigee.server.command.admin.LastValueReport;
 import io.perigee.server.command.admin.OffsetReset;
 import io.perigee.server.command.admin.StartPoint;
 import io.perigee.server.command.admin.TopicQueues;
@@ -77,6 +78,8 @@ final class ConsoleApi implements AutoCloseable
                 .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));
             case "topic" -> request(1, query.text("name"),
                 (brokers) -> TopicQueues.text(brokers, query.text("name"), null, true));
+            case "last-values" -> request(1, query.text("name"), (brokers) ->
+                LastValueReport.text(brokers, (admin) -> admin.describeLastValues(query.text("name")), true));
             case "group" -> request(1, "", (brokers) -> GroupReport.text(brokers, query.text("name"), true));
             case "reset" -> request(1, query.text("topic"), offsetReset(query)::preview);
             // One at a time, because a body may take 64 MiB when it is decompressed.

@@ -39,6 +39,7 @@ public final class TopicReader implements AutoCloseable
     private long untilMs = NEVER;
     private Supplier<Map<Queue, Long>> endLookup;
     private Map<Queue, Long> ends;
+    private boolean endsAfterSnapshots;
 
     /**
      * @param subscribers by broker; closed with the reader.
@@ -66,6 +67,14 @@ public final class TopicReader implements AutoCloseable
     {
         untilMs = timeMs;
         endLookup = lookup;
+    }
+
+    /** End when each of these queues has had the snapshot of its last values. */
+    public void endAfterSnapshots(final Set<Queue> queues)
+    {
+        ends = new HashMap<>();
+        queues.forEach((queue) -> ends.put(queue, Long.MAX_VALUE));
+        endsAfterSnapshots = true;
     }
 
     /** Continue a queue at an offset. */
@@ -124,6 +133,11 @@ public final class TopicReader implements AutoCloseable
     boolean isAtEnd(final Queue queue)
     {
         final Subscriber subscriber = subscribers.get(queue.broker());
+        if (endsAfterSnapshots)
+        {
+            return subscriber.isSnapshotComplete();
+        }
+
         final long nextOffset = subscriber.nextOffset(subscriber.topicId(topic), queue.queueId());
         // Another member of the group reads the queue if there is no offset.
         return nextOffset >= ends.get(queue) || nextOffset < 0 && subscriber.isConnected();

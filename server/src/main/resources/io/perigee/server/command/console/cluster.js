@@ -83,8 +83,10 @@ export const groups = listView('groups', 'Groups', GROUP_COLUMNS);
 const asOf = ({asOfMs}) => note(`as of ${format.clock(asOfMs)} UTC`);
 
 export async function topic({name}) {
-  const [answer, {rows: [sum = {}]}, consumers] = await Promise.all([
+  const [answer, {rows: [sum = {}]}, consumers, lastValues] = await Promise.all([
     api('topic', {name}), api('topics', {name}), api('groups', {topic: name, sort: '-lag', limit: PAGE_LENGTH}),
+    // A broker of version 0.2 refuses this request.
+    api('last-values', {name}).then(({result}) => result.filter(({maxKeys}) => maxKeys > 0), () => []),
   ]);
   const {queues} = answer.result;
   return [
@@ -101,6 +103,10 @@ export async function topic({name}) {
       wide(numbers('First offset', 'minOffset')), numbers('Next offset', 'maxOffset'),
       numbers('Retained', 'maxOffset', (max, {minOffset}) => format.count(max - minOffset)),
     ], queues, 'The topic has no queue.')),
+    lastValues.length > 0 && card('Last values', asOf(answer), table([
+      brokerColumn(lastValues), numbers('Keys', 'keys'), numbers('Most keys', 'maxKeys'),
+      numbers('Longest value', 'maxLength', format.bytes),
+    ], lastValues, '')),
     card('Groups, with all their topics', firstOf('groups', consumers),
       table(GROUP_COLUMNS, consumers.rows, 'No group consumes this topic.')),
   ];
