@@ -16,9 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -70,6 +72,21 @@ class SqlFilterTest
         assertFalse(filter.accepts(message("", Map.of())));
         assertTrue(filter.accepts(message("", Map.of("TAGS", "new"))));
         assertFalse(filter.accepts(message("", Map.of("TAGS", "old", "qty", "1e-3"))));
+    }
+
+    @Test
+    void shouldFindNoPropertiesInARegionThatIsNotWellFormed() throws Exception
+    {
+        final SqlFilter filter = new SqlFilter("a IS NULL AND KEYS = 'k'");
+        final RecordView message = message("k", new TreeMap<>(Map.of("a", "1", "b", "2")));
+        assertFalse(filter.accepts(message));
+
+        for (final int length : new int[]{0, 2, 0xFFFF})
+        {
+            // The length of the last value.
+            ((UnsafeBuffer)message.buffer()).putShort(message.bodyOffset() - 3, (short)length, LITTLE_ENDIAN);
+            assertTrue(filter.accepts(message));
+        }
     }
 
     @ParameterizedTest
