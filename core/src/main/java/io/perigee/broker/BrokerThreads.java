@@ -46,6 +46,8 @@ final class BrokerThreads
     private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long EVALUATOR_PARK_NS = TimeUnit.SECONDS.toNanos(1);
+    /** Of the hot thread and of a client. */
+    private static final int BUSY_CORES = 2;
 
     private final BrokerContext ctx;
     private final AgentScheduler scheduler;
@@ -146,7 +148,8 @@ final class BrokerThreads
     /** Start the agent of SQL filters, which sleeps while no consumer has one. */
     void startEvaluator(final Duty evaluator)
     {
-        startRinging(new Duty[]{evaluator}, new NappingIdleStrategy(evaluatorSleep));
+        startRinging(new Duty[]{evaluator}, new NappingIdleStrategy(
+            evaluatorSleep, ctx.nanoClock(), Runtime.getRuntime().availableProcessors() > BUSY_CORES));
     }
 
     void signalEvaluator()

@@ -1,6 +1,7 @@
 package io.perigee.pipeline;
 
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -8,30 +9,48 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * For an agent that gets its work from the hot thread. After work it polls between short naps, and only later sleeps
  * until it is signalled. So the hot thread rarely pays the system call that wakes it.
+ * <p>
+ * Without a spare core, the agent takes its time from the hot thread or from a client. It then also naps during long
+ * work, so that it runs a third of the time, and most messages meet no delay.
  */
 public final class NappingIdleStrategy implements IdleStrategy
 {
     private static final long NAP_NS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final int NAPS_BEFORE_SLEEP = 100;
+    private static final int REST_PER_WORK = 2;
+    /** A longer cycle was mostly spent waiting, for the disk or for a core. */
+    private static final long MAX_REST_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final SignalledIdleStrategy sleep;
+    private final NanoClock clock;
+    private final boolean hasSpareCore;
     private int naps = NAPS_BEFORE_SLEEP;
+    private long countedNs;
+    /** Rest that the work has earned. It is negative after a nap that was too long. */
+    private long restNs;
 
-    public NappingIdleStrategy(final SignalledIdleStrategy sleep)
+    public NappingIdleStrategy(final SignalledIdleStrategy sleep, final NanoClock clock, final boolean hasSpareCore)
     {
         this.sleep = sleep;
+        this.clock = clock;
+        this.hasSpareCore = hasSpareCore;
     }
 
     @Override
     public void idle(final int workCount)
     {
-        if (workCount > 0)
-        {
-            reset();
-        }
-        else
+        if (0 == workCount)
         {
             idle();
+            return;
+        }
+
+        reset();
+        restNs = Math.min(MAX_REST_NS, restNs + REST_PER_WORK * elapsedNs());
+        if (!hasSpareCore && restNs >= NAP_NS)
+        {
+            LockSupport.parkNanos(restNs);
+            onRested();
         }
     }
 
@@ -47,6 +66,7 @@ public final class NappingIdleStrategy implements IdleStrategy
         {
             sleep.idle();
         }
+        onRested();
     }
 
     @Override
@@ -60,5 +80,17 @@ public final class NappingIdleStrategy implements IdleStrategy
     public String alias()
     {
         return "napping";
+    }
+
+    private void onRested()
+    {
+        restNs = Math.max(-2 * NAP_NS, restNs - elapsedNs());
+    }
+
+    private long elapsedNs()
+    {
+        final long sinceNs = countedNs;
+        countedNs = clock.nanoTime();
+        return countedNs - sinceNs;
     }
 }

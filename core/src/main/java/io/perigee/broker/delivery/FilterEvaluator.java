@@ -15,7 +15,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 final class FilterEvaluator implements Duty
 {
     /** In the steps of {@link SqlFilter#cost}. */
-    private static final long COST_OF_TURN = 100_000;
+    private static final long COST_OF_TURN = 300_000;
     private static final int COST_OF_MESSAGE = 64;
     private static final int BYTES_PER_STEP = 8;
 
