@@ -40,6 +40,16 @@ class SubscriberFilterTest extends SubscriberFixture
     }
 
     @Test
+    void shouldPassEachMatchOfManyTurnsOnce()
+    {
+        storeRun(5_000);
+        connect(queue0().sql("n <> 17"));
+        pollMs(1_000);
+
+        assertEquals(IntStream.range(0, 5_000).filter((n) -> 17 != n).mapToObj((n) -> "0:" + n).toList(), messages);
+    }
+
+    @Test
     void shouldApplyTagsAndAFilterOfManyFramesToTheirTopicOnly()
     {
         broker.admin().createTopic("other", 1);
