@@ -146,6 +146,7 @@ final class ProductionCode
             "checkpoint.Snapshot",
             "checkpoint.SnapshotStore",
             "checkpoint.SnapshotWriter",
+            "index.KeyHash",
             "index.KeyIndex",
             "index.KeyLookup",
             "index.MessageKeys",

@@ -2,8 +2,12 @@ package io.perigee.broker.samples;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
+import io.perigee.client.LastValueInfo;
+import io.perigee.client.MessageHandler;
 import io.perigee.client.Publisher;
 import io.perigee.client.StoredMessage;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalInspector;
@@ -167,6 +171,25 @@ class StoredSamplesTest
         final Sample sample = new Sample(name);
         assertDeliversRetries(
             sample, new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(sample.storage(1)));
+    }
+
+    @Test
+    void shouldServeLastValuesOfSnapshotAndLog()
+    {
+        final Sample sample = new Sample("format-3-last-values");
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
+        assertEquals(sample.listing(), cluster.listing());
+
+        final List<String> values = new ArrayList<>();
+        final MessageHandler handler = (record) -> values.add(record.queueOffset() + " " + record.buffer()
+            .getStringWithoutLengthAscii(record.keysOffset(), record.keysLength() + record.bodyLength()));
+        try (Admin admin = cluster.client().admin();
+            Subscriber subscriber = cluster.client().addSubscriber(new Subscription().topic("prices").conflate()))
+        {
+            assertEquals(new LastValueInfo(3, 256, 2), admin.describeLastValues("prices"));
+            cluster.await(() -> 0 == subscriber.poll(handler, 10) && subscriber.isSnapshotComplete());
+        }
+        assertEquals(List.of("0 quiet1", "4 busy3"), values);
     }
 
     @Test

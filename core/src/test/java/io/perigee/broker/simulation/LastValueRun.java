@@ -58,6 +58,8 @@ final class LastValueRun extends SeedRunner.Run
     void run()
     {
         set.await(this::keepLastValues, "the topic keeps no last values");
+        // In async flush a power loss could take the record of the limits back.
+        set.pass(TimeUnit.MILLISECONDS.toNanos(100));
         final LastValueView log = new LastValueView(set, Mode.ALL_MESSAGES);
         for (int i = 0; i < 2; i++)
         {

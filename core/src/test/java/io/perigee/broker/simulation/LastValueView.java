@@ -5,6 +5,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.record.RecordView;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
@@ -54,6 +55,8 @@ final class LastValueView implements ClientProcess.Program, SubscriptionListener
 
     private final Mode mode;
     private final Queue[] queues;
+    /** Null unless it asks for direct read. */
+    private final SimulatedWindowMapper mapper;
     private Subscriber subscriber;
 
     LastValueView(final SimulatedSet set, final Mode mode)
@@ -62,6 +65,13 @@ final class LastValueView implements ClientProcess.Program, SubscriptionListener
         this.mode = mode;
         queues = Stream.generate(Queue::new).limit(set.swarm.queuesPerTopic()).toArray(Queue[]::new);
         process = new ClientProcess(set.simulation, set.network, set.swarm, "view-" + number, number, this);
+        mapper = 0 != process.random().nextInt(3) ? null : new SimulatedWindowMapper(() -> set.replicas.stream()
+            .filter((replica) -> replica.address().equals(subscriber.broker().address().host()))
+            .map((replica) -> replica.storage).findAny().orElseGet(SimulatedStorageIo::new));
+        if (null != mapper)
+        {
+            set.network.makeLocal(process.address());
+        }
     }
 
     boolean isComplete()
@@ -92,7 +102,8 @@ final class LastValueView implements ClientProcess.Program, SubscriptionListener
     @Override
     public void start(final PerigeeClient client)
     {
-        final Subscription subscription = new Subscription().topic(LastValueRun.TOPIC).listener(this);
+        final Subscription subscription =
+            new Subscription().topic(LastValueRun.TOPIC).listener(this).directRead(null != mapper).windowMapper(mapper);
         final int creditBytes = 1 << process.random().nextInt(13);
         subscriber = client.addSubscriber(switch (mode)
         {
@@ -105,6 +116,10 @@ final class LastValueView implements ClientProcess.Program, SubscriptionListener
     @Override
     public int step()
     {
+        if (null != mapper)
+        {
+            mapper.followRestart();
+        }
         return subscriber.poll(this::onMessage, Mode.ALL_MESSAGES == mode ? 100 : process.random().nextInt(3));
     }
 
