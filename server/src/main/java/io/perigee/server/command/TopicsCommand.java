@@ -135,7 +135,7 @@ final class TopicsCommand implements Callable<Integer>
             paramLabel = "BYTES",
             description = "Longest key, properties and body together. Default: as before, at first 256.")
         final int maxLength)
-        {
+    {
         return options.request(terminal, name, (brokers) ->
         {
             final String text = LastValueReport.text(
