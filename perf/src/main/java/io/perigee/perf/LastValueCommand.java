@@ -28,8 +28,7 @@ import java.util.stream.Stream;
 @Command(
     name = "last-value",
     mixinStandardHelpOptions = true,
-    description =
-{
+    description = {
         "Measure snapshots of last values, and how stale the values of a slow subscriber with conflation get.",
         "A new broker in async flush is reached over shared memory. The exit code is 1 above a bound."})
 final class LastValueCommand implements Callable<Integer>
