@@ -49,6 +49,7 @@ class TransactionSimulationTest
     private RandomGenerator random;
     private int count;
     private int checks;
+    private boolean isWithholding;
 
     @PerigeeSimulation(
         topics = "orders", seeds = 6, settings = {TIMEOUT, INTERVAL, CHECKS, SEGMENT, MESSAGE, ATTRIBUTES, SNAPSHOTS})
@@ -63,6 +64,46 @@ class TransactionSimulationTest
     void shouldGiveEachTransactionOneOutcomeAtOneBroker(final SimulatedCluster simulated)
     {
         run(simulated);
+    }
+
+    @PerigeeSimulation(topics = "orders", seeds = 3, settings = {TIMEOUT, INTERVAL, CHECKS})
+    void shouldCommitAgainAtALeaderThatHasLostItsCommit(final SimulatedCluster simulated)
+    {
+        cluster = simulated;
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext()); Admin admin = client.admin())
+        {
+            final Producer dying = new Producer();
+            isWithholding = true;
+            random = cluster.random();
+            cluster.await(dying.publisher::isConnected);
+            dying.prepare(1);
+            cluster.await(() -> !ledger.isEmpty());
+            final long id = admin.listTransactions("", 1).get(0).id();
+            final Node first = cluster.leader();
+            cluster.members().stream().filter((other) -> first != other)
+                .forEach((other) -> cluster.partition(first, other));
+            dying.publisher.commit(id);
+            cluster.advance(Duration.ofMillis(50));
+            cluster.kill(cluster.node(dying.client));
+            cluster.advance(Duration.ofSeconds(5));
+            cluster.heal();
+            cluster.advance(Duration.ofSeconds(5));
+            while (first != cluster.leader())
+            {
+                final Node other = cluster.leader();
+                cluster.kill(other);
+                cluster.advance(Duration.ofSeconds(3));
+                cluster.restart(other);
+                cluster.advance(Duration.ofSeconds(5));
+            }
+
+            try (Admin later = client.admin())
+            {
+                assertEquals(1, later.listTransactions("", 10).size());
+                later.endTransaction(id, true);
+                assertEquals(1, later.queueOffsets("orders", 1).maxOffset());
+            }
+        }
     }
 
     private void run(final SimulatedCluster simulated)
@@ -213,7 +254,7 @@ class TransactionSimulationTest
         private TransactionDecision answer(final int number, final TransactionDecision wanted)
         {
             ledger.putIfAbsent(number, wanted);
-            return random.nextInt(10) < (0 == number % 50 ? 9 : 2) ? UNKNOWN : ledger.get(number);
+            return isWithholding || random.nextInt(10) < (0 == number % 50 ? 9 : 2) ? UNKNOWN : ledger.get(number);
         }
     }
 }
