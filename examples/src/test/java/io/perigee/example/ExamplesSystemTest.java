@@ -21,6 +21,7 @@ import io.perigee.example.quickstart.Producer;
 import io.perigee.example.simple.AsyncProducer;
 import io.perigee.example.simple.OnewayProducer;
 import io.perigee.example.simple.PushConsumer;
+import io.perigee.example.trading.Market;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -77,6 +78,24 @@ class ExamplesSystemTest
             assertTrue(run((args) -> LowLatencyPublisher.main(args), "100000").contains("stored 100000 of 100000"));
             assertTrue(run((args) -> LowLatencySubscriber.main(args), "100000")
                 .contains("received 100000 messages, the last one is 99999"));
+        }
+    }
+
+    @Test
+    void shouldRunTheMarketTwiceOnOneServer() throws Exception
+    {
+        try (ServerFixture server = new ServerFixture(directory, 0))
+        {
+            System.setProperty(ClientConfig.NAMESRV_ADDR_PROPERTY, server.nameServer());
+            for (int i = 0; i < 2; i++)
+            {
+                final String text = run(Market::main, "");
+                assertTrue(text.contains("snapshot of 4 values: {ACME="), text);
+                assertTrue(text.matches("(?s).*After 200000 prices the slow screen has read \\d{1,3},.*"), text);
+                assertEquals(1, count(text, "A is filled at "), text);
+                assertEquals(1, count(text, "B is cancelled"), text);
+                assertEquals(1, count(text, "has expired"), text);
+            }
         }
     }
 

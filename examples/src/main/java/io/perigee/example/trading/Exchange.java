@@ -1,0 +1,154 @@
+package io.perigee.example.trading;
+
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
+import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.client.exception.MQBrokerException;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.selector.SelectMessageQueueByHash;
+import io.perigee.common.consumer.ConsumeFromWhere;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageExt;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Fills orders at fixed prices. An order that is not filled rests until it is cancelled, or until its time-out arrives
+ * as a delayed message. All messages of an order have its id as their key and go to one queue, so it has one outcome.
+ */
+final class Exchange implements MessageListenerOrderly, AutoCloseable
+{
+    static final String TOPIC = "orders";
+    static final long TIME_IN_FORCE_MS = 2_000;
+
+    private static final long TIMEOUT_MS = 30_000;
+
+    /** The recall handle of the time-out of each resting order. */
+    private final Map<String, String> resting = new ConcurrentHashMap<>();
+    private final Semaphore outcomes = new Semaphore(0);
+    private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer("exchange");
+    private final DefaultMQProducer producer;
+    private final Map<String, Long> prices;
+
+    Exchange(final DefaultMQProducer producer, final Map<String, Long> prices) throws MQClientException
+    {
+        this.producer = producer;
+        this.prices = prices;
+        consumer.setNamesrvAddr(producer.getNamesrvAddr());
+        consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+        consumer.subscribe(TOPIC, "*");
+        consumer.registerMessageListener(this);
+        consumer.start();
+    }
+
+    void buy(final String orderId, final String instrument, final long limit) throws Exception
+    {
+        send(message("buy", orderId, instrument + " " + limit));
+    }
+
+    void cancel(final String orderId) throws Exception
+    {
+        send(message("cancel", orderId, orderId));
+    }
+
+    void awaitOutcomes(final int count) throws InterruptedException, TimeoutException
+    {
+        if (!outcomes.tryAcquire(count, TIMEOUT_MS, TimeUnit.MILLISECONDS))
+        {
+            throw new TimeoutException("orders without an outcome: " + resting.keySet());
+        }
+    }
+
+    @Override
+    public ConsumeOrderlyStatus consumeMessage(final List<MessageExt> messages, final ConsumeOrderlyContext context)
+    {
+        try
+        {
+            for (final MessageExt message : messages)
+            {
+                if ("buy".equals(message.getTags()))
+                {
+                    onOrder(message.getKeys(), new String(message.getBody(), StandardCharsets.UTF_8).split(" "));
+                }
+                else
+                {
+                    onEnd(message.getKeys(), "cancel".equals(message.getTags()));
+                }
+            }
+            return ConsumeOrderlyStatus.SUCCESS;
+        }
+        catch (final Exception ex)
+        {
+            System.err.println("an order is tried again: " + ex.getMessage());
+            return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+        }
+    }
+
+    @Override
+    public void close()
+    {
+        consumer.shutdown();
+    }
+
+    private void onOrder(final String orderId, final String[] instrumentAndLimit) throws Exception
+    {
+        final long price = prices.get(instrumentAndLimit[0]);
+        if (Long.parseLong(instrumentAndLimit[1]) >= price)
+        {
+            report(orderId, "is filled at " + price);
+            return;
+        }
+        final Message timeout = message("timeout", orderId, orderId);
+        timeout.setDelayTimeMs(TIME_IN_FORCE_MS);
+        resting.put(orderId, send(timeout).getRecallHandle());
+        System.out.printf("  %s rests: %s at %s%n", orderId, instrumentAndLimit[0], instrumentAndLimit[1]);
+    }
+
+    /** A time-out that was due before its recall finds no order, and does nothing. */
+    private void onEnd(final String orderId, final boolean isCancelled) throws Exception
+    {
+        final String handle = resting.remove(orderId);
+        if (null != handle)
+        {
+            report(orderId, isCancelled ? "is cancelled" + recall(handle) : "has expired");
+        }
+    }
+
+    private String recall(final String handle) throws Exception
+    {
+        try
+        {
+            producer.recallMessage(TOPIC, handle);
+            return ", and its time-out is recalled";
+        }
+        catch (final MQBrokerException | MQClientException ex)
+        {
+            return ", but its time-out was not recalled: " + ex.getMessage();
+        }
+    }
+
+    private void report(final String orderId, final String outcome)
+    {
+        System.out.printf("  %s %s%n", orderId, outcome);
+        outcomes.release();
+    }
+
+    private SendResult send(final Message message) throws Exception
+    {
+        return producer.send(message, new SelectMessageQueueByHash(), message.getKeys());
+    }
+
+    private static Message message(final String tag, final String orderId, final String text)
+    {
+        return new Message(TOPIC, tag, orderId, text.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,93 @@
+package io.perigee.example.trading;
+
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Publisher;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.ByteOrder;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/**
+ * Publishes a random walk of prices in cents, with the instrument as the key. A price allocates nothing.
+ */
+final class PriceFeed implements AutoCloseable
+{
+    static final String TOPIC = "prices";
+
+    private static final List<String> INSTRUMENTS = List.of("ACME", "BOLT", "CRUX", "DYNA");
+    private static final long FIRST_PRICE = 10_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final long[] prices = new long[INSTRUMENTS.size()];
+    private final SplittableRandom random = new SplittableRandom(1);
+    private final OutgoingMessage message = new OutgoingMessage();
+    private final UnsafeBuffer key = new UnsafeBuffer(new byte[16]);
+    private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
+    private final Publisher publisher;
+    private long count;
+
+    PriceFeed(final PerigeeClient client)
+    {
+        Arrays.fill(prices, FIRST_PRICE);
+        publisher = client.addPublisher(TOPIC, 0).ackHandler(
+            (sequence, answers, status, queueId, queueOffset, position, length) -> onAck(answers, status));
+        publisher.awaitConnected(TIMEOUT);
+    }
+
+    /** Returns when the broker has stored the prices. */
+    void publish(final int ticks)
+    {
+        for (int i = 0; i < ticks; i++)
+        {
+            final int instrument = random.nextInt(prices.length);
+            prices[instrument] += random.nextBoolean() ? 1 : -1;
+            body.putLong(0, prices[instrument], ByteOrder.LITTLE_ENDIAN);
+            final int keyLength = key.putStringWithoutLengthAscii(0, INSTRUMENTS.get(instrument));
+            message.clear().queueId(0).keys(key, 0, keyLength).body(body, 0, Long.BYTES);
+            while (publisher.offer(message) < 0)
+            {
+                publisher.awaitConnected(TIMEOUT);
+                publisher.poll();
+            }
+        }
+        publisher.awaitAnswers(TIMEOUT);
+    }
+
+    /** How many prices are stored. */
+    long count()
+    {
+        return count;
+    }
+
+    Map<String, Long> prices()
+    {
+        final Map<String, Long> byInstrument = new TreeMap<>();
+        for (int i = 0; i < prices.length; i++)
+        {
+            byInstrument.put(INSTRUMENTS.get(i), prices[i]);
+        }
+        return byInstrument;
+    }
+
+    @Override
+    public void close()
+    {
+        publisher.close();
+    }
+
+    private void onAck(final int answers, final int status)
+    {
+        if (ErrorCode.OK.status() != status)
+        {
+            throw new IllegalStateException("a price was not stored: " + ErrorCode.of(status).sentence());
+        }
+        count += answers;
+    }
+}
