@@ -212,6 +212,22 @@ class StoredSamplesTest
     }
 
     @Test
+    void shouldCommitTransactionsThatWereLeftOpen()
+    {
+        final Sample sample = new Sample("format-3-transactions");
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
+        assertEquals(sample.listing(), cluster.listing());
+
+        try (Admin admin = cluster.client().admin())
+        {
+            admin.listTransactions("shop", 10).forEach((open) -> admin.endTransaction(open.id(), true));
+        }
+        assertEquals(List.of("'COMMIT_MESSAGE'", "'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), cluster.listing().stream()
+            .filter((line) -> line.startsWith("message sales"))
+            .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+    }
+
+    @Test
     void shouldPromoteSlaveAndDeliverItsRetries()
     {
         final Sample sample = new Sample("format-3-slave");
