@@ -42,7 +42,8 @@ class NamedLimitTest
         assertEquals(
             List.<Setting<?>>of(BrokerContext.MAX_TOPICS, BrokerContext.MAX_QUEUES, BrokerContext.MAX_QUEUES_PER_TOPIC,
                 BrokerContext.MAX_GROUPS, BrokerContext.MAX_OFFSETS, BrokerContext.MAX_DELAYED_MESSAGES,
-                NameServerContext.MAX_BROKERS, NameServerContext.MAX_TOPICS).stream().map(Object::toString).toList(),
+                NameServerContext.MAX_BROKERS, NameServerContext.MAX_TOPICS, BrokerContext.MAX_LAST_VALUES_LENGTH)
+                .stream().map(Object::toString).toList(),
             Arrays.stream(Limit.values()).map(Limit::setting).toList());
     }
 
