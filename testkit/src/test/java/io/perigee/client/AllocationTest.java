@@ -188,6 +188,51 @@ class AllocationTest extends ClientFixture
             allocatedByWindow(() -> responder.poll(echo, 10)) + allocatedByWindow(() -> requester.poll(handler, 10)));
     }
 
+    @Test
+    void shouldNotAllocateForTransactions()
+    {
+        final TransactionPublisher publisher = client().addTransactionPublisher("orders", "", "shop",
+            new TransactionHandler()
+            {
+                @Override
+                public TransactionDecision onPrepared(final long sequence, final long transactionId)
+                {
+                    return TransactionDecision.COMMIT;
+                }
+
+                @Override
+                public void onFailure(final long sequence, final ErrorCode status)
+                {
+                    fail(status.label());
+                }
+
+                @Override
+                public TransactionDecision onCheck(final TransactionInfo transaction, final RecordView record)
+                {
+                    return fail("no transaction is left open");
+                }
+
+                @Override
+                public void onEnded(final long transactionId, final boolean isCommit, final ErrorCode status)
+                {
+                    handled++;
+                }
+            });
+        publisher.awaitConnected(TIMEOUT);
+        final Runnable poll = publisher::poll;
+
+        assertNoAllocation(() ->
+        {
+            final long end = handled + WINDOW;
+            long allocated = allocatedByWindow(() -> assertTrue(publisher.prepare(0, body, 0, 100) > 0));
+            while (handled < end)
+            {
+                allocated += allocatedByWindow(poll);
+            }
+            return allocated;
+        });
+    }
+
     private long allocatedByWindow(final Runnable call)
     {
         return allocatedBy(() ->
