@@ -156,6 +156,23 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     }
 
     @Test
+    void shouldDeliverMessagesThatWaitedBeforeTheTopicKeptValues()
+    {
+        admin.keepLastValues("orders", 0, 0);
+        connect();
+        final List<String> waiting = List.of("=1", "a=" + "x".repeat(300), "b=1", "c=1", "d=1");
+        waiting.forEach((text) -> assertTrue(publisher.offer(message(text).delayMs(1_000)) > 0));
+        assertTrue(publisher.awaitAnswers(TIMEOUT));
+        admin.keepLastValues("orders", 3, 0);
+
+        subscribe(queue0().fromEarliest());
+        assertEquals(waiting, poll());
+        subscriber.close();
+        subscribe(queue0().fromLastValues());
+        assertEquals(List.of("start", "b=1", "c=1", "d=1", "end 5"), poll());
+    }
+
+    @Test
     void shouldStoreOrRefuseABatchAsAWhole()
     {
         send("a=1");
