@@ -185,7 +185,8 @@ public final class BrokerMonitor
 
     /**
      * When the next retry or delayed message needs work, by the monotonic clock and {@link BrokerContext#SKIPPED_TIME};
-     * the largest number without one. Only for the thread that invokes the agents.
+     * the largest number without one, and possibly the smallest for work that is due. Only for the thread that invokes
+     * the agents.
      */
     public long nextRetryMs()
     {

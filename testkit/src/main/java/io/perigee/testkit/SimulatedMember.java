@@ -67,6 +67,10 @@ final class SimulatedMember extends SimulatedServer
     {
         final long dueMs = node.isRunning() && isLeading() ?
             Math.min(broker().monitor().nextRetryMs(), broker().monitor().nextCheckMs()) : Long.MAX_VALUE;
+        if (Long.MIN_VALUE == dueMs)
+        {
+            return 0;
+        }
         return Long.MAX_VALUE == dueMs ? Long.MAX_VALUE :
             TimeUnit.MILLISECONDS.toNanos(dueMs) - context().nanoClock().nanoTime() + simulation.nowNs();
     }

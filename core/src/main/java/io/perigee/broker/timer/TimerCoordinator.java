@@ -173,15 +173,23 @@ public final class TimerCoordinator implements Feature
         return hasTimers && queue.nextDueMs() - sleepMs <= clock.timeMs();
     }
 
-    /** When there is work next, by the monotonic clock with the skipped time; the largest number without timers. */
+    /**
+     * When there is work next, by the monotonic clock with the skipped time, which can be negative. It is the largest
+     * number without timers, and the smallest if work is due.
+     */
     public long nextWorkMs()
     {
         if (!hasBegun)
         {
-            return table.isEmpty() ? Long.MAX_VALUE : 0;
+            return table.isEmpty() ? Long.MAX_VALUE : Long.MIN_VALUE;
         }
         final long timeMs = queue.nextWorkMs();
-        return Long.MAX_VALUE == timeMs ? timeMs : Math.max(0, clock.monotonicMs(timeMs));
+        if (timeMs <= clock.timeMs())
+        {
+            return Long.MIN_VALUE;
+        }
+
+        return Long.MAX_VALUE == timeMs ? timeMs : clock.monotonicMs(timeMs);
     }
 
     /** Do a bounded amount of the work that is due, if any, and return how much. */
