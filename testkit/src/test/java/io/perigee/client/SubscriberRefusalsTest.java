@@ -70,11 +70,11 @@ class SubscriberRefusalsTest extends SubscriberFixture
         edit(MessageQueryReplyEncoder.TEMPLATE_ID, 1,
             (frame) -> new MessageQueryReplyEncoder().wrap(frame, 0).status(ErrorCode.CORRUPT.status()));
         connect(queue0().queue(1).fromTime(1));
-        assertEquals(List.of(1), pulls().stream().map(PullDecoder::queueId).toList());
+        assertEquals(1, pulls().size());
         assertEquals(ErrorCode.CORRUPT, subscriber.fault());
 
         pollMs(1_200);
-        assertEquals(2, pulls().size());
+        assertEquals(List.of(0, 1), pulls().stream().map(PullDecoder::queueId).sorted().toList());
         assertEquals(List.of("connected"), events);
     }
 
