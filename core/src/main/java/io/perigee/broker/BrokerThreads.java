@@ -45,7 +45,7 @@ final class BrokerThreads
     private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
     private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long EVALUATOR_PARK_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long EVALUATOR_PARK_NS = Lull.REST_NS;
     /** Of the hot thread and of a client. */
     private static final int BUSY_CORES = 2;
 
