@@ -31,7 +31,7 @@ final class LastValuePull
     long passEndOffset = NONE;
     boolean isSweeping;
     int nextSlot;
-    /** A copy of the value that is sent in parts, because the table may change meanwhile. */
+    /** A copy of a value that is sent in parts, because the table may change between two parts. */
     byte[] longRecord = EMPTY;
     /** 0 if no value is sent in parts. */
     int longRecordLength;

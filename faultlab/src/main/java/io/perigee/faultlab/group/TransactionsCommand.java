@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The experiment {@code transactions}: each transaction has one outcome, whoever is killed. */
+/** The experiment {@code transactions}: each transaction has one outcome, even if leaders and producers die. */
 @Command(
     name = "transactions",
     description = {

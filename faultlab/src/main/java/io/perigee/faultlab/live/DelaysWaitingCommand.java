@@ -30,8 +30,8 @@ import java.util.concurrent.TimeUnit;
 @Command(
     name = "delays-waiting",
     description = "Store messages that are due in 1 to 39 days in a broker with a heap of 256 MiB, and kill it. " +
-        "Measure each of three starts until the broker is ready, and until it has delivered a message that was " +
-        "due meanwhile. All other messages must still wait.",
+        "Measure each of three starts until the broker is ready, and until it has delivered a message that " +
+        "became due while it was down. All other messages must still wait.",
     mixinStandardHelpOptions = true)
 public final class DelaysWaitingCommand extends ExperimentCommand
 {
