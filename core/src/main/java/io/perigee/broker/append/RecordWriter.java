@@ -39,6 +39,7 @@ public final class RecordWriter
     private final ReplicaState replica;
     private final long preparedLength;
     private final long windowLength;
+    private final long waitingReserveLength;
     private long windowLimit;
     private long lastStoreTimestampMs;
     private long clockMs;
@@ -57,6 +58,7 @@ public final class RecordWriter
         positions = ctx.positions();
         replica = ctx.replica();
         windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+        waitingReserveLength = Math.min(ctx.journal().get(JournalContext.METADATA_RESERVE), windowLength) / 2;
         epochClock = ctx.epochClock();
         versions = ctx.versions();
         gate = new VersionGate(ctx, this);
@@ -143,6 +145,15 @@ public final class RecordWriter
         // More than this is never prepared, so no record may wait for more.
         final long preparable = appender.appendPosition() + preparedLength;
         return count > 1 && Math.min(end, preparable) > space.preparedPosition() ? NOT_READY : 0;
+    }
+
+    /**
+     * Whether there is space for a record that delivers or moves a waiting message. Such a message keeps segments from
+     * being deleted, so it may use half of the reserve of a full disk. The rest stays for offsets, leases and terms.
+     */
+    public boolean hasRoomForWaiting(final int lengthBytes)
+    {
+        return appendPosition() + lengthBytes - waitingReserveLength <= Math.min(space.spaceLimit(), majorityLimit);
     }
 
     /** Whether what is appended now can still be read from memory, and leaves a part of the tail window to offsets. */

@@ -369,9 +369,10 @@ public final class RetryCoordinator implements Feature.Timed
         final int attributesLength = message.keysLength() + keptLength;
         final int bodyLength = message.bodyLength();
         final int payloadLength = attributesLength + addedLength + bodyLength;
-        // A delayed message keeps segments from being deleted, so it may use the reserve of a full disk.
         final boolean isDelayed = NOT_DELAYED != delayedPosition;
-        final int room = isDelayed ? 0 : writer.room(RecordLayout.maxRecordLength(payloadLength), 1);
+        final int length = RecordLayout.maxRecordLength(payloadLength);
+        final int room =
+            !isDelayed ? writer.room(length, 1) : writer.hasRoomForWaiting(length) ? 0 : RecordWriter.STORAGE_FULL;
         final int record = room < 0 ? room : writer.claim(RecordLayout.EXTENSION_LENGTH + payloadLength);
         if (record < 0)
         {

@@ -81,8 +81,17 @@ final class CheckSchedule
         table.schedule(open, open.checkCount < maxChecks ? nowMs + intervalMs : Transaction.NEVER);
         if (open.checkCount >= maxChecks)
         {
-            lastChecks.add(new LastCheck(open.id, nowMs + intervalMs));
+            open.giveUpMs = nowMs + intervalMs;
+            lastChecks.add(new LastCheck(open.id, open.giveUpMs));
         }
+    }
+
+    /** An outcome has come that cannot be stored now. The checks start again, so that it is not given up. */
+    void onRefusedEnd(final Transaction open, final long nowMs)
+    {
+        open.checkCount = 0;
+        open.giveUpMs = Transaction.NEVER;
+        table.schedule(open, nowMs + intervalMs);
     }
 
     /** The first transactions whose last check has had no answer for an interval. */
@@ -93,7 +102,7 @@ final class CheckSchedule
         {
             final LastCheck check = checks.next();
             final Transaction open = table.get(check.id);
-            if (null == open || open.isEnding())
+            if (null == open || open.isEnding() || check.endMs != open.giveUpMs)
             {
                 checks.remove();
             }

@@ -24,6 +24,8 @@ final class Transaction
     /** When the next check is due, by the monotonic clock. Changed by the table, which sorts by it. */
     long dueMs = NEVER;
     int checkCount;
+    /** End of the interval after the last check, by the same clock. */
+    long giveUpMs = NEVER;
     /** That of a record which is appended and not committed yet, and the end of that record. */
     TransactionOutcome outcome = TransactionOutcome.NONE;
     long endPosition;

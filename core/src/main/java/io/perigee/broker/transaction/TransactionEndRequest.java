@@ -1,5 +1,6 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
 import io.perigee.protocol.ErrorCode;
@@ -47,8 +48,15 @@ final class TransactionEndRequest extends TransactionRequest
             return finishEnded(open);
         }
 
-        return finishAppend(open, TransactionOutcome.COMMITTED == wanted ?
-            transactions.records.commit(open, transactions.schedule.nowMs()) : transactions.records.rollBack(open));
+        final long nowMs = transactions.schedule.nowMs();
+        final long result = TransactionOutcome.COMMITTED == wanted ?
+            transactions.records.commit(open, nowMs) : transactions.records.rollBack(open);
+        if (RecordWriter.STORAGE_FULL == result)
+        {
+            transactions.schedule.onRefusedEnd(open, nowMs);
+        }
+
+        return finishAppend(open, result);
     }
 
     @Override

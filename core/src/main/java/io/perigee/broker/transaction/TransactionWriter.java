@@ -16,9 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * Reads half messages, and appends the records that end or move them. These may use the reserve of a full disk, because
- * an open transaction keeps segments from being deleted. Methods return the end of the record, {@link #LOADING}, or a
- * negative result of the {@link RecordWriter}. Part of the sequencer.
+ * Reads half messages, and appends the records that end or move them. Methods return the end of the record,
+ * {@link #LOADING}, or a negative result of the {@link RecordWriter}. Part of the sequencer.
  */
 final class TransactionWriter
 {
@@ -132,7 +131,7 @@ final class TransactionWriter
     private long copy(
         final Transaction open, final TopicQueue queue, final TransactionOutcome outcome, final long nowMs)
     {
-        final int read = verify(open, nowMs);
+        final int read = writer.hasRoomForWaiting(open.lengthBytes) ? verify(open, nowMs) : RecordWriter.STORAGE_FULL;
         final long end = 0 == read ? append(open, queue, outcome) : read;
         reader.release();
         if (end < 0)
