@@ -100,6 +100,22 @@ class TransactionPublisherTest implements TransactionHandler
         }
     }
 
+    @PerigeeSimulation(topics = "prices")
+    void shouldRefuseAHalfMessageForATopicWithLastValues(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            Admin admin = client.admin();
+            TransactionPublisher shop = client.addTransactionPublisher("prices", "", "shop", this))
+        {
+            admin.keepLastValues("prices", 10, 0);
+            shop.awaitConnected(TIMEOUT);
+            assertTrue(prepare(shop, 0, "a") > 0 && shop.awaitAnswers(TIMEOUT));
+
+            assertEquals(List.of("failure VALUE_DEFERRED"), events);
+            assertEquals(List.of(), admin.listTransactions("", 10));
+        }
+    }
+
     @PerigeeSimulation(topics = "orders", replicas = 1)
     void shouldLeaveATransactionOpenIfItsHandlerThrows(final SimulatedCluster cluster)
     {
