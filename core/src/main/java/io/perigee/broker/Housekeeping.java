@@ -18,6 +18,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import static io.perigee.broker.config.BrokerContext.FULL_DISK_PAUSE_NS;
 
@@ -40,6 +41,8 @@ public final class Housekeeping implements Duty
     private final DeferredReporter<String> slowClients;
     private final DamagedRecordReporter damaged;
     private final ErrorHandler errorHandler;
+    private final Consumer<String> noticeHandler;
+    private boolean hasReportedMissing;
     private long nextGaugeNs;
     private long fullUntilNs;
     private volatile boolean isFull;
@@ -65,6 +68,7 @@ public final class Housekeeping implements Duty
         this.slowClients = slowClients;
         this.damaged = damaged;
         this.errorHandler = ctx.errorHandler();
+        this.noticeHandler = ctx.noticeHandler();
         this.damageListener =
             (position, fileName, defect) -> damaged.found(position, fileName, defect, errorHandler);
     }
@@ -112,16 +116,23 @@ public final class Housekeeping implements Duty
 
     private int reportRepairs()
     {
-        final long blocks = consumeQueues.repairedBlocks();
+        final long rebuiltBlocks = consumeQueues.repairedBlocks();
+        final long damagedBlocks = consumeQueues.damagedBlocks();
+        if (rebuiltBlocks > damagedBlocks && !hasReportedMissing)
+        {
+            hasReportedMissing = true;
+            noticeHandler.accept("consume queues are missing, as after a copy of the log, and are rebuilt from it");
+        }
+
+        final long blocks = Math.min(rebuiltBlocks, damagedBlocks);
         if (blocks == repairedBlocks.get())
         {
             return 0;
         }
         repairedBlocks.setRelease(blocks);
         errorHandler.onError(new JournalException(JournalException.Kind.INVALID,
-            "blocks of consume queues were damaged or gone and have been built again from the log, nothing is lost: " +
-            "this is normal after a copy of the log; otherwise check the device, and watch the counter " +
-            "\"consume queue blocks repaired\""));
+            "blocks of consume queues were damaged and have been built again from the log, nothing is lost: " +
+            "check the device, and watch the counter \"consume queue blocks repaired\""));
         return 1;
     }
 

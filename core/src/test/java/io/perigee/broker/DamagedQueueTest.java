@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,7 +34,8 @@ class DamagedQueueTest
     private static final long CREDIT = 1 << 30;
     private static final Path FILE = Path.of("/data/consumequeue/orders/0/00000000000000000000");
 
-    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC);
+    private final List<String> notices = new ArrayList<>();
+    private final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> ctx.noticeHandler(notices::add));
     private TestClient consumer;
 
     @BeforeEach
@@ -68,6 +71,23 @@ class DamagedQueueTest
         fixture.pass(TimeUnit.SECONDS.toNanos(1));
         assertEquals(2, fixture.counter(BrokerCounters.TYPE_REPAIRED_BLOCKS));
         assertEquals(1, fixture.errors.size());
+    }
+
+    @Test
+    void shouldReportNoDamageForQueuesThatACopyOfTheLogLacks()
+    {
+        fixture.stop();
+        fixture.storage.files().stream().filter((file) -> file.startsWith(FILE.getParent()))
+            .forEach(fixture.storage::delete);
+        fixture.start();
+        consumer = TestClient.connected(fixture, Lane.DELIVERY);
+        consumer.pull(1, 0, 0, CREDIT);
+
+        assertEquals(MESSAGES, readFrom(0));
+        fixture.pass(TimeUnit.SECONDS.toNanos(3));
+        assertEquals(List.of(), fixture.errors);
+        assertEquals(0, fixture.counter(BrokerCounters.TYPE_REPAIRED_BLOCKS));
+        assertEquals(1, notices.size());
     }
 
     @Test

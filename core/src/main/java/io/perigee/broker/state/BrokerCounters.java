@@ -65,7 +65,7 @@ public final class BrokerCounters
     public static final int TYPE_PREFETCHED_BYTES = 7024;
     /** Files of the key index that were damaged, and were rebuilt from the log. */
     public static final int TYPE_REMADE_INDEX_FILES = 7051;
-    /** Blocks of consume queues that were damaged or gone and have been built again from the log. */
+    /** Blocks of consume queues that were damaged and have been built again from the log. */
     public static final int TYPE_REPAIRED_BLOCKS = 7050;
     /** Slaves that follow this master and count for acknowledgements. */
     public static final int TYPE_SLAVES = 7060;

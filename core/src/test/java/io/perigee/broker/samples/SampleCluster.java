@@ -49,7 +49,6 @@ public final class SampleCluster
     private final NameServer nameServer;
     private final PerigeeClient client;
     private long nowNs;
-    private boolean rebuildsQueues;
     private boolean isRoleChanged;
 
     /**
@@ -122,13 +121,6 @@ public final class SampleCluster
             .set(BrokerContext.MAX_MESSAGE_LENGTH, 32 * 1024);
     }
 
-    /** Let a broker report that it has rebuilt consume queues, as one does whose log was copied. */
-    SampleCluster rebuildsQueues()
-    {
-        rebuildsQueues = true;
-        return this;
-    }
-
     /** Launch brokers, and wait until all are registered. */
     SampleCluster start(final BrokerContext... contexts)
     {
@@ -184,7 +176,6 @@ public final class SampleCluster
         nowNs += CYCLE_NS;
         servers.forEach(Server::doWork);
         nameServer.doWork();
-        errors.removeIf((error) -> rebuildsQueues && String.valueOf(error.getMessage()).contains("built again"));
         if (!errors.isEmpty() || nowNs > TIMEOUT_NS)
         {
             throw new AssertionError("the cluster has failed or hangs", errors.isEmpty() ? null : errors.get(0));

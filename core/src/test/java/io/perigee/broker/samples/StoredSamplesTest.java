@@ -132,7 +132,7 @@ class StoredSamplesTest
     {
         final Sample sample = new Sample("format-1-killed");
         final SimulatedStorageIo copy = new SimulatedStorageIo();
-        final SampleCluster pair = new SampleCluster(sample.endTimeMs()).rebuildsQueues();
+        final SampleCluster pair = new SampleCluster(sample.endTimeMs());
         pair.start(pair.context(sample.storage(1), 1).set(BrokerContext.REQUIRED_SLAVES, 1),
             pair.context(copy, 2).set(BrokerContext.ROLE, ReplicaRole.SLAVE));
         publish(pair, "idle");
@@ -141,7 +141,7 @@ class StoredSamplesTest
 
         assertTrue(listing.containsAll(messages(sample.listing())));
         copy.lose(Sample.DIRECTORY.resolve("role"));
-        final SampleCluster alone = new SampleCluster(sample.endTimeMs() + 60_000).rebuildsQueues().startAlone(copy);
+        final SampleCluster alone = new SampleCluster(sample.endTimeMs() + 60_000).startAlone(copy);
         assertEquals(listing, alone.listing());
     }
 
@@ -151,7 +151,7 @@ class StoredSamplesTest
         final Sample sample = new Sample("format-3-batches");
         final SimulatedStorageIo storage = sample.storage(1);
         filesIn(storage, "consumequeue").forEach(storage::lose);
-        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).rebuildsQueues().startAlone(storage);
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(storage);
 
         assertEquals(sample.listing(), cluster.listing());
         assertSearchesFind(sample, cluster);

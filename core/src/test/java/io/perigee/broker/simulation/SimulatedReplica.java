@@ -324,7 +324,7 @@ final class SimulatedReplica extends SimulatedServer
 
     private boolean isExpected(final Throwable error)
     {
-        return error instanceof JournalException fault && (fault.getMessage().contains("built again") ||
-            hasBadDisk && (JournalException.Kind.FULL == fault.kind() || fault.getMessage().contains("not served")));
+        return hasBadDisk && error instanceof JournalException fault && (JournalException.Kind.FULL == fault.kind() ||
+            fault.getMessage().contains("built again") || fault.getMessage().contains("not served"));
     }
 }

@@ -101,7 +101,10 @@ public final class ConsumeQueueFile
                 return 0;
             }
         }
-        CHECKS.compareAndSet(known, slot, check, NO_CHECK);
+        if (CHECKS.compareAndSet(known, slot, check, NO_CHECK))
+        {
+            storage.damagedBlocks().incrementAndGet();
+        }
         return 0;
     }
 

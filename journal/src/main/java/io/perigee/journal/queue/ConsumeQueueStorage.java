@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What the files of all consume queues share: a bound on those that are open, and which must be forced. Owned by
@@ -41,6 +42,7 @@ final class ConsumeQueueStorage
     private final ConsumeQueueBlockLoader loader = new ConsumeQueueBlockLoader();
     private final ByteBuffer block = ByteBuffer.allocateDirect(ConsumeQueuePage.LENGTH);
     private final UnsafeBuffer runs = new UnsafeBuffer(block);
+    private final AtomicLong damagedBlocks = new AtomicLong();
     private ByteBuffer blocks;
     private int filesToForce = -1;
 
@@ -70,6 +72,12 @@ final class ConsumeQueueStorage
     ConsumeQueueBlockLoader loader()
     {
         return loader;
+    }
+
+    /** Counts the blocks that did not match their checks. Any agent. */
+    AtomicLong damagedBlocks()
+    {
+        return damagedBlocks;
     }
 
     /** Scratch memory for a block. */

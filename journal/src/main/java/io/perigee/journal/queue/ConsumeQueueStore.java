@@ -247,6 +247,12 @@ public final class ConsumeQueueStore implements AutoCloseable
         return readiness;
     }
 
+    /** Blocks that were found damaged since the start; those that are missing do not count. Any agent. */
+    public long damagedBlocks()
+    {
+        return storage.damagedBlocks().get();
+    }
+
     /** Blocks that were rebuilt from the log since the start. Any agent. */
     public long repairedBlocks()
     {
