@@ -3,7 +3,6 @@ package io.perigee.broker.replication;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.state.Term;
 import io.perigee.journal.JournalContext;
-import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
@@ -11,8 +10,10 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.CloseHelper;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -25,6 +26,7 @@ final class FetchLoader implements Duty
     private static final int STRETCH_LENGTH = 1024 * 1024;
     private static final int AHEAD_LENGTH = 8 * STRETCH_LENGTH;
 
+    private final List<SnapshotUpload> uploads = new ArrayList<>();
     private final Supplier<FetchSession[]> fetches;
     private final CommitLog log;
     private final FetchRule rule;
@@ -56,9 +58,14 @@ final class FetchLoader implements Duty
         final FetchSession[] open = fetches.get();
         for (final FetchSession fetch : open)
         {
-            if (null == fetch.status)
+            if (null == fetch.status && null == fetch.start)
             {
-                fetch.status = null == fetch.start ? loadSnapshot(fetch) : compare(fetch.start, fetch.session.term);
+                uploads.add(new SnapshotUpload(fetch, log.identity().encode().byteArray(), snapshots));
+                workCount++;
+            }
+            else if (null == fetch.status)
+            {
+                fetch.status = compare(fetch.start, fetch.session.term);
                 workCount++;
             }
             else if (ErrorCode.OK == fetch.status && null != fetch.start)
@@ -68,7 +75,14 @@ final class FetchLoader implements Duty
         }
         reader.release();
         rule.onLoaded(open, nowNs);
-        return workCount;
+        return workCount + upload(open);
+    }
+
+    @Override
+    public void onClose()
+    {
+        CloseHelper.closeAll(uploads);
+        uploads.clear();
     }
 
     @Override
@@ -103,24 +117,22 @@ final class FetchLoader implements Duty
             start.lastCrc() == RecordLayout.prevCrc(reader.buffer(), reader.offset());
     }
 
-    private ErrorCode loadSnapshot(final FetchSession fetch)
+    /** Continue the uploads, and close those whose fetches have ended. */
+    private int upload(final FetchSession[] open)
     {
-        final long[] positions = snapshots.positions();
-        Snapshot newest = null;
-        for (int i = positions.length - 1; i >= 0 && null == newest; i--)
+        int workCount = 0;
+        for (int i = uploads.size() - 1; i >= 0; i--)
         {
-            newest = snapshots.tryRead(positions[i]);
+            if (List.of(open).contains(uploads.get(i).fetch))
+            {
+                workCount += uploads.get(i).doWork();
+            }
+            else
+            {
+                uploads.remove(i).close();
+            }
         }
-
-        final byte[] identity = log.identity().encode().byteArray();
-        final int length = null == newest ? 0 : newest.buffer().capacity();
-        fetch.identityLength = identity.length;
-        fetch.snapshot = Arrays.copyOf(identity, identity.length + length);
-        if (null != newest)
-        {
-            newest.buffer().getBytes(0, fetch.snapshot, identity.length, length);
-        }
-        return ErrorCode.OK;
+        return workCount;
     }
 
     private int prefetch(final FetchSession fetch, final long nowNs)

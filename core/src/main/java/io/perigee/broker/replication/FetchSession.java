@@ -4,6 +4,8 @@ import io.perigee.broker.session.Session;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.RaftLog;
 
+import java.nio.ByteBuffer;
+
 /**
  * One fetch of the log or of a snapshot, at the master. Owned by the shipper; the loader writes what is marked so.
  */
@@ -46,9 +48,11 @@ public final class FetchSession
     boolean isKnown;
     /** Loader: when the copy rate allows the next read. */
     long nextLoadNs = Long.MIN_VALUE;
-    /** Loader, before the status: the identity of the log, and the snapshot after it. */
-    byte[] snapshot;
+    /** Loader, before the status: the length of the log's identity, and that with the snapshot after it. */
     int identityLength;
+    int snapshotLength;
+    /** The next of those bytes. The loader sets it, and the shipper sets null when it has sent them. */
+    volatile ByteBuffer snapshotSlice;
 
     public FetchSession(final Session session, final Start start)
     {

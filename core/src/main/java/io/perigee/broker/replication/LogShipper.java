@@ -28,6 +28,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.status.AtomicCounter;
 
+import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
@@ -340,9 +341,10 @@ public final class LogShipper
     {
         final Session session = fetch.session;
         final Link link = session.link();
-        final int length = Math.min(
-            fetch.snapshot.length - fetch.sentSnapshotLength, link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
-        if (!session.tryClaim(PART_HEADER_LENGTH + length))
+        final ByteBuffer slice = fetch.snapshotSlice;
+        final int length =
+            null == slice ? 0 : Math.min(slice.remaining(), link.maxFrameLengthBytes() - PART_HEADER_LENGTH);
+        if (0 == length || !session.tryClaim(PART_HEADER_LENGTH + length))
         {
             return 0;
         }
@@ -352,11 +354,12 @@ public final class LogShipper
             .sequence(session.nextSendSequence++)
             .minPosition(log.minPosition())
             .identityLengthBytes(fetch.identityLength)
-            .totalLengthBytes(fetch.snapshot.length)
-            .putBytes(fetch.snapshot, fetch.sentSnapshotLength, length);
+            .totalLengthBytes(fetch.snapshotLength)
+            .putBytes(slice.array(), slice.position(), length);
         link.commit();
         fetch.sentSnapshotLength += length;
-        if (fetch.snapshot.length == fetch.sentSnapshotLength)
+        fetch.snapshotSlice = slice.position(slice.position() + length).hasRemaining() ? slice : null;
+        if (fetch.snapshotLength == fetch.sentSnapshotLength)
         {
             remove(session);
         }

@@ -5,6 +5,7 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ public final class SnapshotStore
     /** End of the name of a file that is being written. */
     public static final String TEMPORARY_SUFFIX = ".tmp";
     private static final long[] NONE = new long[0];
+    private static final int SLICE_LENGTH = 64 * 1024;
 
     private final StorageIo storageIo;
     private final Path directory;
@@ -149,6 +151,31 @@ public final class SnapshotStore
     }
 
     /**
+     * Open a snapshot of a running broker, and verify it in slices. The file stays readable when it is replaced.
+     *
+     * @return the file, which the caller closes; null if it is damaged or a newer one has replaced it.
+     */
+    public StorageFile tryOpen(final long position)
+    {
+        StorageFile file = null;
+        try
+        {
+            file = storageIo.openForReading(file(position));
+            if (isIntact(file, position))
+            {
+                return file;
+            }
+        }
+        catch (final JournalException ignore)
+        {
+            // As for a wrong checksum.
+        }
+        CloseHelper.close(file);
+
+        return null;
+    }
+
+    /**
      * Delete incomplete snapshots and all others except those of two positions.
      *
      * @param position      of the newest snapshot.
@@ -191,7 +218,27 @@ public final class SnapshotStore
         }
     }
 
-    private static Snapshot verify(final Path path, final long position, final ByteBuffer bytes)
+    private static boolean isIntact(final StorageFile file, final long position)
+    {
+        final ByteBuffer header = ByteBuffer.allocate(Snapshot.HEADER_LENGTH);
+        file.read(0, header);
+        final long length = file.lengthBytes();
+        final Snapshot snapshot = verifyHeader(file.path(), position, header, length);
+
+        final ByteBuffer slice = ByteBuffer.allocate((int)Math.min(SLICE_LENGTH, length));
+        final CRC32C crc32c = new CRC32C();
+        for (long offset = Snapshot.HEADER_LENGTH; offset < length; offset += slice.capacity())
+        {
+            file.read(offset, slice.clear());
+            crc32c.update(slice.flip());
+        }
+
+        return (int)crc32c.getValue() == snapshot.contentCrc() && length <= Integer.MAX_VALUE;
+    }
+
+    /** @param length of the whole snapshot, of which the bytes may be the start. */
+    private static Snapshot verifyHeader(
+        final Path path, final long position, final ByteBuffer bytes, final long length)
     {
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         final CRC32C crc32c = new CRC32C();
@@ -214,13 +261,19 @@ public final class SnapshotStore
         {
             throw invalid(path, "is the snapshot of position " + snapshot.position());
         }
-        if (snapshot.contentLength() != bytes.capacity() - Snapshot.HEADER_LENGTH)
+        if (snapshot.contentLength() != length - Snapshot.HEADER_LENGTH)
         {
-            throw invalid(path, "has " + bytes.capacity() + " bytes where its header says " +
+            throw invalid(path, "has " + length + " bytes where its header says " +
                 (snapshot.contentLength() + Snapshot.HEADER_LENGTH));
         }
 
-        crc32c.reset();
+        return snapshot;
+    }
+
+    private static Snapshot verify(final Path path, final long position, final ByteBuffer bytes)
+    {
+        final Snapshot snapshot = verifyHeader(path, position, bytes, bytes.capacity());
+        final CRC32C crc32c = new CRC32C();
         crc32c.update(bytes.array(), Snapshot.HEADER_LENGTH, bytes.capacity() - Snapshot.HEADER_LENGTH);
         if ((int)crc32c.getValue() != snapshot.contentCrc())
         {
