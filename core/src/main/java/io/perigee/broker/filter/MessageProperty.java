@@ -130,6 +130,7 @@ final class MessageProperty
 
     private Number parseDecimal()
     {
-        return DECIMAL.matcher(text()).matches() ? Double.valueOf(text) : null;
+        // The sum turns -0.0 into 0.0, which the library would take for a greater number.
+        return DECIMAL.matcher(text()).matches() ? Double.valueOf(Double.parseDouble(text) + 0.0) : null;
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.broker.filter;
 
 import org.apache.activemq.artemis.selector.strict.Token;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.BETWEEN;
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.DECIMAL_LITERAL;
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.EOF;
+import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.FLOATING_POINT_LITERAL;
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.ID;
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.NOT;
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.OCTAL_LITERAL;
@@ -20,67 +22,77 @@ import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.
 import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.STRING_LITERAL;
 
 /**
- * Translates the tokens of a filter into those of a JMS selector, whose properties have types. Each name becomes one of
- * the {@link Operands}: a number beside a numeric operator or constant, and otherwise text. CONTAINS, STARTSWITH and
- * ENDSWITH become operands too. NOT gets parentheses, because the library binds it tighter than a comparison.
+ * Translates the tokens of a comparison into those of a JMS selector, whose properties have types. Each name becomes
+ * one of the {@link Operands}: a number beside a numeric operator or constant, and otherwise text. CONTAINS, STARTSWITH
+ * and ENDSWITH become operands too.
  */
 final class SqlDialect
 {
     private final SqlText text;
     private final List<Token> tokens;
     private final Operands operands;
-    private final List<Token> translated = new ArrayList<>();
     /** Indexes of the tokens AND that belong to a BETWEEN. */
     private final BitSet rangeAnds = new BitSet();
-    /** For each depth of parentheses, the NOTs whose condition has not ended. */
-    private final int[] openNots = new int[SqlLimits.MAX_DEPTH + 1];
-    private int depth;
 
-    /** @param tokens within the {@link SqlLimits}. */
+    /** @param tokens of the whole filter. */
     SqlDialect(final SqlText text, final List<Token> tokens, final Operands operands)
     {
         this.text = text;
         this.tokens = tokens;
         this.operands = operands;
-    }
 
-    /** Syntax errors remain for the parser. */
-    List<Token> translate() throws InvalidFilterException
-    {
         boolean isInRange = false;
         for (int i = 0; i < tokens.size(); i++)
         {
             rangeAnds.set(i, isInRange && AND == kind(i));
             isInRange = BETWEEN == kind(i) || isInRange && AND != kind(i);
         }
+    }
 
-        int index = 0;
-        while (index < tokens.size())
+    /** Translate the tokens from one index up to another, and add an end. Syntax errors remain for the library. */
+    List<Token> translate(final int start, final int end) throws InvalidFilterException
+    {
+        final List<Token> translated = new ArrayList<>();
+        int index = start;
+        while (index < end)
         {
-            index += Tokens.isName(tokens.get(index)) ? translateName(index) : translateOther(index);
+            if (isJunction(index))
+            {
+                throw text.invalid(Comparisons.CONDITION_AS_VALUE, tokens.get(start));
+            }
+            if (Tokens.isName(tokens.get(index)))
+            {
+                index += translateName(index, translated);
+            }
+            else
+            {
+                translated.add(translateOther(tokens.get(index++)));
+            }
         }
+        translated.add(Tokens.create(EOF, "", tokens.get(end)));
         return translated;
     }
 
-    /** Returns the number of tokens that were translated. */
-    private int translateOther(final int index)
+    /** Whether a token follows the last one of a condition, unless it stands in further parentheses. */
+    boolean endsCondition(final int index)
     {
-        final Token token = tokens.get(index);
-        for (; endsCondition(index) && openNots[depth] > 0; openNots[depth]--)
-        {
-            translated.add(Tokens.create(Tokens.CLOSE, ")", token));
-        }
-        depth += Tokens.OPEN == token.kind ? 1 : Tokens.CLOSE == token.kind && depth > 0 ? -1 : 0;
-        translated.add(OCTAL_LITERAL == token.kind ? Tokens.create(DECIMAL_LITERAL, token.image, token) : token);
-        if (NOT == token.kind && startsCondition(index - 1))
-        {
-            translated.add(Tokens.create(Tokens.OPEN, "(", token));
-            openNots[depth]++;
-        }
-        return 1;
+        return EOF == kind(index) || Tokens.CLOSE == kind(index) || isJunction(index);
     }
 
-    private int translateName(final int index) throws InvalidFilterException
+    /** A leading zero makes no octal number, and a whole number of more than 64 bits is a double. */
+    private static Token translateOther(final Token token)
+    {
+        if (OCTAL_LITERAL != token.kind && DECIMAL_LITERAL != token.kind)
+        {
+            return token;
+        }
+        final String digits = token.image.replaceFirst("[lL]", "");
+        return Tokens.create(
+            new BigInteger(digits).bitLength() < Long.SIZE ? DECIMAL_LITERAL : FLOATING_POINT_LITERAL, digits, token);
+    }
+
+    /** Returns the number of tokens that were translated. */
+    private int translateName(final int index, final List<Token> translated) throws InvalidFilterException
     {
         final Token token = tokens.get(index);
         final String name = QUOTED_ID == token.kind ? Tokens.unquote(token) : token.image;
@@ -145,22 +157,18 @@ final class SqlDialect
         }
 
         int other = index + direction;
-        while (Tokens.OPEN == kind(other) || Tokens.CLOSE == kind(other))
+        while (Tokens.OPEN == kind(other) || Tokens.CLOSE == kind(other) ||
+            EOF != kind(other) && Tokens.isName(tokens.get(other)))
         {
             other += direction;
         }
-        return EOF != kind(other) && Tokens.isNumeric(tokens.get(other));
+        return EOF != kind(other) && (Tokens.isNumber(tokens.get(other)) || Tokens.takesNumbers(tokens.get(other)));
     }
 
     /** Whether a condition follows a token. */
     private boolean startsCondition(final int index)
     {
         return index < 0 || Tokens.OPEN == kind(index) || NOT == kind(index) || isJunction(index);
-    }
-
-    private boolean endsCondition(final int index)
-    {
-        return EOF == kind(index) || Tokens.CLOSE == kind(index) || isJunction(index);
     }
 
     private boolean isJunction(final int index)

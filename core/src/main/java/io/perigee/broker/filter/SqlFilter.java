@@ -2,11 +2,7 @@ package io.perigee.broker.filter;
 
 import io.perigee.journal.record.RecordView;
 import org.apache.activemq.artemis.selector.filter.BooleanExpression;
-import org.apache.activemq.artemis.selector.filter.ComparisonExpression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
-import org.apache.activemq.artemis.selector.strict.ParseException;
-import org.apache.activemq.artemis.selector.strict.StrictParser;
-import org.apache.activemq.artemis.selector.strict.StrictParserTokenManager;
 import org.apache.activemq.artemis.selector.strict.Token;
 
 import java.util.List;
@@ -29,7 +25,7 @@ public final class SqlFilter
         final SqlText text = new SqlText(sql);
         final List<Token> tokens = text.tokens();
         final int searchedLength = SqlLimits.check(text, tokens);
-        condition = parse(text, new SqlDialect(text, tokens, operands).translate());
+        condition = new SqlParser(text, tokens, operands).parse();
         fixedCost = COST_OF_TOKEN * (int)tokens.stream().filter(Tokens::isOperator).count() + sql.length() / 8;
         costOfByte = operands.propertyCount() + searchedLength;
     }
@@ -44,7 +40,7 @@ public final class SqlFilter
         }
         catch (final FilterException | RuntimeException ex)
         {
-            // The library throws for arithmetic with text.
+            // No value of a message may end the thread of the filters.
             return false;
         }
     }
@@ -59,40 +55,5 @@ public final class SqlFilter
     public void release()
     {
         operands.release();
-    }
-
-    private static BooleanExpression parse(final SqlText text, final List<Token> tokens) throws InvalidFilterException
-    {
-        final StrictParser parser = new StrictParser(new StrictParserTokenManager(null)
-        {
-            private int next;
-
-            @Override
-            public Token getNextToken()
-            {
-                final Token token = tokens.get(Math.min(next++, tokens.size() - 1));
-                return Tokens.create(token.kind, token.image, token);
-            }
-        });
-
-        // For comparisons of text with TRUE, FALSE and computed numbers.
-        ComparisonExpression.CONVERT_STRING_EXPRESSIONS.set(true);
-        try
-        {
-            return parser.JmsSelector();
-        }
-        catch (final ParseException ex)
-        {
-            throw text.invalid(String.valueOf(ex.getMessage()).contains("boolean value") ?
-                "a value in the place of a condition ends" : "syntax error", parser.getToken(1));
-        }
-        catch (final RuntimeException ex)
-        {
-            throw text.invalid("an operator does not take this kind of value", parser.token);
-        }
-        finally
-        {
-            ComparisonExpression.CONVERT_STRING_EXPRESSIONS.remove();
-        }
     }
 }

@@ -17,10 +17,11 @@ import static org.apache.activemq.artemis.selector.strict.StrictParserConstants.
  */
 final class SqlLimits
 {
-    static final int MAX_DEPTH = 100;
-
+    private static final int MAX_DEPTH = 100;
     private static final int MAX_OPERATORS = 16;
     private static final int MAX_SEARCHED_LENGTH = 256;
+    /** The library needs a frame of the stack for each. */
+    private static final int MAX_UNDERSCORES = 256;
 
     private SqlLimits()
     {
@@ -95,6 +96,11 @@ final class SqlLimits
         if (LIKE != operator.kind)
         {
             return "CONTAINS".equalsIgnoreCase(operator.image) ? pattern.length() : 0;
+        }
+
+        if (pattern.chars().filter((character) -> '_' == character).count() > MAX_UNDERSCORES)
+        {
+            throw text.tooComplex("a pattern of LIKE may have " + MAX_UNDERSCORES + " times _", tokens.get(index));
         }
 
         final String escape = ESCAPE == tokens.get(index + 1).kind && STRING_LITERAL == tokens.get(index + 2).kind ?

@@ -56,13 +56,12 @@ final class Tokens
         return takesNumbers(token) || isEquality(token) || NOT == token.kind || IS == token.kind || LIKE == token.kind;
     }
 
-    /** Whether a token is a number, or its sign. */
-    static boolean isNumeric(final Token token)
+    static boolean isNumber(final Token token)
     {
         return switch (token.kind)
         {
             case DECIMAL_LITERAL, HEX_LITERAL, OCTAL_LITERAL, FLOATING_POINT_LITERAL -> true;
-            default -> "-".equals(token.image) || "+".equals(token.image);
+            default -> false;
         };
     }
 

@@ -32,6 +32,8 @@ class SqlFilterTest
     private static final RecordView ORDER = message("k1 k2", Map.of(
         "TAGS", "new", "qty", "20", "px", "100.5", "limit", "9", "id", "9007199254740993", "isLive", "true",
         "venue", "Z\u00fcrich's", "order-id", "7", "empty", "", "xpath", "-3"));
+    private static final RecordView NUMBERS = message("", Map.of(
+        "id", "9007199254740993", "qty", "20", "n", "3", "total", "60.0", "debt", "-16", "zero", "-0.0", "text", "x"));
 
     @ParameterizedTest
     @ValueSource(strings = {
@@ -61,6 +63,37 @@ class SqlFilterTest
     void shouldLeaveOut(final String sql) throws Exception
     {
         assertFalse(new SqlFilter(sql).accepts(ORDER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "missing = absent", "text = missing", "'x' = missing", "1 = missing", "1 = text", "qty = missing + 1",
+        "missing + 1 = absent + 1", "qty / 0 > 1", "zero / 0 > 1", "qty % 0 = 0", "qty * 'x' = 1", "text = qty * n"})
+    void shouldLeaveOutAnUnknownComparisonAndItsNegations(final String sql) throws Exception
+    {
+        for (final String form : List.of(sql, "NOT " + sql, sql.replace("=", "<>")))
+        {
+            assertFalse(new SqlFilter(form).accepts(NUMBERS), form);
+        }
+        assertTrue(new SqlFilter(sql + " OR qty = 20").accepts(NUMBERS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "id % 16 = 1", "debt % 16 = 0", "id - 1 = 9007199254740992", "qty < 65536 * 65536", "id * id > id",
+        "qty < 18446744073709551616", "qty < 99999999999999999999L", "zero = 0", "NOT zero < 0", "-zero = 0",
+        "total = qty * n", "n * qty = total", "qty / 8 = 2.5", "-n * 2 BETWEEN -6 AND -6"})
+    void shouldComputeWith64BitsOrDoubles(final String sql) throws Exception
+    {
+        assertTrue(new SqlFilter(sql).accepts(NUMBERS));
+    }
+
+    /** BETWEEN evaluates its value twice, so each level would double the time for a message. */
+    @Test
+    void shouldRefuseNestedRanges()
+    {
+        refusal("(".repeat(40) + "a" + " BETWEEN 1 AND 2 OR FALSE) + 1".repeat(40) + " = 1", ErrorCode.FILTER_INVALID);
+        refusal("(".repeat(5) + "a" + " BETWEEN 1 AND 2) + 1".repeat(5) + " = 1", ErrorCode.FILTER_INVALID);
     }
 
     @Test
@@ -104,6 +137,9 @@ class SqlFilterTest
         a > 'x'                 | an operator does not take this kind of value at column 5, near "'x'"
         a = NULL                | an operator does not take this kind of value at column 5, near "NULL"
         a + 1                   | a value in the place of a condition ends at column 6, the end
+        b = 1 OR (a > 1) = TRUE | a condition in the place of a value at column 10, near "(a > 1) = TRUE"
+        +(a = b OR c = d)       | a condition in the place of a value at column 1, near "+(a = b OR c = d)"
+        (a = 1 OR) AND b = 1    | syntax error at column 10, near ") AND b = 1"
         """)
     void shouldNameThePositionOfAnError(final String sql, final String explanation)
     {
@@ -126,6 +162,7 @@ class SqlFilterTest
         assertLimit("16 operators", "NOT ".repeat(4_000) + "a = 1");
         assertLimit("16 operators", "a = " + "1 + ".repeat(4_000) + "1");
         assertLimit("one % before its end", "a LIKE '%a%a%a%a%a%a%a%a%b'");
+        assertLimit("256 times _", "a LIKE '" + "_".repeat(16_000) + "'");
         assertLimit("256 characters", "a LIKE '%" + "a".repeat(200) + "' OR a CONTAINS '" + "a".repeat(100) + "'");
     }
 
@@ -133,13 +170,15 @@ class SqlFilterTest
     void shouldEvaluateTheLargestFiltersWithinTheLimits() throws Exception
     {
         final String list = IntStream.range(0, 2_000).mapToObj((i) -> "'" + i + "'").collect(Collectors.joining(","));
-        final String nested = "(".repeat(80) + "qty = 20" + (" AND TRUE)" + "=TRUE".repeat(15)).repeat(80);
+        final String nested = "(".repeat(80) + "qty" + " + 0".repeat(15) + " = 20" + " AND TRUE)".repeat(80);
         final String negated = ("TRUE AND " + "NOT ".repeat(10) + "(").repeat(9) + "qty = 20" + ")".repeat(9);
 
         for (final String sql : List.of("qty IN (" + list + ")", "a=1 OR ".repeat(2_000) + "qty=20", nested, negated))
         {
             assertTrue(new SqlFilter(sql).accepts(ORDER));
         }
+        assertTrue(new SqlFilter("a LIKE '" + "a_".repeat(256) + "'")
+            .accepts(message("", Map.of("a", "a".repeat(512)))));
         assertFalse(new SqlFilter("a LIKE '%" + "a".repeat(250) + "b%'")
             .accepts(message("", Map.of("a", "a".repeat(32_000)))));
     }
