@@ -113,6 +113,26 @@ interface FilterBehaviour extends Behaviour
         assertRefused("it is empty", () -> startPush(null));
     }
 
+    @Test
+    default void shouldRefuseABadSqlFilterAfterTheStartAndKeepTheSubscription() throws Exception
+    {
+        final Application app = app();
+        final DefaultMQPushConsumer pushed = app.newConsumer("*");
+        pushed.start();
+        final DefaultLitePullConsumer polled = app.newLitePullConsumer();
+        polled.setConsumerGroup(app.group + "-lite");
+        polled.start();
+
+        assertRefused("syntax error at column 4", () -> pushed.subscribe(app.topic, bySql("n == 1")));
+        assertRefused("nested 100 deep", () -> polled.subscribe(app.topic, bySql("(".repeat(10_000))));
+        app.inbox.expect(app.sendToEachQueue(1));
+
+        polled.subscribe(app.topic, bySql("n = 1"));
+        final String passing = sendNumbers(app.lastQueue(), 3).get(1);
+        app.cluster.await(
+            "the filter passes a message", () -> polled.poll(10).stream().map(Inbox::text).anyMatch(passing::equals));
+    }
+
     private void startPush(final String sql) throws MQClientException
     {
         final DefaultMQPushConsumer consumer = app().newConsumer("*");

@@ -353,6 +353,10 @@ public class DefaultLitePullConsumer extends LitePullConsumerSettings implements
         {
             throw new MQClientException(CONFLICT, null);
         }
+        if (isRunning() && !expression.equals(subscription.get(topic)))
+        {
+            running.check(topic, expression);
+        }
         if (!expression.equals(subscription.put(topic, expression)) && isRunning())
         {
             select(running);

@@ -327,6 +327,10 @@ public class DefaultMQPushConsumer extends PushConsumerSettings implements MQPus
         throws MQClientException
     {
         Validators.checkTopic(topic);
+        if (null != running && !isShutDown && !expression.equals(subscription.get(topic)))
+        {
+            running.check(topic, expression);
+        }
         setTopics.remove(topic);
         if (!expression.equals(subscription.put(topic, expression)))
         {

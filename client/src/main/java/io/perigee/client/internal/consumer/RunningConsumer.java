@@ -3,6 +3,7 @@ package io.perigee.client.internal.consumer;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.MessageQueueListener;
@@ -14,11 +15,14 @@ import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
+import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +47,8 @@ public final class RunningConsumer implements Agent, AutoCloseable
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     /** Shorter than the time after work in which the I/O thread gives an agent every cycle. */
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final Set<ErrorCode> FILTER_REFUSALS =
+        EnumSet.of(ErrorCode.FILTER_INVALID, ErrorCode.FILTER_TOO_COMPLEX, ErrorCode.TOO_MANY_FILTERS);
 
     private final ConsumerOptions settings;
     private final MessageDispatcher dispatcher;
@@ -193,6 +199,33 @@ public final class RunningConsumer implements Agent, AutoCloseable
             group.subscribe(copy, nowMs, nowNs);
             consumers.subscribe(copy);
         });
+    }
+
+    /**
+     * Have a broker of the topic check a SQL filter, before that becomes part of the subscription. Waits for the
+     * answer. Without the topic or an answer in time, the filter counts as valid.
+     *
+     * @throws MQClientException if the broker refuses the filter.
+     */
+    public void check(final String topic, final SubscriptionExpression expression) throws MQClientException
+    {
+        if (!expression.isSql())
+        {
+            return;
+        }
+        runner.pollingTurn().leave();
+        try (Subscriber probe =
+            client.addSubscriber(new Subscription().topic(topic).queue(0).fromLatest().sql(expression.text())))
+        {
+            probe.awaitConnected(Duration.ofMillis(settings.getMqClientApiTimeout()));
+        }
+        catch (final PerigeeException ex)
+        {
+            if (FILTER_REFUSALS.contains(ex.code()))
+            {
+                throw MQAdminMethods.failure(ex);
+            }
+        }
     }
 
     /**
