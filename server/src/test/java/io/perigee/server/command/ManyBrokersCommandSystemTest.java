@@ -81,6 +81,11 @@ class ManyBrokersCommandSystemTest
         assertEquals(run(ExitCode.OK, "topics", "describe", "keyed").lines(),
             run(ExitCode.OK, "topics", "describe", "copy").lines());
 
+        // The hash of this key is negative, and SelectMessageQueueByHash takes the second queue.
+        assertEquals(-1, "order-2".hashCode() % 4);
+        assertEquals("stored b1 keyed/1 offset 1",
+            run(ExitCode.OK, "pub", "keyed", "x", "--key", "order-2").lines().get(0));
+
         first.kill();
         assertEquals("stored b2 keyed/1 offset 2", run(ExitCode.OK, "pub", "keyed", "x", "--key", "c").lines().get(0));
     }

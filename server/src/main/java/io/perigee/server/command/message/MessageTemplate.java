@@ -79,8 +79,15 @@ public final class MessageTemplate
         {
             return queues.indexFor(null == input.broker() ? "" : input.broker(), input.queueId());
         }
-        return Math.floorMod(
-            0 == keys.length ? turn++ : new String(keys, StandardCharsets.UTF_8).hashCode(), queues.count());
+        if (0 == keys.length)
+        {
+            return Math.floorMod(turn++, queues.count());
+        }
+
+        // Each broker keeps its own last values, so a key needs the broker that SelectMessageQueueByHash gives it.
+        // At one broker it keeps the queue that it had in version 0.2.
+        final int hash = new String(keys, StandardCharsets.UTF_8).hashCode();
+        return queues.brokers().size() > 1 ? Math.abs(hash % queues.count()) : Math.floorMod(hash, queues.count());
     }
 
     private OutgoingMessage withAttributes(final InputMessage input)
