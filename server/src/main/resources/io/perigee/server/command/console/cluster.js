@@ -104,8 +104,8 @@ export async function topic({name}) {
       numbers('Retained', 'maxOffset', (max, {minOffset}) => format.count(max - minOffset)),
     ], queues, 'The topic has no queue.')),
     lastValues.length > 0 && card('Last values', asOf(answer), table([
-      brokerColumn(lastValues), numbers('Keys', 'keys'), numbers('Most keys', 'maxKeys'),
-      numbers('Longest value', 'maxLength', format.bytes),
+      brokerColumn(lastValues), numbers('Keys', 'keys'), numbers('Limit of keys', 'maxKeys'),
+      numbers('Limit of length', 'maxLength', format.bytes),
     ], lastValues, '')),
     card('Groups, with all their topics', firstOf('groups', consumers),
       table(GROUP_COLUMNS, consumers.rows, 'No group consumes this topic.')),
