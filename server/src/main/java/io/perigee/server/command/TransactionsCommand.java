@@ -28,15 +28,21 @@ final class TransactionsCommand implements Callable<Integer>
 {
     private static final String ID = "Id of the transaction, as the list has it.";
 
+    static final class ListOptions
+    {
+        @Option(names = "--group", paramLabel = "G", defaultValue = "", description = "List only this producer group.")
+        private String group;
+        @Option(
+            names = "--limit", paramLabel = "N", defaultValue = "100",
+            description = "List so many of each broker at most, the oldest first (default: ${DEFAULT-VALUE}).")
+        private int limit;
+    }
+
     private final Terminal terminal;
     @Mixin
     private ClientOptions client;
-    @Option(names = "--group", paramLabel = "G", defaultValue = "", description = "List only this producer group.")
-    private String group;
-    @Option(
-        names = "--limit", paramLabel = "N", defaultValue = "100",
-        description = "List so many of each broker at most, the oldest first (default: ${DEFAULT-VALUE}).")
-    private int limit;
+    @Mixin
+    private ListOptions listed;
 
     TransactionsCommand(final Terminal terminal)
     {
@@ -46,15 +52,22 @@ final class TransactionsCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
+        return list(client, listed);
+    }
+
+    @Command(name = "list", aliases = "ls", description = "List open transactions, as without a verb.")
+    int list(@Mixin final ClientOptions options, @Mixin final ListOptions selection)
+    {
+        final int limit = selection.limit;
         if (limit < 1)
         {
-            throw new CommandException(ErrorCode.REQUEST_INVALID, "--limit is " + limit + ", but must be 1 or more");
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--limit is " + limit + ", but must be 1 or more");
         }
-        return client.request(terminal, "", (brokers) ->
+        return options.request(terminal, "", (brokers) ->
         {
             final Table table =
                 new Table(brokers.column(), "ID", "GROUP", "TOPIC", "QUEUE", "AGE MS=ageMs", "CHECKS");
-            brokers.request((admin) -> admin.listTransactions(group, limit)).forEach((broker, transactions) ->
+            brokers.request((admin) -> admin.listTransactions(selection.group, limit)).forEach((broker, transactions) ->
             {
                 transactions.forEach((open) -> table.row(broker, HexFormat.of().toHexDigits(open.id()), open.group(),
                     open.topic(), open.queueId(), open.ageMs(), open.checkCount()));
@@ -63,7 +76,7 @@ final class TransactionsCommand implements Callable<Integer>
                     terminal.err().println("broker " + broker + " may have more: raise --limit");
                 }
             });
-            return table.text(client.isJson());
+            return table.text(options.isJson());
         });
     }
 
@@ -134,7 +147,7 @@ final class TransactionsCommand implements Callable<Integer>
     {
         if (!id.matches("[0-9a-fA-F]{16}"))
         {
-            throw new CommandException(ErrorCode.REQUEST_INVALID, "the id of a transaction has 16 hexadecimal digits",
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "the id of a transaction has 16 hexadecimal digits",
                 "See:  " + Terminal.COMMAND + " transactions");
         }
         return HexFormat.fromHexDigitsToLong(id);

@@ -54,14 +54,18 @@ class TransactionsCommandSystemTest implements TransactionListener
             final String kept = rows.get(2).substring(0, 16);
             assertEquals("[]\n", run("transactions --group bank -o json").out());
             assertTrue(run("transactions --limit 1").err().contains("raise --limit"));
-            assertTrue(run("transactions show " + kept).out().endsWith("kept\n"));
+            assertEquals(2, run("transactions list --limit 1").expect(0).out().lines().count());
+            final String shown = run("transactions show " + kept).out();
+            assertTrue(shown.endsWith("kept\n") && shown.matches("(?s).*\n +0 +- .*"), shown);
+            assertTrue(run("transactions show -o json " + kept).out().contains("\"offset\":-1,"));
 
             assertEquals("rolled back " + dropped + "\n", run("transactions rollback " + dropped).out());
             assertEquals("committed " + kept + "\n", run("transactions commit " + kept).out());
             assertTrue(run("sub orders --count 1").out().endsWith("kept\n"));
             assertTrue(run("transactions commit " + dropped).expect(1).err().contains("PG-1037"));
             assertTrue(run("transactions show 0000000000000001").expect(1).err().contains("PG-1035"));
-            assertTrue(run("transactions commit 1").err().contains("16 hexadecimal digits"));
+            assertTrue(run("transactions commit 1").expect(2).err().contains("16 hexadecimal digits"));
+            run("transactions --limit 0").expect(2);
         }
     }
 

@@ -3,6 +3,7 @@ package io.perigee.server.command.print;
 import io.perigee.client.internal.message.BodyCompression;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.DirectBuffer;
@@ -159,6 +160,12 @@ public final class MessageText
         return addBody(addExactAttributes(json, message), message);
     }
 
+    /** Returns -1 for a half message, which has the id of its transaction in that place. */
+    static long queueOffset(final RecordView message)
+    {
+        return RecordType.HALF == message.type() ? -1 : message.queueOffset();
+    }
+
     /** Appends the fields that a copy of the message needs where key, tag and properties do not show all. */
     private static JsonText addExactAttributes(final JsonText json, final RecordView message)
     {
@@ -198,7 +205,7 @@ public final class MessageText
         return json.field("topic", topic)
             .field("broker", broker)
             .field("queue", message.queueId())
-            .field("offset", message.queueOffset())
+            .field("offset", queueOffset(message))
             .field("bornTimestampMs", message.bornTimestampMs())
             .field("storeTimestampMs", message.storeTimestampMs());
     }

@@ -31,7 +31,8 @@ public final class QueryResultTable
         for (final StoredMessage message : messages)
         {
             final RecordView record = message.record();
-            table.row(message.broker().name(), record.queueId(), record.queueOffset(), record.position(),
+            final long offset = MessageText.queueOffset(record);
+            table.row(message.broker().name(), record.queueId(), offset < 0 ? null : offset, record.position(),
                 Instant.ofEpochMilli(record.storeTimestampMs()), MessageText.printable(id(message)),
                 0 == record.keysLength() ? null : MessageText.printable(message.keys()), headers(record), body(record));
         }
