@@ -133,7 +133,7 @@ abstract class BrokerRole implements AutoCloseable
         @Override
         LogShipper newShipper(final CommitLog log)
         {
-            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx), (position) -> {}, null);
+            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx, log.lastTerm()), (position) -> {}, null);
         }
 
         @Override

@@ -43,7 +43,13 @@ public final class VersionGate
         nanoClock = ctx.nanoClock();
         final int setting = ctx.get(BrokerContext.MAX_RECORD_VERSION);
         maxVersion = 0 == setting ? versions.format().version() : setting;
-        connectNs = CONNECT_TIMEOUTS * ctx.get(BrokerContext.SLAVE_TIMEOUT);
+        connectNs = connectTimeNs(ctx);
+    }
+
+    /** How long unknown replicas are awaited after the start of a term. */
+    public static long connectTimeNs(final BrokerContext ctx)
+    {
+        return CONNECT_TIMEOUTS * ctx.get(BrokerContext.SLAVE_TIMEOUT);
     }
 
     public void group(final Group members)
@@ -71,7 +77,7 @@ public final class VersionGate
     /** An empty log has no replicas yet. */
     void onTerm(final boolean isLogEmpty)
     {
-        connectEndNs = nanoClock.nanoTime() + (isLogEmpty ? 0 : connectNs);
+        connectEndNs = nanoClock.nanoTime() + (isLogEmpty || replica.wasAlone ? 0 : connectNs);
     }
 
     private int raise(final int version)

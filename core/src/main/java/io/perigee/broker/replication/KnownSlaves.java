@@ -1,7 +1,9 @@
 package io.perigee.broker.replication;
 
+import io.perigee.broker.append.VersionGate;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.state.Term;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -22,8 +24,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Keeps the version of the records that each slave and mirror supports, so that an absent one holds the version gate,
- * also over a restart. The file has rows of id i32 and version i32. It lies in {@code aside}, because version 0.2
- * rejects unknown files elsewhere. Part of the {@link FetchLoader}.
+ * also over a restart. The file has rows of id i32 and version i32. A master without slaves stores its term i32
+ * instead: if the log ends in that term at the next start, no other program has served slaves since. The file lies in
+ * {@code aside}, because version 0.2 rejects unknown files elsewhere. Part of the {@link FetchLoader}.
  */
 final class KnownSlaves
 {
@@ -31,6 +34,7 @@ final class KnownSlaves
     static final int UNNAMED = 0;
     /** Id of a member of the Raft group, whose version the group keeps. */
     static final int MEMBER = -1;
+    static final long NO_TERM = -1;
 
     private static final String FILE_NAME = "slaves";
     private static final int MAGIC = 0x56534750;
@@ -45,13 +49,22 @@ final class KnownSlaves
     private final StorageIo storageIo;
     private final Path path;
     private final long absenceNs;
+    private final boolean isMaster;
+    /** From then on the list is complete. */
+    private final long completeNs;
+    /** In which this master is known to have had no slave. */
+    private long loneTerm = NO_TERM;
     private boolean isChanged;
     private long nextWriteNs;
     private long nextReportNs;
     private int reportedVersion;
 
-    /** Waits for the disk. */
-    KnownSlaves(final BrokerContext ctx)
+    /**
+     * Waits for the disk.
+     *
+     * @param lastTerm of the log of a master, 0 if that is empty; {@link #NO_TERM} in other roles.
+     */
+    KnownSlaves(final BrokerContext ctx, final long lastTerm)
     {
         this.ctx = ctx;
         versions = ctx.versions();
@@ -70,6 +83,10 @@ final class KnownSlaves
             put(UNNAMED, RecordFormat.FIRST_VERSION, nowNs);
         }
         versions.ofSlaves(lowestVersion());
+
+        isMaster = NO_TERM != lastTerm;
+        ctx.replica().wasAlone = isMaster && slaves.isEmpty() && (0 == lastTerm || loneTerm == lastTerm);
+        completeNs = nowNs + (ctx.replica().wasAlone ? 0 : VersionGate.connectTimeNs(ctx));
     }
 
     /** Take note of the open fetches, the oldest first. Waits for the disk after a change. */
@@ -92,6 +109,7 @@ final class KnownSlaves
             }
         }
         forgetAbsent(nowNs);
+        noteLoneTerm(nowNs);
         lowest = Math.min(lowest, lowestVersion());
         if (lowest != versions.ofSlaves())
         {
@@ -150,6 +168,19 @@ final class KnownSlaves
         }
     }
 
+    /** The number of a term that is not committed may be used again. */
+    private void noteLoneTerm(final long nowNs)
+    {
+        final Term term = ctx.positions().term();
+        if (isMaster && slaves.isEmpty() && loneTerm != term.number() && nowNs - completeNs >= 0 &&
+            versions.committed() < versions.format().version() &&
+            ctx.positions().commit().get() >= term.readyPosition())
+        {
+            loneTerm = term.number();
+            isChanged = true;
+        }
+    }
+
     private int lowestVersion()
     {
         int lowest = versions.format().version();
@@ -183,6 +214,10 @@ final class KnownSlaves
                 put(file.payload().getInt(row, LITTLE_ENDIAN),
                     file.payload().getInt(row + Integer.BYTES, LITTLE_ENDIAN), nowNs);
             }
+            if (isReadable && Integer.BYTES == file.payloadLength())
+            {
+                loneTerm = file.payload().getInt(0, LITTLE_ENDIAN);
+            }
             isChanged = false;
 
             return isReadable && 0 == file.damagedSlots();
@@ -191,7 +226,9 @@ final class KnownSlaves
 
     private void write(final long nowNs)
     {
-        final UnsafeBuffer rows = new UnsafeBuffer(new byte[slaves.size() * ROW_LENGTH]);
+        final UnsafeBuffer rows = new UnsafeBuffer(new byte[Math.max(Integer.BYTES, slaves.size() * ROW_LENGTH)]);
+        // A row takes its place.
+        rows.putInt(0, (int)loneTerm, LITTLE_ENDIAN);
         for (int i = 0; i < slaves.size(); i++)
         {
             rows.putInt(i * ROW_LENGTH, slaves.get(i).id, LITTLE_ENDIAN);

@@ -35,7 +35,11 @@ public final class SlaveQuorum implements FetchRule
     private long timedNs;
 
     private SlaveQuorum(
-        final BrokerContext ctx, final Position shipped, final boolean ships, final boolean countsSlaves)
+        final BrokerContext ctx,
+        final Position shipped,
+        final boolean ships,
+        final boolean countsSlaves,
+        final long lastTerm)
     {
         this.shipped = shipped;
         this.ships = ships;
@@ -44,28 +48,32 @@ public final class SlaveQuorum implements FetchRule
         counters = ctx.counters();
         positions = ctx.positions();
         versions = ctx.versions();
-        knownSlaves = new KnownSlaves(ctx);
+        knownSlaves = new KnownSlaves(ctx, lastTerm);
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
         isStarting = requiredSlaves > 0;
         startNs = ctx.nanoClock().nanoTime();
     }
 
-    /** A master ships durable records, so that a slave is never cut. */
-    public static SlaveQuorum ofMaster(final BrokerContext ctx)
+    /**
+     * A master ships durable records, so that a slave is never cut.
+     *
+     * @param lastTerm of its log at the start.
+     */
+    public static SlaveQuorum ofMaster(final BrokerContext ctx, final long lastTerm)
     {
-        return new SlaveQuorum(ctx, ctx.positions().durable(), true, true);
+        return new SlaveQuorum(ctx, ctx.positions().durable(), true, true, lastTerm);
     }
 
     /** A Raft group ships committed records to mirrors, and counts no slaves. */
     public static SlaveQuorum ofMember(final BrokerContext ctx)
     {
-        return new SlaveQuorum(ctx, ctx.positions().commit(), true, false);
+        return new SlaveQuorum(ctx, ctx.positions().commit(), true, false, KnownSlaves.NO_TERM);
     }
 
     public static SlaveQuorum ofSlave(final BrokerContext ctx)
     {
-        return new SlaveQuorum(ctx, ctx.positions().durable(), false, false);
+        return new SlaveQuorum(ctx, ctx.positions().durable(), false, false, KnownSlaves.NO_TERM);
     }
 
     @Override

@@ -27,6 +27,8 @@ public final class ReplicaState
     public volatile long lastStoreTimestampMs;
     /** Whether an operator has promoted this slave. The sequencer. */
     public volatile boolean isPromoted;
+    /** Whether this master is known to have had no slave or mirror in its last run. */
+    public volatile boolean wasAlone;
 
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";

@@ -142,12 +142,31 @@ class VersionGateTest extends ReplicationFixture
     @Test
     void shouldGiveUnknownSlavesTimeToConnectAfterAStart()
     {
+        upgrade(master);
+        // This run keeps no list of its slaves.
+        versions.downgrade(master);
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST);
         send(10);
+        set.settings = versions;
         versions.upgrade(master);
         set.await(master::isReady, "the master does not start");
 
         assertEquals(TOO_OLD, append(master));
         awaitInvented(master);
+    }
+
+    @Test
+    void shouldNotWaitAfterAStartIfTheLastRunHadNoSlave()
+    {
+        send(10);
+        for (int i = 0; i < 2; i++)
+        {
+            versions.upgrade(master);
+            set.await(master::isReady, "the master does not start");
+            set.pass(SECOND_NS / 10);
+        }
+
+        assertEquals(NOT_READY, append(master));
     }
 
     @Test
