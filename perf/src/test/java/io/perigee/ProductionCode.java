@@ -48,7 +48,7 @@ final class ProductionCode
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
         "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
-        "testing.SimulatedProcess", "testing.SimulatorThread", "reply.Replies"))
+        "testing.SimulatedProcess", "testing.SimulatorThread", "reply.Replies", "producer.RecallHandle"))
         .as("shared types of the client");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
@@ -150,6 +150,7 @@ final class ProductionCode
             "index.KeyIndex",
             "index.KeyLookup",
             "index.MessageKeys",
+            "index.TimerFile",
             "log.CommitLog",
             "log.DamageListener",
             "log.DataDirectoryCheck",

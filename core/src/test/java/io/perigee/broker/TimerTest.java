@@ -1,6 +1,9 @@
 package io.perigee.broker;
 
 import io.perigee.broker.state.BrokerCounters;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalDefect;
+import io.perigee.journal.inspect.JournalInspector;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.protocol.CloseSessionDecoder;
@@ -98,7 +101,10 @@ class TimerTest extends RetryFixture
     {
         delayMany(500);
         fixture.stop();
-        fixture.storage.flipBit(TIMERS.resolve(fixture.storage.list(TIMERS).get(1)), offset, 0);
+        final String name = fixture.storage.list(TIMERS).get(1);
+        assertEquals(List.of(), damagedFiles());
+        fixture.storage.flipBit(TIMERS.resolve(name), offset, 0);
+        assertEquals(List.of("timers/" + name), damagedFiles());
 
         startAfterAnHour(500);
 
@@ -146,6 +152,24 @@ class TimerTest extends RetryFixture
         fixture.stop();
         startAfterAnHour(1_001);
         assertEquals(List.of("kept"), bodies());
+    }
+
+    @Test
+    void shouldDeliverAMessageThatAnUncheckedRecallHasMissed()
+    {
+        member.sendDelayed(TOPIC, "kept", Delay.AFTER, HOUR_MS, 0);
+        final SendAckDecoder.ResultsDecoder ack = new SendAckDecoder()
+            .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results().next();
+        final long dueTime = ack.queueOffset();
+        final long position = ack.position();
+        // The message leaves the tail window.
+        delayMany(1_000);
+
+        member.sendDelayed(0, "", Delay.RECALL, dueTime, position - 8);
+        storedPosition();
+        fixture.stop();
+
+        startAfterAnHour(1_001);
     }
 
     @Test
@@ -205,6 +229,12 @@ class TimerTest extends RetryFixture
         assertEquals(expectedCount, deliveredCount());
         assertEquals(0, fixture.broker().monitor().delayedMessages());
         member = new TestMember(fixture, 1);
+    }
+
+    private List<String> damagedFiles()
+    {
+        return new JournalInspector(fixture.storage, DATA).verify(false, InspectionListener.NONE).defects().stream()
+            .map(JournalDefect::file).toList();
     }
 
     private long deliveredCount()

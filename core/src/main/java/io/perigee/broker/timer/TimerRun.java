@@ -1,5 +1,7 @@
 package io.perigee.broker.timer;
 
+import io.perigee.journal.index.TimerFile;
+
 /**
  * The keys of the timers in a part of a segment: in memory at first, then sorted in a file. Part of the
  * {@link TimerIndex}.
@@ -11,7 +13,8 @@ final class TimerRun
     /** Start and CRC of its last record, which tie the file to the log. */
     long lastPosition;
     int lastCrc;
-    int count;
+    /** Null before the file is written. */
+    TimerFile.Header header;
     /** Null once the file is written. */
     TimerHeap keys;
 
@@ -24,5 +27,14 @@ final class TimerRun
     {
         this.startPosition = startPosition;
         this.endPosition = startPosition;
+    }
+
+    TimerRun(final TimerFile.Header header)
+    {
+        this.header = header;
+        startPosition = header.startPosition();
+        endPosition = header.endPosition();
+        lastPosition = header.lastPosition();
+        lastCrc = header.lastCrc();
     }
 }

@@ -1,4 +1,4 @@
 /**
- * The key index: positions of the messages of a key. Derived from the log.
+ * The key index: positions of the messages of a key. And the files of the timer index. Both derive from the log.
  */
 package io.perigee.journal.index;

@@ -2,6 +2,7 @@ package io.perigee.journal.inspect;
 
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.index.KeyIndexFileCheck;
+import io.perigee.journal.index.TimerFile;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.log.LogScanner;
@@ -21,8 +22,8 @@ import java.util.Set;
  */
 final class JournalVerification
 {
-    private static final Set<JournalFile.Kind> DERIVED_KINDS =
-        Set.of(JournalFile.Kind.CONSUME_QUEUE, JournalFile.Kind.CONSUME_QUEUE_CHECKS, JournalFile.Kind.KEY_INDEX);
+    private static final Set<JournalFile.Kind> DERIVED_KINDS = Set.of(JournalFile.Kind.CONSUME_QUEUE,
+        JournalFile.Kind.CONSUME_QUEUE_CHECKS, JournalFile.Kind.KEY_INDEX, JournalFile.Kind.TIMER_INDEX);
 
     private final StorageIo storageIo;
     private final Path directory;
@@ -83,6 +84,7 @@ final class JournalVerification
             new ConsumeQueueInspection(storageIo, directory, logFiles, comparedPosition, isLogWhole);
         final KeyIndexFileCheck index =
             new KeyIndexFileCheck(storageIo, new LogScanner(logFiles), logFiles.segmentLength());
+        final TimerFile timers = new TimerFile();
         final List<JournalFile> derived = files.stream().filter((file) -> DERIVED_KINDS.contains(file.kind())).toList();
         final long totalBytes = derived.stream().mapToLong(JournalFile::lengthBytes).sum();
         long checkedBytes = 0;
@@ -93,12 +95,15 @@ final class JournalVerification
             {
                 queues.check(file, defects);
             }
-            final KeyIndexFileCheck.Damage damage =
-                JournalFile.Kind.KEY_INDEX == file.kind() ? index.check(directory.resolve(file.name())) : null;
+            final Path path = directory.resolve(file.name());
+            final boolean isOfKeys = JournalFile.Kind.KEY_INDEX == file.kind();
+            final KeyIndexFileCheck.Damage damage = isOfKeys ? index.check(path) :
+                JournalFile.Kind.TIMER_INDEX == file.kind() ? timers.check(storageIo, path, file.position()) : null;
             if (null != damage)
             {
-                defects.add(new JournalDefect(file.name(), damage.position(), damage.lengthBytes(),
-                    damage.reason() + ": the broker rebuilds it from the log, and so does 'journal index rebuild'"));
+                defects.add(new JournalDefect(file.name(), damage.position(), damage.lengthBytes(), damage.reason() +
+                    ": the broker rebuilds it from the log" +
+                    (isOfKeys ? ", and so does 'journal index rebuild'" : "")));
             }
             checkedBytes += file.lengthBytes();
             isStopped = !listener.onProgress(checkedBytes, totalBytes);
