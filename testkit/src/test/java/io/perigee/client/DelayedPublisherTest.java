@@ -59,14 +59,15 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
         connect();
         final Answer recalled = answer(publisher.offer(with("recalled").delayLevel(1)));
         final Answer kept = answer(publisher.offer(with("kept").delayLevel(1)));
-        answer(publisher.offer(with("plain")));
+        final Answer plain = answer(publisher.offer(with("plain")));
 
         assertEquals(ErrorCode.OK, answer(publisher.recall(recalled.dueTime, recalled.position)).code);
         assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(-1, -1)).code);
         assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(kept.position, kept.dueTime)).code);
         assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(Long.MAX_VALUE, kept.position)).code);
-        // It names no message, and comes just before one.
-        assertEquals(ErrorCode.OK, answer(publisher.recall(kept.dueTime, kept.position - 8)).code);
+        assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(kept.dueTime, kept.position - 8)).code);
+        assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(kept.dueTime + 1, kept.position)).code);
+        assertEquals(ErrorCode.RECALL_INVALID, answer(publisher.recall(kept.dueTime, plain.position)).code);
         passMs(1_100, publisher::poll);
 
         assertEquals(List.of("plain", "kept"), stored());

@@ -106,7 +106,8 @@ public final class TimerCoordinator implements Feature
         }
 
         if (send.tagHash <= 0 || send.tagHash >= writer.appendPosition() ||
-            send.delay > clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS)
+            send.delay > clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS ||
+            !records.mayHaveTimer(send.tagHash, send.delay))
         {
             return ErrorCode.RECALL_INVALID;
         }

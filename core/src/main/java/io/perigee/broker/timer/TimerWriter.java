@@ -26,6 +26,7 @@ final class TimerWriter
 
     private final RecordWriter writer;
     private final LogAppender log;
+    private final LogReader logReader;
     private final MessageReader reader;
     private final TimerClock clock;
     private final UnsafeBuffer mark = new UnsafeBuffer(new byte[TimerRecords.MARK_LENGTH]);
@@ -36,6 +37,7 @@ final class TimerWriter
     {
         this.writer = writer;
         this.log = writer.appender();
+        this.logReader = reader;
         this.reader = new MessageReader(reader);
         this.clock = clock;
         reserveLength = Math.min(
@@ -53,6 +55,22 @@ final class TimerWriter
     RecordView read(final long position)
     {
         return reader.verifiedAt(position, 0) > 0 ? reader.message().view() : null;
+    }
+
+    /**
+     * Whether the message of a recall may be at a position before the end of the log. Outside the tail window the
+     * result is true, because a read could wait for the disk.
+     */
+    boolean mayHaveTimer(final long position, final long dueMs)
+    {
+        if (!logReader.isInWindow(position))
+        {
+            return true;
+        }
+
+        final RecordView timer = 0 == position % RecordLayout.ALIGNMENT ? read(position) : null;
+        return null != timer && RecordType.TIMER == timer.type() && TimerRecords.RECALLS != timer.topicId() &&
+            dueMs == timer.queueOffset();
     }
 
     void release()
