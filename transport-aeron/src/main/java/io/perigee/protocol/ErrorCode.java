@@ -125,9 +125,9 @@ public enum ErrorCode
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
         "Use a shorter delay. For an absolute time, also check the clock of the broker."),
     /** A broker or replica lacks delayed messages, or may do so. */
-    DELAY_UNSUPPORTED(1031, "the broker or one of its replicas may be too old for delayed messages",
-        "Upgrade and start all of them, and leave perigee.broker.max.record.version at 0. " +
-        "After a start or an election, try again in 6 s."),
+    DELAY_UNSUPPORTED(1031, "the broker cannot be sure that it and all its replicas support delayed messages",
+        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
+        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
     /** A recall has come after the due time. */
     RECALL_TOO_LATE(1032, "the message is due already, and cannot be recalled", "Recall it earlier."),
     /** A recall names no delayed message. */
@@ -188,9 +188,9 @@ public enum ErrorCode
     /** The half message is being read from the disk. Clients repeat their request by themselves. */
     TRANSACTION_LOADING(2026, "the broker is reading the half message from its disk", "Ask again in a moment."),
     /** The broker, or one of its replicas, may not support the records of transactions. */
-    TRANSACTIONS_UNSUPPORTED(2027, "the broker or one of its replicas may be too old for transactions",
-        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0 or raise it to 4. After a " +
-        "start the broker waits 6 s for unknown replicas."),
+    TRANSACTIONS_UNSUPPORTED(2027, "the broker cannot be sure that it and all its replicas support transactions",
+        "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +
+        "Otherwise upgrade and start all replicas, and leave perigee.broker.max.record.version at 0."),
     /** A message without a key was sent to a topic that keeps last values. */
     KEY_MISSING(2035, "the topic keeps last values, and the message has no key", "Give the message a key."),
     /** A message is longer than the last values of its topic may be. */
