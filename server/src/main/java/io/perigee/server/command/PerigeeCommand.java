@@ -118,7 +118,7 @@ public final class PerigeeCommand implements Runnable
         for (final Object verb : List.of(
             new DemoCommand(terminal), new DevCommand(terminal), new NameServerCommand(terminal),
             new BrokerCommand(terminal), new PubCommand(terminal), new SubCommand(terminal),
-            new RequestCommand(terminal), new ReplyCommand(terminal),
+            new RecallCommand(terminal), new RequestCommand(terminal), new ReplyCommand(terminal),
             new ReplayCommand(terminal), new TopicsCommand(terminal), new GroupsCommand(terminal),
             new TransactionsCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),

@@ -72,7 +72,7 @@ class MessageToolsSystemTest
     @Test
     void shouldDelayMessages()
     {
-        assertTrue(run("pub delays never --deliver-at +39d").startsWith("stored delays/0 delayed\n"));
+        assertTrue(run("pub delays never --deliver-at +39d").startsWith("stored delays/0 delayed, "));
         run("pub delays third --delay-level 1");
         run("pub delays second --delay 1ms");
         run("pub delays first --deliver-at 0");

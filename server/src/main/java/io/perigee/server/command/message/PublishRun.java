@@ -3,6 +3,7 @@ package io.perigee.server.command.message;
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.producer.RecallHandle;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
@@ -15,9 +16,12 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Publishes all messages of a source, and prints and counts their results.
@@ -28,12 +32,16 @@ public final class PublishRun
     static final long STUCK_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
 
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** By default a broker waits 6 s for unknown replicas before it raises the version of its log. */
+    private static final long RAISE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(7);
+    private static final long PROBE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int MAX_ERRORS = 10;
 
     private final IdleStrategy idleStrategy = new BackoffIdleStrategy(100, 10, 1_000, MAX_PARK_NS);
     private final Terminal terminal;
     private final TargetQueues queues;
     private final Map<TargetQueues.Broker, Results> results = new IdentityHashMap<>();
+    private final Set<TargetQueues.Broker> probed = new HashSet<>();
     private final long createdNs = System.nanoTime();
     private final int maxMessageLengthBytes;
     private final boolean isQuiet;
@@ -98,11 +106,16 @@ public final class PublishRun
 
     private void send(final OutgoingMessage message)
     {
-        final long startNs = System.nanoTime();
         offered++;
         areDelayed = Delay.NONE != message.delayKind();
         final TargetQueues.Broker broker = queues.brokerOf(message.queueId());
         final Publisher publisher = broker.publisher();
+        if (areDelayed && probed.add(broker))
+        {
+            awaitDelays(broker);
+        }
+
+        final long startNs = System.nanoTime();
         message.queueId(message.queueId() - broker.firstIndex());
         long result =
             message.bodyLength() > maxMessageLengthBytes ? Publisher.MESSAGE_TOO_LARGE : publisher.offer(message);
@@ -139,6 +152,36 @@ public final class PublishRun
         {
             onRejected(publisher, result, message.bodyLength());
         }
+    }
+
+    /** Wait while a broker that has just started or been elected refuses the first delayed message of its log. */
+    private void awaitDelays(final TargetQueues.Broker broker)
+    {
+        final long startNs = System.nanoTime();
+        boolean isRefused = refusesDelays(broker);
+        if (isRefused)
+        {
+            terminal.err().println("waiting up to " + TimeUnit.NANOSECONDS.toSeconds(RAISE_TIMEOUT_NS) + " s: " +
+                ErrorCode.DELAY_UNSUPPORTED.sentence());
+        }
+        while (isRefused && System.nanoTime() - startNs < RAISE_TIMEOUT_NS && !terminal.shutdownSignal().isRequested())
+        {
+            LockSupport.parkNanos(PROBE_PAUSE_NS);
+            isRefused = refusesDelays(broker);
+        }
+    }
+
+    /** A recall of nothing gets the same refusal as a delayed message, and is never stored. */
+    private boolean refusesDelays(final TargetQueues.Broker broker)
+    {
+        final int[] answer = {ErrorCode.OK.status()};
+        final Publisher publisher = broker.publisher();
+        publisher.ackHandler((sequence, count, status, queueId, offset, position, length) -> answer[0] = status);
+        publisher.recall(0, 0);
+        awaitResults(publisher);
+        publisher.ackHandler(results.get(broker));
+
+        return ErrorCode.DELAY_UNSUPPORTED.status() == answer[0];
     }
 
     /** One of several brokers has not been connected since the start. The messages for the others go on. */
@@ -242,7 +285,7 @@ public final class PublishRun
                 final long bornMs = bornTimestampsMs.remove(sequence + i);
                 if (ErrorCode.OK == code && areDelayed)
                 {
-                    printDelayed(queueId);
+                    printDelayed(queueId, queueOffset, position);
                 }
                 else if (ErrorCode.OK == code)
                 {
@@ -251,15 +294,16 @@ public final class PublishRun
             }
         }
 
-        private void printDelayed(final int queueId)
+        private void printDelayed(final int queueId, final long dueTime, final long position)
         {
             final String topic = broker.publisher().topic().name();
+            final String handle = new RecallHandle(topic, broker.name(), dueTime, position, "").text();
             terminal.out().println(isJson ?
                 new JsonText().beginObject()
                     .field("topic", topic).field("broker", broker.name()).field("queue", queueId)
-                    .field("delayed", true).endObject() :
+                    .field("delayed", true).field("recallHandle", handle).endObject() :
                 "stored " + (queues.areSeveralBrokers() ? broker.name() + " " : "") + topic + "/" + queueId +
-                " delayed");
+                " delayed, recall handle " + handle);
         }
 
         private void printStored(final int queueId, final long queueOffset, final long bornMs, final long position)
