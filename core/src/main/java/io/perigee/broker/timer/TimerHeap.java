@@ -10,6 +10,7 @@ final class TimerHeap
 {
     private static final int FIELDS = 3;
     private static final int INITIAL_SIZE = 16;
+    private static final int SAMPLES = 31;
 
     /** Keys from this one on are not kept. */
     final TimerKey limit = new TimerKey();
@@ -102,10 +103,9 @@ final class TimerHeap
         }
     }
 
-    /** The key in the middle is not the first one, and about half of the keys precede it. */
     private void dropLaterPart()
     {
-        get(size / 2, limit);
+        get(sampledMedian(), limit);
         laterDueMs = Math.min(laterDueMs, limit.dueMs);
         int kept = 0;
         for (int at = 0; at < size * FIELDS; at += FIELDS)
@@ -120,6 +120,27 @@ final class TimerHeap
         {
             sink(i);
         }
+    }
+
+    /** Index of a key that about half of the keys precede. It is not the first one. */
+    private int sampledMedian()
+    {
+        final int count = Math.min(SAMPLES, size - 1);
+        final int step = (size - 1) / count;
+        for (int index = step; index < count * step; index += step)
+        {
+            int rank = 0;
+            for (int other = step; other <= count * step; other += step)
+            {
+                rank += isBefore(other, index) ? 1 : 0;
+            }
+            if (count / 2 == rank)
+            {
+                return index;
+            }
+        }
+
+        return count * step;
     }
 
     private void sink(final int start)
