@@ -6,7 +6,7 @@ package io.perigee.raft;
  */
 public final class Leadership
 {
-    private static final int BEATS_PER_TIMEOUT = 5;
+    static final int BEATS_PER_TIMEOUT = 5;
     /** A member this close to the commit position can take over, or vote, without stalling the group. */
     private static final long CLOSE_LENGTH = 4 * 1024 * 1024;
 

@@ -25,6 +25,7 @@ public final class RaftNode
     private static final int MAX_BACKOFF = 4;
     /** An unfit member waits this many timeouts before it campaigns, so that a fit one can win first. */
     private static final int UNFIT_TIMEOUTS = 3;
+    private static final String LEADER_GONE = "the process of the leader has ended";
 
     /**
      * The constants of a member.
@@ -73,6 +74,8 @@ public final class RaftNode
     private long nowNs;
     private long lastBeatNs;
     private long deadlineNs;
+    /** Until then the others may campaign at the same moment, as all have found that the leader is gone. */
+    private long raceEndNs;
 
     /** A follower whose vote is stored. */
     public RaftNode(
@@ -89,6 +92,7 @@ public final class RaftNode
         this.random = random;
         this.effects = effects;
         this.nowNs = nowNs;
+        raceEndNs = nowNs;
         recoveryId = random.nextLong() | 1;
         // Grants for the last start of this member may still arrive.
         campaign = random.nextLong(Long.MAX_VALUE / 2);
@@ -146,6 +150,36 @@ public final class RaftNode
             {
                 transition(RaftRole.FOLLOWER, 0, "no leader has sent heartbeats");
             }
+        }
+    }
+
+    /** Whether this member follows another one whose heartbeat is overdue. */
+    public boolean isLate(final int memberId, final long newNowNs)
+    {
+        final long intervalNs = config.timeoutNs() / Leadership.BEATS_PER_TIMEOUT;
+        return leaderId == memberId && newNowNs - lastBeatNs > intervalNs + intervalNs / 8;
+    }
+
+    public long lastBeatNs()
+    {
+        return lastBeatNs;
+    }
+
+    /**
+     * The process of the leader seems to have ended, so this follower need not wait for its timeout. If that is wrong,
+     * the others ignore its pre-vote, and the next heartbeat ends it.
+     */
+    public void onLeaderGone(final long newNowNs)
+    {
+        advance(newNowNs);
+        if (isStored && mayCampaign() && !isRecovering() && !outgoing.isUnfit)
+        {
+            raceEndNs = nowNs + 2 * config.timeoutNs();
+            campaign(RaftRole.PRE_CANDIDATE, Type.PRE_VOTE, LEADER_GONE);
+        }
+        else
+        {
+            transition(RaftRole.FOLLOWER, 0, LEADER_GONE);
         }
     }
 
@@ -247,7 +281,19 @@ public final class RaftNode
 
     private void onPreVote(final int senderId, final RaftMessage request)
     {
-        if (log.isCoveredBy(request.lastTerm, request.position))
+        final boolean isCovered = log.isCoveredBy(request.lastTerm, request.position);
+        if (RaftRole.PRE_CANDIDATE == role && nowNs - raceEndNs < 0)
+        {
+            // The better log continues, or else the lower id. The sender may have ignored the first pre-vote.
+            if (!isCovered ||
+                config.id() < senderId && request.lastTerm == log.lastTerm() && request.position == log.endPosition())
+            {
+                campaign(RaftRole.PRE_CANDIDATE, Type.PRE_VOTE, LEADER_GONE);
+                return;
+            }
+            transition(RaftRole.FOLLOWER, 0, "another member campaigns");
+        }
+        if (isCovered)
         {
             send(senderId, Type.PRE_VOTE_GRANT, request.round, ownRecoveryId());
         }

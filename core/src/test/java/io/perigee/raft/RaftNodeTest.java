@@ -104,6 +104,49 @@ class RaftNodeTest implements RaftNode.Effects
     }
 
     @Test
+    void shouldKeepItsTermIfTheLeaderIsNotGoneAfterAll()
+    {
+        request(2, Type.BEAT, 2, 1, 100);
+        pass(TIMEOUT_NS / 5);
+        assertFalse(node.isLate(2, nowNs));
+        pass(TIMEOUT_NS / 20);
+        assertTrue(node.isLate(2, nowNs));
+        assertFalse(node.isLate(3, nowNs));
+
+        node.onLeaderGone(nowNs);
+        assertEquals(List.of("BEAT_REPLY>2", "PRE_VOTE>2", "PRE_VOTE>3"), sent);
+        request(2, Type.BEAT, 2, 1, 100);
+
+        assertEquals(2, node.followedId());
+        assertEquals(2, node.term());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"96,PRE_CANDIDATE,PRE_VOTE>3", "100,PRE_CANDIDATE,PRE_VOTE>3", "104,FOLLOWER,PRE_VOTE_GRANT>3"})
+    void shouldLetOneMemberCampaignWhenTheLeaderIsGone(final long position, final RaftRole role, final String answer)
+    {
+        request(2, Type.BEAT, 2, 1, 100);
+        node.onLeaderGone(nowNs);
+        sent.clear();
+
+        request(3, Type.PRE_VOTE, 2, 1, position);
+
+        assertEquals(role, node.role());
+        assertEquals(List.of(answer), sent.stream().filter((message) -> message.endsWith(">3")).toList());
+    }
+
+    @Test
+    void shouldOnlyVoteWhenTheLeaderIsGoneAndItIsUnfit()
+    {
+        node.onStorage(0, true);
+        request(2, Type.BEAT, 2, 1, 100);
+        node.onLeaderGone(nowNs);
+        request(3, Type.PRE_VOTE, 2, 1, 100);
+
+        assertEquals(List.of("BEAT_REPLY>2", "PRE_VOTE_GRANT>3"), sent);
+    }
+
+    @Test
     void shouldSpreadItsTimeouts()
     {
         final Set<Long> timeouts = new HashSet<>();

@@ -34,6 +34,12 @@ public interface ClientTransport extends AutoCloseable
         return true;
     }
 
+    /** Open a probe of a broker's port. May wait for the look-up of its host. */
+    default PortProbe probe(final BrokerAddress address)
+    {
+        return PortProbe.NONE;
+    }
+
     /** For one thread that polls the links. It cannot be armed while frames flow. */
     default Doorbell doorbell()
     {

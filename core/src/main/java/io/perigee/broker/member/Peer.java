@@ -29,12 +29,14 @@ final class Peer
 
     final Member member;
     final Fetch fetch;
+    final PeerProbe probe = new PeerProbe();
     /** Set by the sequencer, which does not use the peer any more. */
     volatile boolean isDropped;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final PeerMessageEncoder messageEncoder = new PeerMessageEncoder();
     private final BrokerContext ctx;
+    private final MemberLookup lookup;
     private final MasterSession session;
     private volatile boolean isOpen;
     private long sessionCount;
@@ -44,7 +46,8 @@ final class Peer
     {
         this.ctx = ctx;
         this.member = member;
-        fetch = new Fetch(ctx, new MemberLookup(List.of(member)), Lane.PEER);
+        lookup = new MemberLookup(List.of(member));
+        fetch = new Fetch(ctx, lookup, Lane.PEER);
         session = fetch.session();
     }
 
@@ -77,6 +80,7 @@ final class Peer
         if (session.isOpen())
         {
             final Members configured = Members.parse(ctx.get(BrokerContext.MEMBERS));
+            probe.replace(ctx.masterAccess().links().probe(lookup.address()), nowNs);
             fetch.renew(0);
             isOpen = session.send(new PeerHelloEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
                 .receiverId(member.id())
@@ -89,6 +93,13 @@ final class Peer
         }
 
         return workCount;
+    }
+
+    /** Conductor. */
+    void close()
+    {
+        fetch.close();
+        probe.close();
     }
 
     /** Sequencer: receive, and hand an ended session back. */

@@ -97,13 +97,13 @@ final class RaftConductor implements Duty
             {
                 connected.add(peer);
             }
-            workCount += peer.connect(nowNs);
+            workCount += peer.connect(nowNs) + peer.probe.doWork(nowNs);
         }
         for (int i = connected.size() - 1; i >= 0; i--)
         {
             if (connected.get(i).isDropped)
             {
-                connected.remove(i).fetch.close();
+                connected.remove(i).close();
             }
         }
         if (isRestarting() && !isOver)
@@ -120,7 +120,7 @@ final class RaftConductor implements Duty
     @Override
     public void onClose()
     {
-        connected.forEach((peer) -> peer.fetch.close());
+        connected.forEach(Peer::close);
         repairs.close();
     }
 

@@ -140,6 +140,10 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         for (final Peer peer : conductor.peers())
         {
             workCount += peer.poll(nowNs);
+            if (peer.probe.isRefusedIn(node.isLate(peer.member.id(), nowNs) ? node.lastBeatNs() : PeerProbe.NO_SILENCE))
+            {
+                node.onLeaderGone(nowNs);
+            }
         }
 
         return workCount;

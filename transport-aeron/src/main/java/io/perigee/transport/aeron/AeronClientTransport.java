@@ -6,6 +6,7 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
+import io.perigee.transport.PortProbe;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
@@ -162,6 +163,12 @@ public final class AeronClientTransport implements ClientTransport
     public boolean mayShareMemory()
     {
         return hasSharedMemory;
+    }
+
+    @Override
+    public PortProbe probe(final BrokerAddress address)
+    {
+        return AeronPortProbe.open(address);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.aeron.protocol.StatusMessageFlyweight;
 import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.Lane;
+import io.perigee.transport.PortProbe;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +25,7 @@ import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
 import static io.perigee.transport.aeron.AeronServerContext.CONTROL_PORT;
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -63,6 +65,23 @@ class StrangerSystemTest
 
         assertEquals(1, pair.logs("images"));
         assertEquals(List.of(), pair.serverErrors.stream().limit(1).toList());
+    }
+
+    @Test
+    void shouldIgnoreAProbeUntilItHasEnded()
+    {
+        pair = new TransportPair(ChannelPreference.UDP).launch();
+        try (PortProbe probe = AeronPortProbe.open(pair.server.address()))
+        {
+            assertFalse(probe.isRefused());
+            pair.connect(Lane.REQUEST);
+            assertFalse(probe.isRefused());
+            assertEquals(0, refused());
+            assertEquals(List.of(), pair.serverErrors);
+
+            pair.server.close();
+            pair.await("a refusal", probe::isRefused);
+        }
     }
 
     @Test
