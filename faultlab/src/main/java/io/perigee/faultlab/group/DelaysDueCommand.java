@@ -12,6 +12,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,8 +24,8 @@ import java.util.concurrent.locks.LockSupport;
 @Command(
     name = "delays-due",
     description = "Store messages in a Raft group that are due evenly within a time, kill the leader in the middle, " +
-        "and measure how late a subscriber gets them. None may be early, lost or doubled. The limit applies to the " +
-        "messages that arrive before the kill, or after the subscriber has caught up.",
+        "and measure how late a subscriber gets them. None may be early, lost or doubled. The limit applies to " +
+        "all messages, also those that are due during the failover.",
     mixinStandardHelpOptions = true)
 public final class DelaysDueCommand extends GroupFaultCommand
 {
@@ -33,6 +35,7 @@ public final class DelaysDueCommand extends GroupFaultCommand
     private static final long LEAD_MS = 5_000;
     private static final long GRACE_MS = 20_000;
     private static final long IDLE_NS = 200_000;
+    private static final int FEW_CORES = 4;
     /** A prime, so that the messages are not stored in the order of their times. */
     private static final long SHUFFLE = 1_000_000_007;
 
@@ -50,10 +53,20 @@ public final class DelaysDueCommand extends GroupFaultCommand
 
     private DueReader reader;
 
+    /** As {@code scripts/perigee broker} starts a member, with its warm-up. */
     @Override
     public List<String> jvmOptions()
     {
-        return List.of("-Xms256m", "-XX:TieredStopAtLevel=4");
+        final List<String> options = new ArrayList<>(List.of("-Xms256m", "-XX:TieredStopAtLevel=4",
+            "-XX:+UnlockDiagnosticVMOptions", "-XX:GuaranteedSafepointInterval=0", "-Dperigee.broker.warm.up=10s",
+            "-XX:CompileCommandFile=" +
+                Path.of(System.getProperty("perigee.checkout", ""), "scripts", "compiler-commands")));
+        if (Runtime.getRuntime().availableProcessors() <= FEW_CORES)
+        {
+            options.addAll(List.of("-XX:FreqInlineSize=80", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=5"));
+        }
+
+        return options;
     }
 
     @Override

@@ -80,7 +80,7 @@ final class DueReader implements AutoCloseable
         {
             throw new RunException("messages were lost, early or doubled");
         }
-        if (Long.MAX_VALUE == caughtUpMs || steadyUs.getValueAtPercentile(99) > limitMs * US_PER_MS)
+        if (allUs.getValueAtPercentile(99) > limitMs * US_PER_MS)
         {
             throw new RunException("the 99th percentile is more than " + limitMs + " ms");
         }
