@@ -100,7 +100,7 @@ public final class RaftSequencer implements Duty
         }
         workCount += switch (state)
         {
-            case FOLLOWING -> raft.fetch(nowNs);
+            case FOLLOWING -> follow(nowNs);
             case ELECTED -> appendFirstRecord(nowNs);
             case COMMITTING -> awaitCommit(nowNs);
             case LEADING -> lead(nowNs);
@@ -169,6 +169,12 @@ public final class RaftSequencer implements Duty
     {
         positions.term().end(positions.commit().get());
         positions.term(term);
+    }
+
+    private int follow(final long nowNs)
+    {
+        sequencer.standBy();
+        return raft.fetch(nowNs);
     }
 
     private int appendFirstRecord(final long nowNs)

@@ -147,6 +147,12 @@ public final class LogSequencer
         return count;
     }
 
+    /** Keep a follower ready to lead. */
+    public void standBy()
+    {
+        timers.follow();
+    }
+
     /**
      * Lead in the term of the positions, starting with {@link #appendFirstRecords}.
      *

@@ -27,6 +27,7 @@ public final class TimerCoordinator implements Feature
     /** Bytes that are appended in one duty cycle; the last record may exceed them. */
     private static final int LENGTH_PER_CYCLE = 256 * 1024;
     private static final int TIMERS_PER_CYCLE = 128;
+    private static final long REHEARSAL_INTERVAL_MS = 500;
 
     private final TimerTable table;
     private final TopicTable topics;
@@ -44,6 +45,7 @@ public final class TimerCoordinator implements Feature
     private boolean hasBegun;
     private boolean hasTimers;
     private long nextNs;
+    private long rehearsedMs;
 
     public TimerCoordinator(
         final BrokerContext ctx,
@@ -162,6 +164,19 @@ public final class TimerCoordinator implements Feature
         queue.add(key.set(dueMs, order, ~position));
     }
 
+    /**
+     * Called in every duty cycle of a follower. While the leader delivers, it loads the next timers too, so that their
+     * records are in memory and the code is compiled if it is elected.
+     */
+    public void follow()
+    {
+        if (table.cursor.dueMs - rehearsedMs >= REHEARSAL_INTERVAL_MS && !table.isEmpty())
+        {
+            rehearsedMs = table.cursor.dueMs;
+            queue.rehearse(table.cursor, positions.commit().get());
+        }
+    }
+
     /** Called in every duty cycle of a leader. */
     public boolean isDue(final long nowNs)
     {
@@ -172,6 +187,12 @@ public final class TimerCoordinator implements Feature
     public boolean isDueWithin(final long sleepMs)
     {
         return hasTimers && queue.nextDueMs() - sleepMs <= clock.timeMs();
+    }
+
+    /** Length of the delayed messages that have entered their queues since the start, in any role. */
+    public long deliveredBytes()
+    {
+        return table.deliveredBytes;
     }
 
     /**

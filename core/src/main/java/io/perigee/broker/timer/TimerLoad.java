@@ -11,10 +11,22 @@ final class TimerLoad extends LoaderRequest
     final TimerHeap keys;
     /** Only records before this position count. */
     long endPosition;
+    /** Whether the first keys may be due soon. */
+    boolean isUrgent;
 
     TimerLoad(final int maxKeys)
     {
         keys = new TimerHeap(maxKeys);
+    }
+
+    void submit(final TimerKey first, final TimerKey limit, final long newEndPosition, final boolean isNeededSoon)
+    {
+        from.set(first);
+        endPosition = newEndPosition;
+        isUrgent = isNeededSoon;
+        keys.clear();
+        keys.limit.set(limit);
+        submit();
     }
 
     /** Returns false if the key is past the range. */

@@ -9,6 +9,7 @@ import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.transport.Transitions;
 
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +25,11 @@ public final class TimerLoader implements Duty
     private static final int LOADS_PER_QUEUE = 16;
     private static final int RUNS_PER_CYCLE = 16;
     private static final int LENGTH_PER_CYCLE = 256 * 1024;
+    /** A load that is not urgent takes small steps with pauses, so that it keeps no core from the hot threads. */
+    private static final int STEPS_PER_CYCLE = 16;
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** It makes no further pause after this time. */
+    private static final long MAX_PACED_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private enum State
     {
@@ -54,6 +60,8 @@ public final class TimerLoader implements Duty
     /** Start of the last run that was searched, or the number of records that were read. */
     private long progress;
     private long fullUntilNs;
+    private long searchStartNs;
+    private long lastStepNs;
     private boolean isRecovered;
 
     public TimerLoader(final BrokerContext ctx, final CommitLog log, final TimerTable table)
@@ -87,8 +95,7 @@ public final class TimerLoader implements Duty
         final int workCount = scanForMove() + switch (state)
         {
             case FOLLOWING -> follow(nowNs);
-            case SEARCHING -> search();
-            case PREFETCHING -> prefetch();
+            case SEARCHING, PREFETCHING -> continueLoad(nowNs);
         };
         scanner.release();
         return workCount;
@@ -117,6 +124,8 @@ public final class TimerLoader implements Duty
             else if (commitPosition >= load.endPosition)
             {
                 // Later timers do not delay the answer.
+                searchStartNs = nowNs;
+                lastStepNs = nowNs;
                 return write(nowNs) + (index.follow(commitPosition, load.endPosition) ? 1 :
                     transition(State.SEARCHING));
             }
@@ -141,9 +150,28 @@ public final class TimerLoader implements Duty
         }
     }
 
-    private int search()
+    private int continueLoad(final long nowNs)
     {
-        for (int i = 0; i < RUNS_PER_CYCLE; i++)
+        if (!load.isAwaited())
+        {
+            load.answer();
+            return transition(State.FOLLOWING);
+        }
+
+        final boolean isPaced = !load.isUrgent && nowNs - searchStartNs < MAX_PACED_NS;
+        if (isPaced && nowNs - lastStepNs < PAUSE_NS)
+        {
+            return 0;
+        }
+        lastStepNs = nowNs;
+        final int divisor = isPaced ? STEPS_PER_CYCLE : 1;
+
+        return State.SEARCHING == state ? search(RUNS_PER_CYCLE / divisor) : prefetch(LENGTH_PER_CYCLE / divisor);
+    }
+
+    private int search(final int runCount)
+    {
+        for (int i = 0; i < runCount; i++)
         {
             final TimerRun run = index.after(progress - 1);
             if (null == run)
@@ -160,10 +188,10 @@ public final class TimerLoader implements Duty
         return 1;
     }
 
-    private int prefetch()
+    private int prefetch(final int maxLength)
     {
         int length = 0;
-        while (progress < load.keys.size() && length < LENGTH_PER_CYCLE)
+        while (progress < load.keys.size() && length < maxLength)
         {
             length += Math.max(RecordLayout.HEADER_LENGTH, scanner.read(load.keys.get((int)progress, key).position()));
             progress++;

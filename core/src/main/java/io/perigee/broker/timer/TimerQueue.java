@@ -40,8 +40,22 @@ final class TimerQueue
     /** @param hasTimers whether the log has any after the cursor. */
     void begin(final TimerKey cursor, final boolean hasTimers)
     {
+        load.end();
         complete.set(heap.limit.set(cursor));
         heap.laterDueMs = hasTimers ? cursor.dueMs : Long.MAX_VALUE;
+    }
+
+    /** Load the timers after a cursor and ignore the answer. Not between {@link #begin} and {@link #clear()}. */
+    void rehearse(final TimerKey cursor, final long commitPosition)
+    {
+        if (load.isAnswered())
+        {
+            load.end();
+        }
+        if (load.isFree())
+        {
+            load.submit(cursor, key.setBefore(cursor.dueMs + WINDOW_MS), commitPosition, false);
+        }
     }
 
     /** Add a timer that was appended just now. */
@@ -104,11 +118,7 @@ final class TimerQueue
                 heap.limit.setBefore(timeMs + WINDOW_MS);
                 heap.laterDueMs = Long.MAX_VALUE;
             }
-            load.from.set(complete);
-            load.endPosition = openedPosition;
-            load.keys.clear();
-            load.keys.limit.set(heap.limit);
-            load.submit();
+            load.submit(complete, heap.limit, openedPosition, complete.dueMs - timeMs < WINDOW_MS / 4);
         }
     }
 

@@ -35,6 +35,8 @@ public final class TimerTable implements ReplicatedTable
     /** The latest reading of the clock that a record shows. */
     long timeMs;
     long clockOffsetMs;
+    /** Length of the deliveries that this table has applied. Not in a snapshot. */
+    long deliveredBytes;
 
     private final TopicTable topics;
     private final long segmentLength;
@@ -160,6 +162,7 @@ public final class TimerTable implements ReplicatedTable
             cursor.setAfter(cursor.dueMs + TimerRecords.delayMs(record), ~record.producerSequence());
             timeMs = Math.max(timeMs, cursor.dueMs);
             add(record.topicId(), -1, -record.length());
+            deliveredBytes += record.length();
             if (cursor.dueMs >= nextEndMs)
             {
                 removeSpans();
