@@ -70,7 +70,7 @@ final class QueueDamage
     boolean isReported(final Throwable error, final int actorId)
     {
         final boolean isRepair =
-            count > 0 && error.getMessage().startsWith("blocks of consume queues were damaged or gone");
+            count > 0 && error.getMessage().startsWith("blocks of consume queues were damaged");
         if (isRepair)
         {
             trace.record(TraceKind.QUEUE_REPAIRED, actorId, count);
