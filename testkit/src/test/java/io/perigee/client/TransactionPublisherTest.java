@@ -163,6 +163,26 @@ class TransactionPublisherTest implements TransactionHandler
         }
     }
 
+    @PerigeeSimulation(topics = "orders")
+    void shouldCommitIntoAnotherQueueIfItsOwnIsBeingRemoved(final SimulatedCluster cluster)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            TransactionPublisher shop = client.addTransactionPublisher("orders", "", "shop", this);
+            Admin admin = client.admin())
+        {
+            shop.awaitConnected(TIMEOUT);
+            assertTrue(prepare(shop, 2, "a") > 0 && prepare(shop, 3, "b") > 0 && shop.awaitAnswers(TIMEOUT));
+
+            admin.alterTopic("orders", 0, 2, Admin.UNCHANGED);
+            admin.endTransaction(ids.get(0), true);
+            admin.alterTopic("orders", 2, 0, Admin.UNCHANGED);
+            admin.endTransaction(ids.get(1), true);
+
+            assertEquals(1, admin.queueOffsets("orders", 0).maxOffset());
+            assertEquals(1, admin.queueOffsets("orders", 1).maxOffset());
+        }
+    }
+
     private static long prepare(final TransactionPublisher publisher, final int queueId, final String text)
     {
         return publisher.prepare(queueId, bytes(text), 0, text.length());

@@ -107,6 +107,12 @@ public final class Topic
         return queueId >= 0 && queueId < queues.length ? queues[queueId] : null;
     }
 
+    /** The queue for a message that has waited: its own, unless producers no longer send to that. */
+    public TopicQueue queueForWaiting(final int queueId)
+    {
+        return queues[queueId < writeQueueCount ? queueId : queueId % Math.min(readQueueCount, writeQueueCount)];
+    }
+
     /** The consume queues of all queues that the topic has ever had. */
     public List<ConsumeQueue> consumeQueues()
     {

@@ -62,7 +62,7 @@ final class TransactionWriter
 
     long commit(final Transaction open, final long nowMs)
     {
-        return copy(open, topics.queue(open.topicId, open.queueId), TransactionOutcome.COMMITTED, nowMs);
+        return copy(open, topics.byId(open.topicId).queueForWaiting(open.queueId), TransactionOutcome.COMMITTED, nowMs);
     }
 
     long rollBack(final Transaction open)
