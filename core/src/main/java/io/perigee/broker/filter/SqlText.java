@@ -37,8 +37,10 @@ record SqlText(String sql)
         }
         catch (final TokenMgrError ex)
         {
+            final String place = place(characters.getBeginLine(), characters.getBeginColumn());
             throw new InvalidFilterException(ErrorCode.FILTER_INVALID,
-                "unknown character or unclosed quote " + place(characters.getBeginLine(), characters.getBeginColumn()));
+                (place.contains("near \"!=") ? "inequality is written <> " : "unknown character or unclosed quote ") +
+                place);
         }
         return tokens;
     }
