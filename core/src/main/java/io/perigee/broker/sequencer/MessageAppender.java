@@ -7,7 +7,6 @@ import io.perigee.broker.producer.Producer;
 import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
-import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
@@ -142,9 +141,8 @@ public final class MessageAppender
             return DONE;
         }
 
-        final LargePayload large = event.largePayload;
-        final UnsafeBuffer source = null == large ? slab.buffer() : large.buffer();
-        final int sourceOffset = null == large ? slab.offset(event.slabPosition) : 0;
+        final UnsafeBuffer source = source(event);
+        final int sourceOffset = sourceOffset(event);
 
         return EventKind.SEND == event.kind ?
             appendSingle(event, target, source, sourceOffset) : appendBatch(event, target, source, sourceOffset);
@@ -203,9 +201,7 @@ public final class MessageAppender
     {
         if (null != targetKeys)
         {
-            final LargePayload large = event.largePayload;
-            event.status = lastValues.check(targetKeys, event, null == large ? slab.buffer() : large.buffer(),
-                null == large ? slab.offset(event.slabPosition) : 0).status();
+            event.status = lastValues.check(targetKeys, event, source(event), sourceOffset(event)).status();
         }
         return ErrorCode.OK.status() == event.status;
     }
@@ -289,16 +285,12 @@ public final class MessageAppender
             return admitted;
         }
 
-        keysLength = event.keysLength;
-        propertiesLength = event.propertiesLength;
-        bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
-        userFlag = isRecall ? (int)(event.tagHash >>> Integer.SIZE) : event.userFlag;
-        tagHash = event.tagHash;
+        readFields(event);
+        // The record of a recall has the position of its message in the tag hash and the user flag.
+        userFlag = isRecall ? (int)(tagHash >>> Integer.SIZE) : userFlag;
         event.topicId = isRecall ? 0 : event.topicId;
 
-        final LargePayload large = event.largePayload;
-        final int result = appendRecord(event, dueMs, 0,
-            null == large ? slab.buffer() : large.buffer(), null == large ? slab.offset(event.slabPosition) : 0);
+        final int result = appendRecord(event, dueMs, 0, source(event), sourceOffset(event));
         if (result < DONE)
         {
             return result;
@@ -349,9 +341,8 @@ public final class MessageAppender
     private int appendHalf(final BrokerEvent event)
     {
         final HalfMessages halves = transactions.halves();
-        final LargePayload large = event.largePayload;
-        final UnsafeBuffer source = null == large ? slab.buffer() : large.buffer();
-        final int sourceOffset = null == large ? slab.offset(event.slabPosition) : 0;
+        final UnsafeBuffer source = source(event);
+        final int sourceOffset = sourceOffset(event);
         event.isSampled = false;
         if (!isUnfinished())
         {
@@ -393,6 +384,16 @@ public final class MessageAppender
         bodyLength = event.payloadLength - event.keysLength - event.propertiesLength;
         userFlag = event.userFlag;
         tagHash = event.tagHash;
+    }
+
+    private UnsafeBuffer source(final BrokerEvent event)
+    {
+        return null == event.largePayload ? slab.buffer() : event.largePayload.buffer();
+    }
+
+    private int sourceOffset(final BrokerEvent event)
+    {
+        return null == event.largePayload ? slab.offset(event.slabPosition) : 0;
     }
 
     private static boolean isHalf(final BrokerEvent event)
