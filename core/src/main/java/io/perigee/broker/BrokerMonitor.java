@@ -188,7 +188,7 @@ public final class BrokerMonitor
      * the largest number without one, and possibly the smallest for work that is due. Only for the thread that invokes
      * the agents.
      */
-    public long nextRetryMs()
+    public long nextTimerMs()
     {
         return Math.min(tables.delayed.nextDueMs(), timers.nextWorkMs());
     }
@@ -206,7 +206,7 @@ public final class BrokerMonitor
         return 0 == startMs ? 0 : Math.max(0, ctx.epochClock().time() - startMs);
     }
 
-    /** When the next check of a transaction is due, in the manner of {@link #nextRetryMs()}. */
+    /** When the next check of a transaction is due, in the manner of {@link #nextTimerMs()}. */
     public long nextCheckMs()
     {
         return tables.transactions.nextDueMs(TimeUnit.NANOSECONDS.toMillis(

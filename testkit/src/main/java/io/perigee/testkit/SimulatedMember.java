@@ -62,11 +62,11 @@ final class SimulatedMember extends SimulatedServer
         return isReady() && (1 == setup.replicas || broker().monitor().isLeading());
     }
 
-    /** The virtual time at which it delivers the next retry. */
-    long nextRetryNs()
+    /** The virtual time at which a retry, a delayed message or the check of a transaction is due next. */
+    long nextTimerNs()
     {
         final long dueMs = node.isRunning() && isLeading() ?
-            Math.min(broker().monitor().nextRetryMs(), broker().monitor().nextCheckMs()) : Long.MAX_VALUE;
+            Math.min(broker().monitor().nextTimerMs(), broker().monitor().nextCheckMs()) : Long.MAX_VALUE;
         if (Long.MIN_VALUE == dueMs)
         {
             return 0;
@@ -143,7 +143,7 @@ final class SimulatedMember extends SimulatedServer
     private void reportActivity()
     {
         final long current = broker().monitor().logLengthBytes() + broker().dispatchPosition() +
-            broker().monitor().nextRetryMs();
+            broker().monitor().nextTimerMs();
         if (current != activity)
         {
             activity = current;

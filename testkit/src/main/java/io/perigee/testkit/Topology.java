@@ -46,7 +46,7 @@ final class Topology
 
         final Thread thread = Thread.currentThread();
         started = new OpenClients((context) -> thread == Thread.currentThread(), directory);
-        time.follow(this::checkClients, this::nextRetryNs);
+        time.follow(this::checkClients, this::nextTimerNs);
     }
 
     /** Run until every member has the log of a leader, and the NameServer's routes are complete. */
@@ -160,12 +160,12 @@ final class Topology
         }
     }
 
-    private long nextRetryNs()
+    private long nextTimerNs()
     {
         long nextNs = Long.MAX_VALUE;
         for (final SimulatedMember member : members)
         {
-            nextNs = Math.min(nextNs, member.nextRetryNs());
+            nextNs = Math.min(nextNs, member.nextTimerNs());
         }
 
         return nextNs;

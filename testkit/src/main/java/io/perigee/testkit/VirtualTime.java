@@ -52,7 +52,7 @@ final class VirtualTime
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicLong progress = new AtomicLong();
     private Runnable beforeEvent;
-    private LongSupplier nextRetryNs;
+    private LongSupplier nextTimerNs;
     private long busyUntilNs;
     private long eventCount;
     private long linkCount;
@@ -81,12 +81,12 @@ final class VirtualTime
      * Connect the processes.
      *
      * @param check   runs before each event.
-     * @param retryNs the virtual time at which a broker has a retry to deliver.
+     * @param timerNs the virtual time at which a retry, a delayed message or a check is due at a broker.
      */
-    void follow(final Runnable check, final LongSupplier retryNs)
+    void follow(final Runnable check, final LongSupplier timerNs)
     {
         beforeEvent = check;
-        nextRetryNs = retryNs;
+        nextTimerNs = timerNs;
     }
 
     long nowNs()
@@ -281,7 +281,7 @@ final class VirtualTime
         beforeEvent.run();
         checkNetwork();
         final long idleNs = maySkip && queue.nowNs() >= busyUntilNs ?
-            Math.min(MAX_SKIP_NS, Math.min(limitNs, nextRetryNs.getAsLong()) - nowNs()) : 0;
+            Math.min(MAX_SKIP_NS, Math.min(limitNs, nextTimerNs.getAsLong()) - nowNs()) : 0;
         if (idleNs > 0)
         {
             queue.skip(idleNs);
