@@ -35,6 +35,7 @@ import static io.perigee.journal.JournalContext.NEW_LOG_ID;
 import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 import static io.perigee.nameserver.RegistrationContext.BEAT_INTERVAL;
 import static io.perigee.nameserver.RegistrationContext.RESEND_INTERVAL;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
  * The broker's process and its restarts. The agents are stepped one by one in any order, as threads would run them, and
@@ -321,6 +322,7 @@ final class SimulatedBroker
         try
         {
             final Broker launched = Broker.launch(newContext(transport));
+            assertEquals(AGENT_COUNT, launched.agentCount(), "each agent of the broker needs an actor");
             // The process may have died during the step.
             if (null != host)
             {
