@@ -12,7 +12,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Sends messages. Transactions are not supported by this version, and their methods are missing.
+ * Sends messages and requests.
  * <p>
  * Methods with a {@link SendCallback} report every error to it. The others throw an {@link MQClientException} if the
  * message is not valid, its topic has no route, or all attempts have failed; a {@link RemotingException} if there was

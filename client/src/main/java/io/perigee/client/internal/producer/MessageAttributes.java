@@ -170,7 +170,8 @@ final class MessageAttributes
             if (null != heldBack)
             {
                 throw new MQClientException(ResponseCode.MESSAGE_ILLEGAL, "the message has the property " + heldBack +
-                    ", which only RocketMQ's broker supports. Remove it. (" + ErrorCode.REQUEST_INVALID.label() + ")");
+                    ", which is reserved for transactions or timers. Remove it. (" +
+                    ErrorCode.REQUEST_INVALID.label() + ")");
             }
             return Arrays.copyOf(buffer.byteArray(), keysLength + propertiesLength);
         }
