@@ -26,6 +26,7 @@ public class ClientConfig
     private String instanceName = System.getProperty(INSTANCE_NAME_PROPERTY, DEFAULT_INSTANCE_NAME);
     private String unitName;
     private String namespace;
+    private String namespaceV2;
     private int clientCallbackExecutorThreads = Runtime.getRuntime().availableProcessors();
     private int persistConsumerOffsetInterval = 5_000;
     private int mqClientApiTimeout = 3_000;
@@ -86,6 +87,7 @@ public class ClientConfig
         this.instanceName = other.instanceName;
         this.unitName = other.unitName;
         this.namespace = other.namespace;
+        this.namespaceV2 = other.namespaceV2;
         this.clientCallbackExecutorThreads = other.clientCallbackExecutorThreads;
         this.persistConsumerOffsetInterval = other.persistConsumerOffsetInterval;
         this.mqClientApiTimeout = other.mqClientApiTimeout;
@@ -177,7 +179,7 @@ public class ClientConfig
 
     public String getNamespaceV2()
     {
-        return namespace;
+        return namespaceV2;
     }
 
     /**
@@ -188,18 +190,19 @@ public class ClientConfig
      */
     public void setNamespaceV2(final String namespaceV2)
     {
-        this.namespace = namespaceV2;
+        this.namespaceV2 = namespaceV2;
     }
 
+    /** The namespace that applies: that of {@link #setNamespace(String)}, or else {@link #getNamespaceV2()}. */
     public String getNamespace()
     {
-        return getNamespaceV2();
+        return null == namespace || namespace.isEmpty() ? getNamespaceV2() : namespace;
     }
 
-    /** RocketMQ's older name for {@link #setNamespaceV2(String)}. */
+    /** RocketMQ's older form of {@link #setNamespaceV2(String)}. If both have a name, this one applies. */
     public void setNamespace(final String namespace)
     {
-        setNamespaceV2(namespace);
+        this.namespace = namespace;
     }
 
     public int getClientCallbackExecutorThreads()

@@ -97,6 +97,38 @@ interface NamespaceBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldKeepANamespaceWhenTheOtherSetterIsCalledToo() throws Exception
+    {
+        final Application app = app();
+        producerIn("red");
+        final String[][] settings = {{"red", ""}, {"red", "blue"}, {null, "red"}};
+        for (int i = 0; i < 2 * settings.length; i++)
+        {
+            final DefaultMQProducer producer = app.newProducer();
+            producer.setNamespace(settings[i / 2][0]);
+            producer.setNamespaceV2(settings[i / 2][1]);
+            if (1 == i % 2)
+            {
+                producer.setNamespace(settings[i / 2][0]);
+            }
+            producer.start();
+
+            final String id = producer.send(app.newMessage()).getOffsetMsgId();
+            assertEquals("red%" + app.topic, app.producer.viewMessage(id).getTopic());
+        }
+    }
+
+    @Test
+    default void shouldShareTheTopicOfTransactionsThatWereGivenUp() throws Exception
+    {
+        final String topic = "TRANS_CHECK_MAX_TIME_TOPIC";
+        app().producer.createTopic("", topic, 1, null);
+
+        assertEquals(
+            app().producer.fetchPublishMessageQueues(topic), producerIn("red").fetchPublishMessageQueues(topic));
+    }
+
+    @Test
     default void shouldExplainAnInvalidNamespaceAndAMissingTopic() throws Exception
     {
         final Application app = app();

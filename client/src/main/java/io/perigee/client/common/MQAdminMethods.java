@@ -245,7 +245,7 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
      */
     protected final Namespace checkedNamespace() throws MQClientException
     {
-        final String name = getNamespaceV2();
+        final String name = getNamespace();
         if (null == name || name.isEmpty())
         {
             return Namespace.NONE;

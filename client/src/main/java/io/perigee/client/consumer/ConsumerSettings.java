@@ -267,7 +267,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     {
         final ConsumeMessageContext context = new ConsumeMessageContext();
         context.setConsumerGroup(consumerGroup);
-        context.setNamespace(getNamespaceV2());
+        context.setNamespace(getNamespace());
         context.setMq(queue);
         context.setMsgList(messages);
         return hooks.get().around(context, listener, failed, timeoutMs, epochClock);
@@ -354,7 +354,7 @@ abstract class ConsumerSettings extends MQAdminMethods
         @Override
         public Namespace namespace()
         {
-            return new Namespace(Objects.requireNonNullElse(getNamespaceV2(), ""));
+            return new Namespace(Objects.requireNonNullElse(getNamespace(), ""));
         }
 
         @Override

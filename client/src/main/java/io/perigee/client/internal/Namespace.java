@@ -1,6 +1,7 @@
 package io.perigee.client.internal;
 
 import io.perigee.client.ClientContext;
+import io.perigee.protocol.TransactionOutcome;
 
 import java.util.List;
 
@@ -20,7 +21,8 @@ public record Namespace(String name)
     /** The name of a group follows them. */
     private static final List<String> GROUP_TOPIC_PREFIXES = List.of("%RETRY%", "%DLQ%");
     /** All namespaces share the topics that start with them. */
-    private static final List<String> SYSTEM_PREFIXES = List.of("%REPLY%", "RMQ_SYS_", "rmq_sys_");
+    private static final List<String> SYSTEM_PREFIXES =
+        List.of("%REPLY%", "RMQ_SYS_", "rmq_sys_", TransactionOutcome.GIVEN_UP_TOPIC);
 
     public static Namespace of(final ClientContext context)
     {

@@ -373,7 +373,7 @@ abstract class ProducerSettings extends MQAdminMethods
         final Object process = null == SimulatorThread.current() ? getNamesrvAddr() : new Object();
         return Arrays.asList(process, maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
             Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval(),
-            getNamespaceV2());
+            getNamespace());
     }
 
     final void checkSettings() throws MQClientException

@@ -53,7 +53,7 @@ final class HookedSend
             MessageClientIDSetter.setUniqID(part);
         }
         context.setProducerGroup(settings.getProducerGroup());
-        context.setNamespace(settings.getNamespaceV2());
+        context.setNamespace(settings.getNamespace());
         context.setBornHost(settings.getClientIP());
         context.setCommunicationMode(mode);
         context.setMessage(message);
