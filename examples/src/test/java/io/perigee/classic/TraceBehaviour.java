@@ -3,8 +3,10 @@ package io.perigee.classic;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.client.producer.SendCallback;
 import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.TransactionMQProducer;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageClientIDSetter;
 import org.junit.jupiter.api.Test;
@@ -83,6 +85,32 @@ interface TraceBehaviour extends Behaviour
 
         final String id = producer.send(app.newMessage()).getMsgId();
         assertEquals(id, awaitRecords(traceTopic, id, 1).get(0).get(5));
+    }
+
+    @Test
+    default void shouldTraceTheEndOfATransaction() throws Exception
+    {
+        final Application app = app();
+        final String traceTopic = app.topic + "-trace";
+        final TransactionMQProducer producer = new TransactionMQProducer(app.group, null, true, traceTopic);
+        producer.setNamesrvAddr(app.cluster.nameServers());
+        producer.setSendMsgTimeout(Application.TIMEOUT_MS);
+        producer.setTransactionListener(new TransactionBehaviour.Database());
+        producer.start();
+        try
+        {
+            final String id = producer.sendMessageInTransaction(
+                new Message(app.topic, "tag", "key", new byte[7]), LocalTransactionState.ROLLBACK_MESSAGE).getMsgId();
+
+            final List<List<String>> records = awaitRecords(traceTopic, id, 2);
+            final List<String> end = records.get(0);
+            assertEquals(List.of("EndTransaction", end.get(1), "DefaultRegion", app.group, app.topic, id, "tag", "key",
+                records.get(1).get(8), "2", id, "ROLLBACK_MESSAGE", "false"), end);
+        }
+        finally
+        {
+            producer.shutdown();
+        }
     }
 
     @Test

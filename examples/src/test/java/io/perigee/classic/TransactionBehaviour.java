@@ -1,6 +1,8 @@
 package io.perigee.classic;
 
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.hook.EndTransactionContext;
+import io.perigee.client.hook.EndTransactionHook;
 import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.client.producer.SendStatus;
 import io.perigee.client.producer.TransactionListener;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 import static io.perigee.client.producer.LocalTransactionState.COMMIT_MESSAGE;
 import static io.perigee.client.producer.LocalTransactionState.ROLLBACK_MESSAGE;
@@ -25,6 +29,7 @@ import static io.perigee.client.producer.LocalTransactionState.UNKNOW;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -124,6 +129,85 @@ interface TransactionBehaviour extends Behaviour
 
         assertEquals(ResponseCode.MESSAGE_ILLEGAL, assertRefused("PG-2025", producer, immune).getResponseCode());
         assertEquals(0, database.executions);
+    }
+
+    @Test
+    default void shouldRunEndHooksForLocalTransactionsAndChecks() throws Exception
+    {
+        final Application app = app();
+        final Database database = new Database();
+        database.isKnown = true;
+        final TransactionMQProducer producer = startTransactions(database);
+        final List<EndTransactionContext> ends = new CopyOnWriteArrayList<>();
+        producer.registerEndTransactionHook(endHook((end) ->
+        {
+            throw new IllegalStateException("of the test");
+        }));
+        producer.getDefaultMQProducerImpl().registerEndTransactionHook(endHook(ends::add));
+        final Message open = checkedSoon();
+
+        final String first = producer.sendMessageInTransaction(app.newMessage(), ROLLBACK_MESSAGE).getMsgId();
+        final String second = producer.sendMessageInTransaction(open, UNKNOW).getMsgId();
+        app.newConsumer("*").start();
+
+        app.inbox.expect(List.of(Inbox.text(open)));
+        assertEquals(
+            List.of(first + " ROLLBACK_MESSAGE false", second + " UNKNOW false", second + " COMMIT_MESSAGE true"),
+            ends.stream().map((end) -> end.getMsgId() + " " + end.getTransactionState() + " " +
+            end.isFromTransactionCheck()).distinct().toList());
+        for (final EndTransactionContext end : ends)
+        {
+            assertEquals(List.of(app.group, app.topic, end.getMsgId()),
+                List.of(end.getProducerGroup(), end.getMessage().getTopic(), end.getTransactionId()));
+            assertNotNull(end.getBrokerAddr());
+        }
+        assertEquals(ends.get(1).getBrokerAddr(), ends.get(2).getBrokerAddr());
+    }
+
+    @Test
+    @SuppressWarnings("deprecation")
+    default void shouldAnswerChecksWithTheOlderListener() throws Exception
+    {
+        final Application app = app();
+        final TransactionMQProducer both = startTransactions(new Database());
+        both.setTransactionCheckListener((message) -> COMMIT_MESSAGE);
+        app.newConsumer("*").start();
+        final Message first = checkedSoon();
+        both.sendMessageInTransaction(first, UNKNOW);
+        app.inbox.expect(List.of(Inbox.text(first)));
+
+        final Message second = checkedSoon();
+        both.sendMessageInTransaction(second, UNKNOW);
+        both.shutdown();
+        final TransactionMQProducer onlyOlder = app.newTransactionProducer();
+        onlyOlder.setTransactionCheckListener((message) -> COMMIT_MESSAGE);
+        onlyOlder.start();
+        app.inbox.expect(List.of(Inbox.text(second)));
+    }
+
+    private Message checkedSoon()
+    {
+        final Message message = app().newMessage();
+        message.putUserProperty(MessageConst.PROPERTY_CHECK_IMMUNITY_TIME_IN_SECONDS, "1");
+        return message;
+    }
+
+    private static EndTransactionHook endHook(final Consumer<EndTransactionContext> action)
+    {
+        return new EndTransactionHook()
+        {
+            @Override
+            public String hookName()
+            {
+                return "test";
+            }
+
+            @Override
+            public void endTransaction(final EndTransactionContext context)
+            {
+                action.accept(context);
+            }
+        };
     }
 
     private TransactionMQProducer startTransactions(final Database database) throws MQClientException

@@ -5,6 +5,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.exception.RequestTimeoutException;
+import io.perigee.client.hook.EndTransactionHook;
 import io.perigee.client.hook.SendMessageHook;
 import io.perigee.client.impl.producer.DefaultMQProducerImpl;
 import io.perigee.client.internal.hook.SendHooks;
@@ -135,17 +136,19 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
     /** Run a hook around each send from now on, after the hooks that were registered before. */
     public synchronized void registerSendMessageHook(final SendMessageHook hook)
     {
-        hooks = hooks.with(hook);
-        if (null != sender)
-        {
-            sender.hooks(hooks);
-        }
+        useHooks(hooks.with(hook));
     }
 
-    /** RocketMQ's way to {@link #registerSendMessageHook(SendMessageHook)}. */
+    /** Run a hook after each answer for a transaction from now on. Only a {@link TransactionMQProducer} has some. */
+    public synchronized void registerEndTransactionHook(final EndTransactionHook hook)
+    {
+        useHooks(hooks.with(hook));
+    }
+
+    /** RocketMQ's way to register hooks. */
     public DefaultMQProducerImpl getDefaultMQProducerImpl()
     {
-        return new DefaultMQProducerImpl(this::registerSendMessageHook);
+        return new DefaultMQProducerImpl(this::registerSendMessageHook, this::registerEndTransactionHook);
     }
 
     @Override
@@ -435,6 +438,15 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         catch (final UnsupportedOperationException | IllegalArgumentException ex)
         {
             throw new MQClientException("Failed to initiate the MessageBatch: " + ex.getMessage(), ex);
+        }
+    }
+
+    private void useHooks(final SendHooks registered)
+    {
+        hooks = registered;
+        if (null != sender)
+        {
+            sender.hooks(hooks);
         }
     }
 }

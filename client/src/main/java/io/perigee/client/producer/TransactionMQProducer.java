@@ -14,6 +14,8 @@ import java.util.concurrent.ExecutorService;
 public class TransactionMQProducer extends DefaultMQProducer
 {
     private volatile TransactionListener transactionListener;
+    @SuppressWarnings("deprecation")
+    private volatile TransactionCheckListener transactionCheckListener;
     private ExecutorService executorService;
     private int checkThreadPoolMinSize = 1;
     private int checkThreadPoolMaxSize = 1;
@@ -40,6 +42,18 @@ public class TransactionMQProducer extends DefaultMQProducer
     public TransactionMQProducer(final String namespace, final String producerGroup)
     {
         super(namespace, producerGroup);
+    }
+
+    /**
+     * A producer with a {@link #setEnableTrace(boolean) message trace}.
+     *
+     * @param rpcHook              must be null: there are no hooks for frames.
+     * @param customizedTraceTopic null for the default.
+     */
+    public TransactionMQProducer(
+        final String producerGroup, final Void rpcHook, final boolean enableMsgTrace, final String customizedTraceTopic)
+    {
+        super(producerGroup, enableMsgTrace, customizedTraceTopic);
     }
 
     @Override
@@ -90,10 +104,30 @@ public class TransactionMQProducer extends DefaultMQProducer
         return transactionListener;
     }
 
-    /** Without one the producer takes no checks. */
+    /** Without any listener the producer takes no checks. */
     public void setTransactionListener(final TransactionListener transactionListener)
     {
         this.transactionListener = transactionListener;
+    }
+
+    /**
+     * @deprecated as in RocketMQ: use {@link #getTransactionListener()}.
+     */
+    @Deprecated
+    public TransactionCheckListener getTransactionCheckListener()
+    {
+        return transactionCheckListener;
+    }
+
+    /**
+     * Answer checks with this listener, also if there is a {@link TransactionListener}. Sends still need the latter.
+     *
+     * @deprecated as in RocketMQ: use {@link #setTransactionListener(TransactionListener)}.
+     */
+    @Deprecated
+    public void setTransactionCheckListener(final TransactionCheckListener transactionCheckListener)
+    {
+        this.transactionCheckListener = transactionCheckListener;
     }
 
     public ExecutorService getExecutorService()

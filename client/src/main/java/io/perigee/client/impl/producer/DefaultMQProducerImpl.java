@@ -1,6 +1,7 @@
 package io.perigee.client.impl.producer;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.hook.EndTransactionHook;
 import io.perigee.client.hook.SendMessageHook;
 
 import java.util.function.Consumer;
@@ -11,17 +12,26 @@ import java.util.function.Consumer;
 public final class DefaultMQProducerImpl
 {
     private final Consumer<SendMessageHook> registration;
+    private final Consumer<EndTransactionHook> endRegistration;
 
     /** Called by the producer. */
     @Internal
-    public DefaultMQProducerImpl(final Consumer<SendMessageHook> registration)
+    public DefaultMQProducerImpl(
+        final Consumer<SendMessageHook> registration, final Consumer<EndTransactionHook> endRegistration)
     {
         this.registration = registration;
+        this.endRegistration = endRegistration;
     }
 
     /** The same as the producer's method of this name. */
     public void registerSendMessageHook(final SendMessageHook hook)
     {
         registration.accept(hook);
+    }
+
+    /** The same as the producer's method of this name. */
+    public void registerEndTransactionHook(final EndTransactionHook hook)
+    {
+        endRegistration.accept(hook);
     }
 }

@@ -1,5 +1,7 @@
 package io.perigee.client.internal.hook;
 
+import io.perigee.client.hook.EndTransactionContext;
+import io.perigee.client.hook.EndTransactionHook;
 import io.perigee.client.hook.SendMessageContext;
 import io.perigee.client.hook.SendMessageHook;
 import io.perigee.common.message.Message;
@@ -13,21 +15,29 @@ import java.util.List;
  */
 public final class SendHooks
 {
-    public static final SendHooks NONE = new SendHooks(new HookList<>(), null);
+    public static final SendHooks NONE = new SendHooks(new HookList<>(), new HookList<>(), null);
 
     private final HookList<SendMessageHook> hooks;
+    private final HookList<EndTransactionHook> endHooks;
     /** Null without a trace. It is no hook, because hooks share their one field in the context. */
     private final MessageTrace trace;
 
-    private SendHooks(final HookList<SendMessageHook> hooks, final MessageTrace trace)
+    private SendHooks(
+        final HookList<SendMessageHook> hooks, final HookList<EndTransactionHook> endHooks, final MessageTrace trace)
     {
         this.hooks = hooks;
+        this.endHooks = endHooks;
         this.trace = trace;
     }
 
     public SendHooks with(final SendMessageHook hook)
     {
-        return new SendHooks(hooks.with(hook, hook.hookName()), trace);
+        return new SendHooks(hooks.with(hook, hook.hookName()), endHooks, trace);
+    }
+
+    public SendHooks with(final EndTransactionHook hook)
+    {
+        return new SendHooks(hooks, endHooks.with(hook, hook.hookName()), trace);
     }
 
     /**
@@ -35,7 +45,7 @@ public final class SendHooks
      */
     public SendHooks withTrace(final MessageTrace newTrace)
     {
-        return null == newTrace ? this : new SendHooks(hooks, newTrace);
+        return null == newTrace ? this : new SendHooks(hooks, endHooks, newTrace);
     }
 
     /** The messages of a batch, or the one message. */
@@ -74,5 +84,14 @@ public final class SendHooks
             trace.onOpenSends(-1);
             after.run();
         };
+    }
+
+    public void onTransactionEnd(final EndTransactionContext context, final EpochClock clock)
+    {
+        if (null != trace && trace.covers(context.getMessage().getTopic()))
+        {
+            trace.add(TraceRecord.ended(context, clock.time()));
+        }
+        endHooks.forEach((hook) -> hook.endTransaction(context));
     }
 }

@@ -2,6 +2,7 @@ package io.perigee.client.internal.hook;
 
 import io.perigee.client.consumer.listener.ConsumeReturnType;
 import io.perigee.client.hook.ConsumeMessageContext;
+import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.hook.SendMessageContext;
 import io.perigee.client.producer.SendResult;
 import io.perigee.client.producer.SendStatus;
@@ -9,6 +10,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
+import io.perigee.common.message.MessageType;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +49,15 @@ record TraceRecord(String text, List<String> keys)
             message.tags, message.keys, send.getBrokerAddr(), message.bodyLength, costMs, send.getMsgType().ordinal(),
             null != result && isFirst ? result.getOffsetMsgId() : "",
             null != result && SendStatus.SEND_OK == result.getSendStatus());
+    }
+
+    static TraceRecord ended(final EndTransactionContext end, final long nowMs)
+    {
+        final Message message = end.getMessage();
+        return of(end.getMsgId(), message.getKeys(), "EndTransaction", nowMs, REGION, end.getProducerGroup(),
+            message.getTopic(), end.getMsgId(), message.getTags(), message.getKeys(), end.getBrokerAddr(),
+            MessageType.Trans_msg_Commit.ordinal(), end.getTransactionId(), end.getTransactionState(),
+            end.isFromTransactionCheck());
     }
 
     /**

@@ -5,6 +5,7 @@ import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageConst;
 import io.perigee.remoting.protocol.ResponseCode;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /** The copy of a message that is sent in a transaction. The original stays a plain message. */
@@ -20,6 +21,7 @@ final class HalfMessage extends Message
         setTopic(original.getTopic());
         setFlag(original.getFlag());
         setBody(original.getBody());
+        setTransactionId(original.getTransactionId());
         final Map<String, String> properties = getProperties();
         properties.putAll(original.getProperties());
         properties.put(MessageConst.PROPERTY_PRODUCER_GROUP, group);
@@ -34,5 +36,13 @@ final class HalfMessage extends Message
                     "a message in a transaction cannot be delayed: remove its property " + name);
             }
         }
+    }
+
+    /** Give the original the properties that hooks have set, as a plain send does. */
+    void copyPropertiesTo(final Message original)
+    {
+        final Map<String, String> properties = new HashMap<>(getProperties());
+        properties.remove(MessageConst.PROPERTY_PRODUCER_GROUP);
+        original.getProperties().putAll(properties);
     }
 }

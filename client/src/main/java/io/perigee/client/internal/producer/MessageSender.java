@@ -129,6 +129,18 @@ public final class MessageSender implements AutoCloseable
         hooks = SendHooks.NONE == all ? null : all;
     }
 
+    /** Null without hooks and trace. */
+    SendHooks hooks()
+    {
+        return hooks;
+    }
+
+    /** That of a broker of a topic that this producer has sent to, or null. */
+    String address(final MessageQueue queue)
+    {
+        return instance.route(queue.getTopic()).address(queue.getBrokerName());
+    }
+
     /**
      * The queues of a topic.
      *

@@ -5,7 +5,9 @@ import io.perigee.client.TransactionInfo;
 import io.perigee.client.Validators;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.LocalTransactionState;
@@ -22,6 +24,7 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.journal.record.RecordView;
 import io.perigee.remoting.exception.RemotingException;
+import io.perigee.transport.HostPort;
 
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,10 +75,20 @@ public final class TransactionSender
         MessageClientIDSetter.setUniqID(msg);
         msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
 
-        final SendResult half = sendHalf(new HalfMessage(msg, group));
+        final HalfMessage copy = new HalfMessage(msg, group);
+        final SendResult half = sendHalf(copy);
+        final SendHooks hooks = sender.hooks();
+        if (null != hooks)
+        {
+            copy.copyPropertiesTo(msg);
+        }
         final LocalTransactionState state = SendStatus.SEND_OK == half.getSendStatus() ?
             ask(() -> listener.executeLocalTransaction(msg, arg), msg) : LocalTransactionState.ROLLBACK_MESSAGE;
         final MessageQueue queue = half.getMessageQueue();
+        if (null != hooks)
+        {
+            runHooks(hooks, msg, sender.address(queue), state, false);
+        }
         end(queue.getBrokerName(), half.getQueueOffset(), state);
 
         final TransactionSendResult result = new TransactionSendResult();
@@ -101,7 +114,7 @@ public final class TransactionSender
 
     int roomForChecks()
     {
-        return null == settings.getTransactionListener() || heldBytes.get() >= MAX_HELD_BYTES ?
+        return null == settings.getTransactionListener() && !hasCheckListener() || heldBytes.get() >= MAX_HELD_BYTES ?
             0 : maxHeldChecks - heldChecks.get();
     }
 
@@ -119,8 +132,14 @@ public final class TransactionSender
                 msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
                 MessageAccessor.putProperty(
                     msg, MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
-                end(broker.name(), transaction.id(),
-                    ask(() -> settings.getTransactionListener().checkLocalTransaction(msg), msg));
+                final LocalTransactionState state = ask(() -> checkLocalTransaction(msg), msg);
+                final SendHooks hooks = sender.hooks();
+                if (null != hooks)
+                {
+                    final String address = HostPort.text(broker.address().host(), broker.address().requestPort());
+                    runHooks(hooks, msg, address, state, true);
+                }
+                end(broker.name(), transaction.id(), state);
             });
         }
         catch (final RejectedExecutionException ex)
@@ -128,6 +147,37 @@ public final class TransactionSender
             hold(-1, record);
             LOGGER.log(System.Logger.Level.WARNING, "the executor has rejected the check of a transaction", ex);
         }
+    }
+
+    @SuppressWarnings("deprecation")
+    private boolean hasCheckListener()
+    {
+        return null != settings.getTransactionCheckListener();
+    }
+
+    @SuppressWarnings("deprecation")
+    private LocalTransactionState checkLocalTransaction(final MessageExt msg)
+    {
+        return hasCheckListener() ? settings.getTransactionCheckListener().checkLocalTransactionState(msg) :
+            settings.getTransactionListener().checkLocalTransaction(msg);
+    }
+
+    private void runHooks(
+        final SendHooks hooks,
+        final Message msg,
+        final String brokerAddress,
+        final LocalTransactionState state,
+        final boolean isCheck)
+    {
+        final EndTransactionContext context = new EndTransactionContext();
+        context.setProducerGroup(settings.getProducerGroup());
+        context.setMessage(msg);
+        context.setBrokerAddr(brokerAddress);
+        context.setMsgId(MessageClientIDSetter.getUniqID(msg));
+        context.setTransactionId(msg.getTransactionId());
+        context.setTransactionState(state);
+        context.setFromTransactionCheck(isCheck);
+        hooks.onTransactionEnd(context, sender.client().context().epochClock());
     }
 
     private void hold(final int count, final RecordView record)

@@ -1,0 +1,91 @@
+package io.perigee.client.hook;
+
+import io.perigee.client.producer.LocalTransactionState;
+import io.perigee.common.message.Message;
+
+/**
+ * One answer for a transaction, as an {@link EndTransactionHook} gets it. The setters do not change the answer.
+ */
+public class EndTransactionContext
+{
+    private String producerGroup;
+    private Message message;
+    private String brokerAddr;
+    private String msgId;
+    private String transactionId;
+    private LocalTransactionState transactionState;
+    private boolean fromTransactionCheck;
+
+    public String getProducerGroup()
+    {
+        return producerGroup;
+    }
+
+    public void setProducerGroup(final String producerGroup)
+    {
+        this.producerGroup = producerGroup;
+    }
+
+    /** With the properties that hooks have added to it. */
+    public Message getMessage()
+    {
+        return message;
+    }
+
+    public void setMessage(final Message message)
+    {
+        this.message = message;
+    }
+
+    /** Null if the route no longer has the broker. */
+    public String getBrokerAddr()
+    {
+        return brokerAddr;
+    }
+
+    public void setBrokerAddr(final String brokerAddr)
+    {
+        this.brokerAddr = brokerAddr;
+    }
+
+    public String getMsgId()
+    {
+        return msgId;
+    }
+
+    public void setMsgId(final String msgId)
+    {
+        this.msgId = msgId;
+    }
+
+    public String getTransactionId()
+    {
+        return transactionId;
+    }
+
+    public void setTransactionId(final String transactionId)
+    {
+        this.transactionId = transactionId;
+    }
+
+    /** The answer of this producer. The broker keeps the first commit or rollback that it gets. */
+    public LocalTransactionState getTransactionState()
+    {
+        return transactionState;
+    }
+
+    public void setTransactionState(final LocalTransactionState transactionState)
+    {
+        this.transactionState = transactionState;
+    }
+
+    public boolean isFromTransactionCheck()
+    {
+        return fromTransactionCheck;
+    }
+
+    public void setFromTransactionCheck(final boolean fromTransactionCheck)
+    {
+        this.fromTransactionCheck = fromTransactionCheck;
+    }
+}
