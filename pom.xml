@@ -47,6 +47,7 @@
     <artemis.version>2.44.0</artemis.version>
     <lz4.version>1.13.0</lz4.version>
     <zstd.version>1.5.7-28</zstd.version>
+    <opentracing.version>0.33.0</opentracing.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
@@ -133,6 +134,16 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentracing</groupId>
+        <artifactId>opentracing-api</artifactId>
+        <version>${opentracing.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.opentracing</groupId>
+        <artifactId>opentracing-mock</artifactId>
+        <version>${opentracing.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -61,6 +61,11 @@
       <artifactId>perigee-testkit-process</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.opentracing</groupId>
+      <artifactId>opentracing-api</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -110,7 +110,7 @@ class ArchitectureTest
             .resideInAnyPackage(
                 "io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..", "io.perigee.transport..",
                 "io.perigee.protocol..", "io.perigee.journal.record..", "io.perigee.settings",
-                "org.agrona..", "java..", "net.jpountz.lz4", "com.github.luben.zstd")
+                "org.agrona..", "java..", "net.jpountz.lz4", "com.github.luben.zstd", "io.opentracing..")
             .because("a client does not depend on the broker or the files of the journal"));
     }
 
@@ -299,6 +299,15 @@ class ArchitectureTest
         check(noClasses().that().resideOutsideOfPackage("io.perigee.broker.filter")
             .should().dependOnClassesThat().resideInAPackage("org.apache.activemq..")
             .because("most of its classes lack their dependencies, and clients do not have it"));
+    }
+
+    @Test
+    void shouldUseOpenTracingInItsHooksOnly()
+    {
+        check(noClasses().that().resideOutsideOfPackages("io.perigee.client.trace.hook", INTERNAL + ".opentracing")
+            .should().dependOnClassesThat()
+            .resideInAnyPackage("io.opentracing..", "io.perigee.client.trace.hook", INTERNAL + ".opentracing")
+            .because("only applications that use these hooks have the library"));
     }
 
     @Test

@@ -26,6 +26,7 @@ final class ProductionCode
         "io.perigee.client.common..", "io.perigee.client.consumer..", "io.perigee.client.exception..",
         "io.perigee.client.producer..", "io.perigee.common..", "io.perigee.remoting..",
         "io.perigee.client.utils", "io.perigee.logging..",
+        "io.perigee.client.trace.hook", "io.perigee.client.internal.opentracing",
         "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
         "io.perigee.client.internal.producer..", "io.perigee.client.internal.thread..")

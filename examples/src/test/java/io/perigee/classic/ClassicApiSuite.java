@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 abstract class ClassicApiSuite
     implements SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
     NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour,
-    TransactionBehaviour, LastValueBehaviour
+    TransactionBehaviour, LastValueBehaviour, OpenTracingBehaviour
 {
     private static final String PROBE = "probe";
 

@@ -52,7 +52,7 @@ class SimulatedTest
     abstract static class Suite
         implements TestCluster, SendBehaviour, QueryBehaviour, GroupBehaviour, ListenerBehaviour, PullBehaviour,
         NamespaceBehaviour, FilterBehaviour, HookBehaviour, TraceBehaviour, RequestBehaviour, DelayBehaviour,
-        TransactionBehaviour, LastValueBehaviour
+        TransactionBehaviour, LastValueBehaviour, OpenTracingBehaviour
     {
         private SimulatedCluster cluster;
         private Application app;
