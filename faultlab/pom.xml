@@ -90,6 +90,18 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-examples</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentracing</groupId>
+      <artifactId>opentracing-mock</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
