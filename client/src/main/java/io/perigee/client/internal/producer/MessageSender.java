@@ -199,8 +199,9 @@ public final class MessageSender implements AutoCloseable
     {
         final SendOperation send =
             prepare(msg, destination, timeoutMs, 1 + settings.getRetryTimesWhenSendFailed(), true);
-        // Of two half messages a check would commit the one that is left.
-        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK() && !(msg instanceof HalfMessage));
+        // Of two half messages a check would commit the one that is left, and a recall would miss a delayed one.
+        send.retryUnlessOk(settings.isRetryAnotherBrokerWhenNotStoreOK() &&
+            !(msg instanceof HalfMessage) && !send.message().isDelayed());
 
         return awaitResult(send, timeoutMs);
     }

@@ -232,6 +232,19 @@ class MessageSenderTest
     }
 
     @Test
+    void shouldStoreADelayedMessageOnceSoThatItsHandleRecallsIt() throws Exception
+    {
+        publisher.status = ErrorCode.SLAVE_NOT_AVAILABLE;
+        start(true);
+        settings.setRetryAnotherBrokerWhenNotStoreOK(true);
+        final Message message = new Message("TopicTest", BODY);
+        message.setDelayTimeSec(30);
+
+        assertEquals(SendStatus.SLAVE_NOT_AVAILABLE, sender.send(message, Destination.ANY, TIMEOUT_MS).getSendStatus());
+        assertEquals(1, publisher.taken.size());
+    }
+
+    @Test
     void shouldAvoidSlowBrokersWithEitherSetter()
     {
         settings.setSendLatencyEnable(true);
