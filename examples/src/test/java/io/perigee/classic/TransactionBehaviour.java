@@ -112,6 +112,17 @@ interface TransactionBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldGiveAForwardedMessageATransactionIdOfItsOwn() throws Exception
+    {
+        final Application app = app();
+        final TransactionMQProducer producer = startTransactions(new Database());
+        app.newConsumer("*").start();
+        final String id = app.producer.send(app.newMessage()).getMsgId();
+
+        assertNotEquals(id, producer.sendMessageInTransaction(app.inbox.next(), ROLLBACK_MESSAGE).getTransactionId());
+    }
+
+    @Test
     default void shouldRefuseInvalidTransactionsBeforeTheLocalOne() throws Exception
     {
         final Application app = app();

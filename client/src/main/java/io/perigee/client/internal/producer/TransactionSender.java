@@ -67,11 +67,8 @@ public final class TransactionSender
         throws MQClientException
     {
         Validators.checkMessage(msg, settings.getMaxMessageSize());
-        if (null != msg.getTransactionId())
-        {
-            // The broker may have the half message of the last attempt, and its check must not find this one's commit.
-            MessageAccessor.clearProperty(msg, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
-        }
+        // The broker may have a half message with the present id, and its check must not find this one's commit.
+        MessageAccessor.clearProperty(msg, MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
         MessageClientIDSetter.setUniqID(msg);
         msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
 
