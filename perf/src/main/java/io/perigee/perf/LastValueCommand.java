@@ -1,26 +1,20 @@
 package io.perigee.perf;
 
-import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.LastValueLoad;
-import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.Spread;
-import io.perigee.server.FreePorts;
-import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.RunException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
+
+import static io.perigee.perf.FeatureRig.verdict;
 
 /**
  * The command {@code perf last-value}: the time of a snapshot, and the staleness of a slow subscriber that conflates.
@@ -40,7 +34,6 @@ final class LastValueCommand implements Callable<Integer>
     private static final int MIN_SIZE_BYTES = 2 * Long.BYTES;
     private static final int MAX_SIZE_BYTES = 32 * 1024;
     private static final int MAX_KEYS = 10_000_000;
-    private static final Duration SPARE_TIME = Duration.ofMinutes(2);
 
     @Spec
     private CommandSpec spec;
@@ -70,20 +63,8 @@ final class LastValueCommand implements Callable<Integer>
         description = "length of a body (default: ${DEFAULT-VALUE})")
     private long sizeBytes;
 
-    @Option(
-        names = "--duration", paramLabel = "TIME", defaultValue = "20s", converter = Converters.Duration.class,
-        description = "length of the measurement of conflation (default: ${DEFAULT-VALUE})")
-    private long durationNs;
-
-    @Option(
-        names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Converters.Duration.class,
-        description = "length of the load before it (default: ${DEFAULT-VALUE})")
-    private long warmUpNs;
-
-    @Option(
-        names = "--jvm-options", paramLabel = "FLAGS", defaultValue = "",
-        description = "further flags for each measured JVM")
-    private String jvmOptions;
+    @Mixin
+    private FeatureRig rig;
 
     @Override
     public Integer call()
@@ -95,41 +76,12 @@ final class LastValueCommand implements Callable<Integer>
                 MAX_KEYS + ", and --size " + MIN_SIZE_BYTES + " to " + MAX_SIZE_BYTES);
         }
 
-        final JvmFlags flags = new JvmFlags(jvmOptions);
-        final int port = FreePorts.find(BrokerCommand.HOST, BrokerCommand.PORTS);
-        try (Workspace workspace = new Workspace())
+        final JsonNode result = rig.measure(LastValueLoad.class, sizeBytes, snapshotKeys, keys, rate, takeRate);
+        if (result.path("refused").asLong() > 0)
         {
-            final Path logs = workspace.newDirectory(null, "logs");
-            final List<String> dev = List.of("dev", "--data", workspace.newDirectory(null, "data").toString(),
-                "--port", Integer.toString(port), "--flush", "async",
-                "--aeron-dir", workspace.newDriverDirectory().toString());
-            try (ChildProcess broker =
-                new ChildProcess("the broker", flags.server(false, List.of(), dev), logs.resolve("broker.log")))
-            {
-                broker.awaitLine("ready ", Rig.READY_TIMEOUT);
-                final List<String> arguments = Stream.<Object>of(BrokerCommand.HOST + ":" + port,
-                    sizeBytes, snapshotKeys, keys, rate, takeRate, warmUpNs, durationNs)
-                    .map(String::valueOf).toList();
-                return report(runLoad(flags.command(false, List.of(), LastValueLoad.class.getName(), arguments), logs));
-            }
+            throw new RunException("not every message was stored: " + result);
         }
-    }
-
-    private JsonNode runLoad(final List<String> command, final Path logs)
-    {
-        try (ChildProcess load = new ChildProcess("the load", command, logs.resolve("load.log")))
-        {
-            load.awaitExit(SPARE_TIME.plusNanos(warmUpNs + durationNs));
-            final JsonNode result = JsonMapper.builder().build().readTree(
-                load.lines().stream().filter((line) -> line.startsWith(LastValueLoad.RESULT)).findFirst()
-                .orElseThrow(() -> new RunException("the load failed" + load.tail()))
-                .substring(LastValueLoad.RESULT.length()));
-            if (result.path("refused").asLong() > 0)
-            {
-                throw new RunException("not every message was stored: " + result);
-            }
-            return result;
-        }
+        return report(result);
     }
 
     private int report(final JsonNode result)
@@ -152,10 +104,5 @@ final class LastValueCommand implements Callable<Integer>
             result.path("allocatedBytesPerMessage").asDouble(), result.path("maxSendDelayMs").asDouble(),
             result.path("maxAgeMs").asDouble(), staleMs, MAX_STALE_MS, verdict(isFresh));
         return isFast && isFresh ? 0 : 1;
-    }
-
-    private static String verdict(final boolean isGood)
-    {
-        return isGood ? "within the bound" : "MISSED";
     }
 }

@@ -26,8 +26,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class FilterLoad
 {
-    /** Starts the line with the result as JSON. */
-    public static final String RESULT = "result ";
     /** One message in so many passes the filter. */
     public static final int PERIOD = 1_000;
 
@@ -95,7 +93,7 @@ public final class FilterLoad
                 filtered.awaitConnected(TIMEOUT);
                 final FilterLoad load = new FilterLoad(publisher, tail, filtered, backlog, Long.parseLong(args[2]));
                 load.run(Long.parseLong(args[3]));
-                System.out.println(RESULT + load.run(Long.parseLong(args[4])));
+                LoadResult.print(load.run(Long.parseLong(args[4])));
             }
         }
     }

@@ -28,9 +28,6 @@ import java.util.concurrent.TimeUnit;
  */
 public final class LastValueLoad
 {
-    /** Starts the line with the result as JSON. */
-    public static final String RESULT = "result ";
-
     private static final int QUEUES = 4;
     private static final int KEY_LENGTH = 8;
     private static final int SNAPSHOTS = 11;
@@ -73,7 +70,7 @@ public final class LastValueLoad
             final ObjectNode result = JsonNodeFactory.instance.objectNode();
             load.snapshots((int)numbers[1], result.putArray("snapshotMs"));
             load.conflate((int)numbers[2], numbers[3], numbers[4], numbers[5], numbers[6], result);
-            System.out.println(RESULT + result.put("refused", load.refusedCount));
+            LoadResult.print(result.put("refused", load.refusedCount));
         }
     }
 

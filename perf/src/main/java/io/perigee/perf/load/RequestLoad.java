@@ -28,9 +28,6 @@ import java.time.Duration;
  */
 public final class RequestLoad implements ReplyHandler
 {
-    /** Starts the line with the result as JSON. */
-    public static final String RESULT = "result ";
-
     private static final String TOPIC = "perf-requests";
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final ThreadMXBean THREADS = (ThreadMXBean)ManagementFactory.getThreadMXBean();
@@ -68,7 +65,7 @@ public final class RequestLoad implements ReplyHandler
             {
                 responder.awaitConnected(TIMEOUT);
                 requester.awaitConnected(TIMEOUT);
-                System.out.println(RESULT + new RequestLoad(responder, requester).run(Long.parseLong(args[1]),
+                LoadResult.print(new RequestLoad(responder, requester).run(Long.parseLong(args[1]),
                     Integer.parseInt(args[2]), Long.parseLong(args[3]), Long.parseLong(args[4])));
             }
         }
