@@ -45,7 +45,8 @@ final class BrokerThreads
     private static final long SCRUB_RATE_AT_REST = 8L * 1024 * 1024;
     private static final long ASYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SYNC_FLUSHER_PARK_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long EVALUATOR_PARK_NS = Lull.REST_NS;
+    /** All of its work comes with a signal, and so does its end. */
+    private static final long EVALUATOR_PARK_NS = TimeUnit.HOURS.toNanos(1);
     /** Of the hot thread and of a client. */
     private static final int BUSY_CORES = 2;
 
@@ -148,8 +149,10 @@ final class BrokerThreads
     /** Start the agent of SQL filters, which sleeps while no consumer has one. */
     void startEvaluator(final Duty evaluator)
     {
-        startRinging(new Duty[]{evaluator}, new NappingIdleStrategy(
-            evaluatorSleep, ctx.nanoClock(), Runtime.getRuntime().availableProcessors() > BUSY_CORES));
+        final DutyAgent agent = backgroundAgent(evaluator);
+        scheduler.beforeStopOfNext(evaluatorSleep::stop);
+        scheduler.start(agent, new BackgroundIdleStrategy(new NappingIdleStrategy(evaluatorSleep, ctx.nanoClock(),
+            Runtime.getRuntime().availableProcessors() > BUSY_CORES, agent::onWake), doorbell));
     }
 
     void signalEvaluator()
@@ -175,10 +178,13 @@ final class BrokerThreads
 
     private void startRinging(final Duty[] duties, final IdleStrategy idleStrategy)
     {
+        scheduler.start(backgroundAgent(duties), new BackgroundIdleStrategy(idleStrategy, doorbell));
+    }
+
+    private DutyAgent backgroundAgent(final Duty... duties)
+    {
         final String roleName = duties[0].roleName();
-        scheduler.start(
-            new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties),
-            new BackgroundIdleStrategy(idleStrategy, doorbell));
+        return new DutyAgent("perigee-" + roleName, ctx.nanoClock(), ctx.counters().maxCycleTime(roleName), duties);
     }
 
     private DutyAgent hotAgent(final String roleName, final Duty... duties)

@@ -72,6 +72,12 @@ public final class AgentScheduler implements AutoCloseable
         }
     }
 
+    /** Have {@link #close()} run an action just before it stops the agent that is started next. */
+    public void beforeStopOfNext(final Runnable action)
+    {
+        runners.add(action::run);
+    }
+
     /**
      * Step every agent once, in the order in which they were started. Without threads only.
      *

@@ -24,13 +24,17 @@ public final class NappingIdleStrategy implements IdleStrategy
     private final SignalledIdleStrategy sleep;
     private final NanoClock clock;
     private final boolean hasSpareCore;
+    private final Runnable onWake;
     private int naps = NAPS_BEFORE_SLEEP;
     private long countedNs;
     /** Rest that the work has earned. It is negative after a nap that was too long. */
     private long restNs;
 
-    public NappingIdleStrategy(final SignalledIdleStrategy sleep, final NanoClock clock, final boolean hasSpareCore)
+    /** @param onWake runs after each sleep. */
+    public NappingIdleStrategy(
+        final SignalledIdleStrategy sleep, final NanoClock clock, final boolean hasSpareCore, final Runnable onWake)
     {
+        this.onWake = onWake;
         this.sleep = sleep;
         this.clock = clock;
         this.hasSpareCore = hasSpareCore;
@@ -65,6 +69,7 @@ public final class NappingIdleStrategy implements IdleStrategy
         else
         {
             sleep.idle();
+            onWake.run();
         }
         onRested();
     }

@@ -37,6 +37,7 @@ public final class SignalledIdleStrategy implements IdleStrategy
     private Thread sleeper;
     private boolean isAsleep;
     private boolean isAboutToSleep;
+    private volatile boolean isStopped;
 
     /**
      * @param maxParkNs longest sleep, for duties that also have work without a signal.
@@ -69,10 +70,17 @@ public final class SignalledIdleStrategy implements IdleStrategy
         }
     }
 
+    /** Wake the agent, and let it sleep no more, so that its thread can end at once. Any thread. */
+    public void stop()
+    {
+        isStopped = true;
+        signal();
+    }
+
     @Override
     public void idle(final int workCount)
     {
-        if (workCount > 0)
+        if (workCount > 0 || isStopped)
         {
             reset();
         }
