@@ -166,7 +166,7 @@ public final class Subscription
     /**
      * Like {@link #fromLastValues()}, but a subscriber that falls behind gets the newest value of each changed key
      * instead of a backlog. The values of one key arrive in order; those of different keys may not. At most 4 KiB of
-     * records are on their way.
+     * records are on their way, and less to a slow subscriber.
      *
      * @return this.
      */
@@ -176,8 +176,8 @@ public final class Subscription
     }
 
     /**
-     * Like {@link #conflate()}, with another credit. More credit gives more throughput over a long distance, and older
-     * values to a slow subscriber, because a value that is on its way is not replaced.
+     * Like {@link #conflate()}, with another credit. More credit gives more throughput over a long distance. A value
+     * that is on its way is not replaced, so the credit shrinks while values wait for a slow subscriber.
      *
      * @param creditBytes of records that may be on their way, for all queues of the topic together; 1 or more. Each
      *                    queue may always have one record on its way.

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -299,6 +300,45 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
 
         assertEquals(3, lastRounds.size());
         assertTrue(Collections.min(lastRounds.values()) >= 25, lastRounds::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetFewValuesWaitForASlowSubscriber(final boolean returnsCredit)
+    {
+        subscribe(queue0().conflate().returnsCredit(returnsCredit));
+        poll();
+        final ArrayDeque<Integer> keptLengths = new ArrayDeque<>();
+        for (int round = 0; round < 200; round++)
+        {
+            send("a=" + round, "b=" + round, "c=" + round);
+            passMs(2);
+            subscriber.poll((record) ->
+            {
+                onMessage(record);
+                keptLengths.add(record.length());
+            }, returnsCredit ? 100 : 1);
+            subscriber.returnCredit(TOPIC, 0, keptLengths.remove());
+        }
+
+        // The application works on one value in each round.
+        assertTrue(Integer.parseInt(events.get(199).substring(2)) >= 195, events::toString);
+    }
+
+    @Test
+    void shouldGiveAllCreditBackToASubscriberThatEmptiesItsPolls()
+    {
+        admin.keepLastValues("orders", 20, 0);
+        subscribe(queue0().conflate());
+        for (int round = 0; round < 200; round++)
+        {
+            events.clear();
+            send(IntStream.range(0, 20).mapToObj((key) -> key + "=1").toArray(String[]::new));
+            passMs(5);
+            subscriber.poll(this::onMessage, round < 150 ? 1 : 100);
+        }
+
+        assertEquals(20, events.size());
     }
 
     @Test

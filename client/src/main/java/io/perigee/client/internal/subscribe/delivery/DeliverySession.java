@@ -72,6 +72,8 @@ public final class DeliverySession implements SessionFrameHandler
     private final RecordPartDecoder partDecoder = new RecordPartDecoder();
     private final ErrorReplyDecoder errorReplyDecoder = new ErrorReplyDecoder();
     private boolean isDropping;
+    /** Polls that have found no more messages. */
+    private long drainCount;
     private EntryReader entries;
     /** Of the next record in an aborted frame, and of the next entry in that record if it is an excerpt. */
     private int resumeOffset;
@@ -95,6 +97,7 @@ public final class DeliverySession implements SessionFrameHandler
             session,
             membership,
             refusals,
+            context.nanoClock(),
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, false);
@@ -167,6 +170,7 @@ public final class DeliverySession implements SessionFrameHandler
         invoker.endPoll();
 
         final int delivered = invoker.delivered();
+        drainCount += delivered < Math.min(messageLimit, frameLimit) ? 1 : 0;
         final boolean isSlavePolled = null != slave && !invoker.hasFailed() && isReady() && !isDropping;
         return delivered + (isSlavePolled ? slave.poll(nowNs, messageHandler, messageLimit - delivered) : 0);
     }
@@ -296,7 +300,7 @@ public final class DeliverySession implements SessionFrameHandler
             return FrameAction.CONTINUE;
         }
 
-        queue.onRecords(recordsDecoder.maxQueueOffset());
+        queue.onRecords(recordsDecoder.maxQueueOffset(), drainCount);
         if (isDropping)
         {
             return FrameAction.CONTINUE;
@@ -413,7 +417,7 @@ public final class DeliverySession implements SessionFrameHandler
             return FrameAction.CONTINUE;
         }
 
-        queue.onRecords(partDecoder.maxQueueOffset());
+        queue.onRecords(partDecoder.maxQueueOffset(), drainCount);
         if (isDropping)
         {
             return FrameAction.CONTINUE;

@@ -8,6 +8,7 @@ import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,7 @@ public final class Pulls
     private final GroupMembership membership;
     private final QueueRefusals refusals;
     private final DirectPulls direct;
+    private final NanoClock clock;
     private final int creditBytes;
     private final int longPollMs;
     private QueueSubscription[] queues = {};
@@ -50,6 +52,7 @@ public final class Pulls
         final BrokerSession session,
         final GroupMembership membership,
         final QueueRefusals refusals,
+        final NanoClock clock,
         final int creditBytes,
         final int longPollMs)
     {
@@ -58,6 +61,7 @@ public final class Pulls
         this.refusals = refusals;
         this.requests = new SubscriberProxy(session);
         this.direct = new DirectPulls(requests, creditBytes);
+        this.clock = clock;
         this.creditBytes = creditBytes;
         this.longPollMs = longPollMs;
     }
@@ -189,10 +193,9 @@ public final class Pulls
     public void giveCredit(final QueueSubscription queue)
     {
         final Pull pull = queue.pull();
-        final int queueCreditBytes = queue.topic().creditBytes(creditBytes);
-        if (0 != pull.id() && pull.isCreditDue(queueCreditBytes))
+        if (0 != pull.id() && pull.isCreditDue(queue.creditBytes(creditBytes)))
         {
-            final long limitBytes = pull.nextCreditLimitBytes(queueCreditBytes);
+            final long limitBytes = pull.nextCreditLimitBytes(queue.renewCredit(creditBytes, clock));
             if (requests(queue).credit(pull.id(), limitBytes) > 0)
             {
                 pull.onCreditSent(limitBytes);
@@ -278,8 +281,7 @@ public final class Pulls
     private boolean pull(final QueueSubscription queue, final int index)
     {
         // The next message confirms the position. Without that, the application may be unable to make room.
-        queue.pull().start(
-            ++pullCount << INDEX_BITS | index, queue.topic().creditBytes(creditBytes), queue.commit().isHeld());
+        queue.pull().start(++pullCount << INDEX_BITS | index, queue.creditBytes(creditBytes), queue.commit().isHeld());
         // New messages are awaited at the master. After a refusal, an early end shows that the queue is readable.
         final boolean isBrief = queue.pull().isAtSlave() || ErrorCode.OK != queue.refusal();
         if (requests(queue).pull(membership, queue, isBrief ? 1 : longPollMs) > 0)

@@ -3,6 +3,7 @@ package io.perigee.client.internal.subscribe.queue;
 import io.perigee.client.Subscriber;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Transitions;
+import org.agrona.concurrent.NanoClock;
 
 import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
 
@@ -41,6 +42,8 @@ public final class QueueSubscription
     private final Pull pull = new Pull();
     /** Null unless the topic is read from its last values. */
     private final LastValueRead lastValues;
+    /** Null unless the topic is conflated. */
+    private final PacedCredit pacedCredit;
     private State state = State.START_OFFSET_DUE;
     private String reason = "new";
     private long requestSequence;
@@ -60,6 +63,7 @@ public final class QueueSubscription
         this.topic = topic;
         this.queueId = queueId;
         this.lastValues = topic.newLastValueRead();
+        this.pacedCredit = null != lastValues && lastValues.conflates() ? new PacedCredit() : null;
     }
 
     public TopicSubscription topic()
@@ -340,13 +344,37 @@ public final class QueueSubscription
             position.toStore();
     }
 
-    /** A frame of messages has arrived, and names the end of the queue. */
-    public void onRecords(final long endOffset)
+    /** The credit of the queue, given that of a queue without conflation. */
+    public int creditBytes(final int usualBytes)
+    {
+        return null == pacedCredit ? usualBytes : pacedCredit.bytes(topic.creditBytes(usualBytes));
+    }
+
+    /** The same when the broker gets more credit: that of a conflated queue then follows the application's pace. */
+    public int renewCredit(final int usualBytes, final NanoClock clock)
+    {
+        if (null != pacedCredit)
+        {
+            pacedCredit.renew(topic.creditBytes(usualBytes), clock.nanoTime());
+        }
+        return creditBytes(usualBytes);
+    }
+
+    /**
+     * A frame of messages has arrived, and names the end of the queue.
+     *
+     * @param drainCount polls so far that have found no more messages.
+     */
+    public void onRecords(final long endOffset, final long drainCount)
     {
         onConfirmed();
         if (null != lastValues)
         {
             lastValues.onQueueEnd(endOffset);
+        }
+        if (null != pacedCredit)
+        {
+            pacedCredit.onValues(drainCount, pull.keptBytes() > 0);
         }
     }
 
