@@ -144,7 +144,12 @@ public final class TopicValues
         final int length = message.keysLength();
         final int start = RecordLayout.headerLength(stored, 0);
         boolean isEqual = length == RecordLayout.keysLength(stored, 0);
-        for (int i = 0; isEqual && i < length; i++)
+        int i = 0;
+        for (; isEqual && i + Long.BYTES <= length; i += Long.BYTES)
+        {
+            isEqual = stored.getLong(start + i) == message.buffer().getLong(message.keysOffset() + i);
+        }
+        for (; isEqual && i < length; i++)
         {
             isEqual = value.record[start + i] == message.buffer().getByte(message.keysOffset() + i);
         }
