@@ -3,7 +3,7 @@ package io.perigee.broker.delivery;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.filter.SqlFilter;
 import io.perigee.journal.queue.ConsumeQueueEntry;
-import io.perigee.journal.record.RecordView;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.pipeline.Duty;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -15,7 +15,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 final class FilterEvaluator implements Duty
 {
     /** In the steps of {@link SqlFilter#cost}. */
-    private static final long COST_OF_TURN = 300_000;
+    private static final long COST_OF_TURN = 600_000;
     private static final int COST_OF_MESSAGE = 64;
     private static final int BYTES_PER_STEP = 8;
 
@@ -83,18 +83,22 @@ final class FilterEvaluator implements Duty
         long offset = pull.prefetchOffset;
         for (long cost = 0; offset < maxOffset && cost < COST_OF_TURN; offset++)
         {
-            if (VerifiedRecordReader.VALID != records.read(pull, offset))
+            MessageCursor message = records.nextOfBatch(pull.queue(), offset);
+            if (null == message)
             {
-                scan.isStuck = true;
-                break;
+                if (VerifiedRecordReader.VALID != records.read(pull, offset))
+                {
+                    scan.isStuck = true;
+                    break;
+                }
+                message = pull.wants(entry.tagHash()) ? records.message() : null;
             }
 
-            scan.position = entry.position();
+            scan.position = null == message ? entry.position() : message.position();
             cost += COST_OF_MESSAGE;
-            if (pull.wants(entry.tagHash()))
+            if (null != message && pull.wants(message.tagHash()))
             {
-                final RecordView message = records.message();
-                cost += entry.length() / BYTES_PER_STEP + filter.cost(message);
+                cost += message.storedLength() / BYTES_PER_STEP + filter.cost(message);
                 if (filter.accepts(message))
                 {
                     scan.matches.set((int)(offset - pull.prefetchOffset));

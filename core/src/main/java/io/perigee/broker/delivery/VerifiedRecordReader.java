@@ -7,7 +7,6 @@ import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordView;
 
 /**
  * Reads messages by queue offset, and verifies each record that does not lie in the {@link HotTail}.
@@ -27,7 +26,7 @@ final class VerifiedRecordReader
     private final MessageReader messages;
     /** Null if the owner is not delivery. */
     private final DamagedRecordReporter damaged;
-    private final RecordView view = new RecordView();
+    private final MessageCursor single = new MessageCursor();
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
 
     VerifiedRecordReader(final HotTail hotTail, final LogReader reader, final DamagedRecordReporter damaged)
@@ -70,9 +69,7 @@ final class VerifiedRecordReader
             return REMOVED;
         }
 
-        final MessageCursor message = messages.message();
-        if (LogReader.DAMAGED == length || queue.topicId() != message.topicId() ||
-            queue.queueId() != message.queueId() || queueOffset != message.queueOffset())
+        if (LogReader.DAMAGED == length || !isAt(queue, queueOffset))
         {
             if (null != damaged)
             {
@@ -91,9 +88,23 @@ final class VerifiedRecordReader
     }
 
     /** The message that was verified last. It may lack the body. */
-    RecordView message()
+    MessageCursor message()
     {
-        return 0 == entry.distance() ? view.wrap(reader.buffer(), reader.offset()) : messages.message().view();
+        if (0 != entry.distance())
+        {
+            return messages.message();
+        }
+        single.wrap(reader.buffer(), reader.offset(), entry.position()).next();
+        return single;
+    }
+
+    /**
+     * A message that directly follows the last one in a verified batch record; otherwise null. This needs no entry, and
+     * leaves {@link #entry()} as it is.
+     */
+    MessageCursor nextOfBatch(final TopicQueue queue, final long queueOffset)
+    {
+        return messages.nextOfBatch() && isAt(queue, queueOffset) ? messages.message() : null;
     }
 
     /** Term of the record that was verified last. */
@@ -131,5 +142,12 @@ final class VerifiedRecordReader
     void release()
     {
         reader.release();
+    }
+
+    private boolean isAt(final TopicQueue queue, final long queueOffset)
+    {
+        final MessageCursor message = messages.message();
+        return queueOffset == message.queueOffset() && queue.queueId() == message.queueId() &&
+            queue.topicId() == message.topicId();
     }
 }

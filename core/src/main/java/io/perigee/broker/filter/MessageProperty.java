@@ -11,9 +11,10 @@ final class MessageProperty
 {
     private static final int MAX_LONG_DIGITS = 19;
     private static final int MAX_NUMBER_LENGTH = 64;
+    private static final long NOT_WHOLE = Long.MIN_VALUE;
     private static final Pattern DECIMAL = Pattern.compile("[+-]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][+-]?+\\d++)?+");
 
-    private final byte[] name;
+    private final Utf8Text name;
     /** Null if the property is absent. */
     private byte[] bytes;
     private int offset;
@@ -26,17 +27,17 @@ final class MessageProperty
 
     MessageProperty(final String name)
     {
-        this.name = name.getBytes(StandardCharsets.UTF_8);
+        this.name = new Utf8Text(name);
     }
 
     boolean hasName(final byte[] source, final int nameOffset, final int nameLength)
     {
-        int i = name.length == nameLength ? 0 : Integer.MAX_VALUE;
-        while (i < nameLength && name[i] == source[nameOffset + i])
-        {
-            i++;
-        }
-        return i == nameLength;
+        return name.isAt(source, nameOffset, nameLength);
+    }
+
+    boolean hasValue(final Utf8Text value)
+    {
+        return null != bytes && value.isAt(bytes, offset, length);
     }
 
     void wrap(final byte[] source, final int valueOffset, final int valueLength)
@@ -78,16 +79,29 @@ final class MessageProperty
     /** Null if the property is absent, or no number. Whole numbers stay exact. */
     Number number()
     {
-        if (null == bytes || 0 == length || length > MAX_NUMBER_LENGTH)
+        if (!mayBeNumber())
         {
             return null;
         }
         if (!isNumberDecoded)
         {
-            number = parse();
+            final long whole = parseWhole();
+            number = NOT_WHOLE == whole ? parseDecimal() : Long.valueOf(whole);
         }
         isNumberDecoded = true;
         return number;
+    }
+
+    /** The {@link #number()}, or NaN. A whole number needs no allocation. */
+    double doubleValue()
+    {
+        final long whole = mayBeNumber() ? parseWhole() : NOT_WHOLE;
+        return NOT_WHOLE != whole ? whole : null == number() ? Double.NaN : number.doubleValue();
+    }
+
+    private boolean mayBeNumber()
+    {
+        return null != bytes && length > 0 && length <= MAX_NUMBER_LENGTH;
     }
 
     /** Neighbours often have the same value, which then needs no allocation. False for all but ASCII. */
@@ -106,7 +120,7 @@ final class MessageProperty
         return i < 0;
     }
 
-    private Number parse()
+    private long parseWhole()
     {
         final boolean isNegative = '-' == bytes[offset];
         final int start = isNegative || '+' == bytes[offset] ? 1 : 0;
@@ -116,14 +130,14 @@ final class MessageProperty
             final int digit = bytes[offset + i] - '0';
             if (digit < 0 || digit > 9)
             {
-                return parseDecimal();
+                return NOT_WHOLE;
             }
             whole = 10 * whole + digit;
         }
 
         if (length == start || length - start > MAX_LONG_DIGITS || whole < 0)
         {
-            return parseDecimal();
+            return NOT_WHOLE;
         }
         return isNegative ? -whole : whole;
     }

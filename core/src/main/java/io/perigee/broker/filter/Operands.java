@@ -1,7 +1,8 @@
 package io.perigee.broker.filter;
 
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.PropertiesCodec;
-import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.selector.filter.Filterable;
 
@@ -15,7 +16,7 @@ import java.util.function.Supplier;
 
 /**
  * The values that a filter takes from a message. The library knows each by a name of one character, its index. One pass
- * over a copy of the {@linkplain PropertiesCodec properties} finds all of them, which halves the time for a message.
+ * over the {@linkplain PropertiesCodec properties} finds all of them, which halves the time for a message.
  */
 final class Operands implements Filterable
 {
@@ -27,8 +28,8 @@ final class Operands implements Filterable
     private MessageProperty[] properties = {};
     /** Null unless the filter names the keys. */
     private MessageProperty keys;
-    /** Keys and properties of the message. */
-    private byte[] bytes = NO_BYTES;
+    /** Of keys and properties that do not lie in an array. */
+    private byte[] copy = NO_BYTES;
 
     /** Add a property as text, and return the name of the operand. */
     String text(final String name)
@@ -49,37 +50,58 @@ final class Operands implements Filterable
         return add(() -> null != property.text() && test.test(property.text()));
     }
 
+    MessageProperty property(final String name)
+    {
+        final MessageProperty property = byName.computeIfAbsent(name, MessageProperty::new);
+        if (byName.size() > properties.length)
+        {
+            properties = Arrays.copyOf(properties, byName.size());
+            properties[properties.length - 1] = property;
+        }
+        keys = KEYS.equals(name) ? property : keys;
+        return property;
+    }
+
     /** Number of the different properties. */
     int propertyCount()
     {
         return properties.length;
     }
 
-    void wrap(final RecordView message)
+    void wrap(final MessageCursor message)
     {
+        final DirectBuffer buffer = message.buffer();
         final int keysLength = message.keysLength();
-        final int end = keysLength + message.propertiesLength();
-        bytes = end > bytes.length ? new byte[2 * end] : bytes;
-        message.buffer().getBytes(message.keysOffset(), bytes, 0, end);
+        final int length = keysLength + message.propertiesLength();
+        byte[] bytes = buffer.byteArray();
+        int start = buffer.wrapAdjustment() + message.keysOffset();
+        if (null == bytes)
+        {
+            copy = length > copy.length ? new byte[2 * length] : copy;
+            buffer.getBytes(message.keysOffset(), copy, 0, length);
+            bytes = copy;
+            start = 0;
+        }
 
         // The broker's part of a retry is valid even if the producer has not used the codec.
+        final int end = start + length;
         final int origin = end - message.originLength();
         clear();
-        if (!locate(keysLength, origin))
+        if (!locate(bytes, start + keysLength, origin))
         {
             clear();
         }
-        locate(origin, end);
+        locate(bytes, origin, end);
         if (null != keys && keysLength > 0)
         {
-            keys.wrap(bytes, 0, keysLength);
+            keys.wrap(bytes, start, keysLength);
         }
     }
 
     /** Drop what was copied and decoded, which may be long. */
     void release()
     {
-        bytes = NO_BYTES;
+        copy = NO_BYTES;
         for (final MessageProperty property : properties)
         {
             property.release();
@@ -113,19 +135,19 @@ final class Operands implements Filterable
     }
 
     /** Returns whether the entries fill the region. */
-    private boolean locate(final int start, final int end)
+    private boolean locate(final byte[] bytes, final int start, final int end)
     {
         int entry = start;
         while (entry + 2 * Short.BYTES <= end)
         {
-            final int nameLength = u16(entry);
+            final int nameLength = u16(bytes, entry);
             final int value = entry + 2 * Short.BYTES + nameLength;
-            if (value > end || value + u16(value - Short.BYTES) > end)
+            if (value > end || value + u16(bytes, value - Short.BYTES) > end)
             {
                 return false;
             }
 
-            final int valueLength = u16(value - Short.BYTES);
+            final int valueLength = u16(bytes, value - Short.BYTES);
             for (final MessageProperty property : properties)
             {
                 if (property.hasName(bytes, entry + Short.BYTES, nameLength))
@@ -139,21 +161,9 @@ final class Operands implements Filterable
         return entry == end;
     }
 
-    private int u16(final int index)
+    private static int u16(final byte[] bytes, final int index)
     {
         return Byte.toUnsignedInt(bytes[index]) | Byte.toUnsignedInt(bytes[index + 1]) << Byte.SIZE;
-    }
-
-    private MessageProperty property(final String name)
-    {
-        final MessageProperty property = byName.computeIfAbsent(name, MessageProperty::new);
-        if (byName.size() > properties.length)
-        {
-            properties = Arrays.copyOf(properties, byName.size());
-            properties[properties.length - 1] = property;
-        }
-        keys = KEYS.equals(name) ? property : keys;
-        return property;
     }
 
     private String add(final Supplier<?> operand)

@@ -1,5 +1,6 @@
 package io.perigee.broker.filter;
 
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordView;
 import org.apache.activemq.artemis.selector.filter.BooleanExpression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
@@ -16,6 +17,7 @@ public final class SqlFilter
 
     private final Operands operands = new Operands();
     private final BooleanExpression condition;
+    private final Pretest[] pretests;
     private final int fixedCost;
     private final int costOfByte;
 
@@ -26,14 +28,23 @@ public final class SqlFilter
         final List<Token> tokens = text.tokens();
         final int searchedLength = SqlLimits.check(text, tokens);
         condition = new SqlParser(text, tokens, operands).parse();
+        pretests = Pretest.of(tokens, operands);
         fixedCost = COST_OF_TOKEN * (int)tokens.stream().filter(Tokens::isOperator).count() + sql.length() / 8;
         costOfByte = operands.propertyCount() + searchedLength;
     }
 
     /** Whether the condition is true, and neither false nor unknown. */
-    public boolean accepts(final RecordView message)
+    public boolean accepts(final MessageCursor message)
     {
         operands.wrap(message);
+        for (final Pretest pretest : pretests)
+        {
+            if (pretest.rejects())
+            {
+                return false;
+            }
+        }
+
         try
         {
             return Boolean.TRUE.equals(condition.evaluate(operands));
@@ -45,8 +56,13 @@ public final class SqlFilter
         }
     }
 
+    boolean accepts(final RecordView message)
+    {
+        return accepts(new MessageCursor().wrap(message.buffer(), message.offset(), 0));
+    }
+
     /** Estimate of the work for a message, in steps of about a nanosecond. It is the same on every machine. */
-    public long cost(final RecordView message)
+    public long cost(final MessageCursor message)
     {
         return fixedCost + (long)costOfByte * (message.keysLength() + message.propertiesLength());
     }

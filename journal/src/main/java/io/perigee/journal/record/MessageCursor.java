@@ -129,6 +129,38 @@ public final class MessageCursor
         return RecordLayout.storeTimestampMs(buffer, record);
     }
 
+    /** Holds the record. */
+    public DirectBuffer buffer()
+    {
+        return buffer;
+    }
+
+    /** Start of the keys in the {@link #buffer()}. The properties follow them. */
+    public int keysOffset()
+    {
+        return 0 == distance ?
+            record + RecordLayout.headerLength(buffer, record) : BatchLayout.payloadOffset(buffer, record + distance);
+    }
+
+    public int keysLength()
+    {
+        return 0 == distance ?
+            RecordLayout.keysLength(buffer, record) : BatchLayout.keysLength(buffer, record + distance);
+    }
+
+    public int propertiesLength()
+    {
+        return 0 == distance ?
+            RecordLayout.propertiesLength(buffer, record) : BatchLayout.propertiesLength(buffer, record + distance);
+    }
+
+    /** As {@link RecordView#originLength()}. A batch record has an origin only if its producer id is -1. */
+    public int originLength()
+    {
+        return 0 == distance || -1 == buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET) ?
+            view().originLength() : 0;
+    }
+
     /** The message as a record of its own, until the next call. Copies the message of an entry. */
     public RecordView view()
     {
