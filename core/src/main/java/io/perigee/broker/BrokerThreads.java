@@ -150,9 +150,10 @@ final class BrokerThreads
     void startEvaluator(final Duty evaluator)
     {
         final DutyAgent agent = backgroundAgent(evaluator);
+        final boolean hasSpareCore = Runtime.getRuntime().availableProcessors() > BUSY_CORES;
         scheduler.beforeStopOfNext(evaluatorSleep::stop);
-        scheduler.start(agent, new BackgroundIdleStrategy(new NappingIdleStrategy(evaluatorSleep, ctx.nanoClock(),
-            Runtime.getRuntime().availableProcessors() > BUSY_CORES, agent::onWake), doorbell));
+        scheduler.start(agent, new BackgroundIdleStrategy(new NappingIdleStrategy(
+            evaluatorSleep, ctx.nanoClock(), hasSpareCore, ctx.positions().append()::get, agent::onWake), doorbell));
     }
 
     void signalEvaluator()
