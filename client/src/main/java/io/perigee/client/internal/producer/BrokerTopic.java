@@ -12,7 +12,7 @@ import io.perigee.protocol.Permission;
 final class BrokerTopic
 {
     /** A connected broker that was neither slow nor refused the message. */
-    static final int BEST = 3;
+    static final int BEST = 4;
 
     private static final int REFUSING = -1;
 
@@ -92,9 +92,10 @@ final class BrokerTopic
     {
         if (!isReady())
         {
-            return isMissing() ? REFUSING : 0;
+            // Otherwise the first sends of a producer would use up their attempts at the broker that connects first.
+            return isMissing() ? REFUSING : null != refuser && broker != refuser && isConnecting() ? 2 : 0;
         }
         return !topic.isWritable() || queueId >= topic.queueCount() ? REFUSING :
-            broker == refuser ? 1 : broker.isAvoided() ? 2 : BEST;
+            broker == refuser ? 1 : broker.isAvoided() ? 3 : BEST;
     }
 }

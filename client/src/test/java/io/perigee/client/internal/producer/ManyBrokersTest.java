@@ -197,6 +197,42 @@ class ManyBrokersTest
     }
 
     @Test
+    void shouldRetryAtABrokerThatIsStillConnecting() throws Exception
+    {
+        lose("b1");
+        lose("b2");
+        final SendOperation send = send(null, 2);
+        step();
+        publishers.get("b0").answer(0, 1, ErrorCode.DELAY_UNSUPPORTED, -1, -1);
+        step();
+        List.of("b1", "b2").forEach((name) ->
+        {
+            publishers.get(name).connectionFault = ErrorCode.OK;
+            publishers.get(name).isTakingNothing = false;
+            publishers.get(name).isAnsweringAtOnce = true;
+        });
+        step();
+
+        assertEquals(1, publishers.get("b0").taken.size());
+        assertTrue(send.isDone());
+    }
+
+    @Test
+    void shouldRetryAtTheSameBrokerIfNoOtherConnectsInTime() throws Exception
+    {
+        lose("b1");
+        lose("b2");
+        send(null, 2);
+        step();
+        publishers.get("b0").answer(0, 1, ErrorCode.STORAGE_FULL, -1, -1);
+        step();
+        nowNs += WarmUp.LIMIT_NS;
+        step();
+
+        assertEquals(2, publishers.get("b0").taken.size());
+    }
+
+    @Test
     void shouldAvoidASlowBrokerForAWhile() throws Exception
     {
         final SendOperation slow = send(new MessageQueue(TOPIC, "b1", 0), 1);
