@@ -2,6 +2,8 @@ package io.perigee.broker;
 
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.Test;
 
@@ -175,6 +177,35 @@ class RetryTest extends RetryFixture
 
         producer.send(TOPIC, 1, body);
         assertEquals(ErrorCode.OK.status(), producer.ackStatus());
+    }
+
+    @Test
+    void shouldLeaveRoomForOffsetsOnADiskWithoutSpace()
+    {
+        final TestClient other = TestClient.connected(fixture, Lane.REQUEST);
+        other.joinGroup("risk");
+        final GroupReplyDecoder joined =
+            new GroupReplyDecoder().wrapAndApplyHeader(other.reply(), 0, other.replyHeader());
+        final int groupId = join();
+        for (int i = 0; i < 250; i++)
+        {
+            assertEquals(ErrorCode.OK, sendBack(groupId, TOPIC, send("x".repeat(1000)), 1, RETRIES));
+        }
+        for (int i = 0; i < 2_000; i++)
+        {
+            // Another program takes what retention frees.
+            fixture.storage.capacityBytes(fixture.storage.usedSpaceBytes(Path.of("/data")));
+            fixture.cycle(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+
+        for (int offset = 1; offset < 50; offset++)
+        {
+            other.commitOffset(joined.groupId(), joined.generation(), offset, true);
+            assertEquals(ErrorCode.OK.status(),
+                new OffsetReplyDecoder().wrapAndApplyHeader(other.reply(), 0, other.replyHeader()).status());
+        }
+        fixture.storage.capacityBytes(Long.MAX_VALUE);
+        fixture.errors.clear();
     }
 
     @Test
