@@ -111,7 +111,7 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
 
         admin.deleteTopic("deleted");
         admin.createTopic("deleted", 1);
-        admin.alterTopic("orders", 2, 2, Admin.UNCHANGED);
+        admin.alterTopic("orders", 0, 2, Admin.UNCHANGED);
         admin.drainBroker();
         passMs(100, publisher::poll);
         assertEquals(ErrorCode.OK, answer(publisher.recall(recalled.dueTime, recalled.position)).code);

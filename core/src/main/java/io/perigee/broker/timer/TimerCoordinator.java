@@ -314,10 +314,7 @@ public final class TimerCoordinator implements Feature
             // The topic of a group's first retry may not be committed yet.
             return timer.topicId() <= topics.lastId() && drop(first, null);
         }
-        // The queue may have been removed since.
-        final int queueId = timer.queueId();
-        return records.deliver(
-            first, topic.queue(queueId < topic.queueCount() ? queueId : queueId % topic.readQueueCount())) > 0;
+        return records.deliver(first, topic.queueForWaiting(timer.queueId())) > 0;
     }
 
     private boolean drop(final TimerKey message, final RecordView timer)
