@@ -171,6 +171,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         subscriber.close();
         subscribe(queue0().fromLastValues());
         assertEquals(List.of("start", "b=1", "c=1", "d=1", "end 5"), poll());
+        assertEquals(3, admin.describeLastValues("orders").keyCount());
     }
 
     @Test
@@ -225,6 +226,32 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         admin.keepLastValues("orders", 1, 0);
         send("b=1");
         assertEquals(List.of("start", "b=1", "end 4"), poll());
+    }
+
+    @Test
+    void shouldStartAgainIfAKeyHasChangedWhileItsTopicKeptNoValues()
+    {
+        send("a=1");
+        subscribe(queue0().conflate());
+        poll();
+        admin.keepLastValues("orders", 0, 0);
+        send("a=");
+        admin.keepLastValues("orders", 3, 0);
+
+        assertEquals(List.of("refused LAST_VALUES_NOT_KEPT", "start", "end 2"), poll());
+    }
+
+    @Test
+    void shouldPassOnTheDeletionOfAKeyWhoseValueTheBrokerHasDropped()
+    {
+        send("a=1");
+        subscribe(queue0().conflate());
+        poll();
+        admin.keepLastValues("orders", 0, 0);
+        admin.keepLastValues("orders", 3, 0);
+        send("b=1", "a=");
+
+        assertEquals(List.of("refused LAST_VALUES_NOT_KEPT", "b=1", "a="), poll());
     }
 
     @Test

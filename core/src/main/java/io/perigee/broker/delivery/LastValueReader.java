@@ -55,7 +55,8 @@ final class LastValueReader
         {
             return endSnapshot(pull, read);
         }
-        if (read.needsSnapshot(queue.completeOffset()))
+        // Without any value or marker, all messages of the queue precede the time from which its topic keeps them.
+        if (read.needsSnapshot(0 == queue.endOffset() ? endOffset : queue.completeOffset()))
         {
             return startSnapshot(pull, read, endOffset);
         }

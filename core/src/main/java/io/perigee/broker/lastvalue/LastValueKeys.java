@@ -260,7 +260,7 @@ public final class LastValueKeys implements ReplicatedTable
         {
             final TopicKeys topic = topic(cursor.topicId());
             final RecordView message = null == topic ? null : cursor.view();
-            if (null != message && message.keysLength() > 0)
+            if (null != message && topic.limits.fits(message))
             {
                 final long hash = TopicValues.hash(message);
                 final boolean isChanged = 0 == message.bodyLength() ? topic.hashes.remove(hash) :

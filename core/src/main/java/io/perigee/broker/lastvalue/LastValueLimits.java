@@ -54,6 +54,11 @@ public record LastValueLimits(int maxKeys, int maxLengthBytes)
     }
 
     /** A delayed message that was sent before the limits were set may not fit. */
+    boolean fits(final RecordView message)
+    {
+        return fits(message.keysLength(), message.keysLength() + message.propertiesLength() + message.bodyLength());
+    }
+
     boolean fits(final int keyLength, final int payloadLength)
     {
         return keyLength > 0 && payloadLength <= maxLengthBytes;

@@ -137,8 +137,7 @@ public final class LastValueTable implements ReplicatedTable
     private void put(final TopicValues topic)
     {
         final RecordView message = null == topic ? null : cursor.view();
-        if (null != message && topic.limits.fits(
-            message.keysLength(), message.keysLength() + message.propertiesLength() + message.bodyLength()))
+        if (null != message && topic.limits.fits(message))
         {
             topic.put(message, cursor.position());
         }

@@ -72,12 +72,12 @@ public final class TopicValues
         return Arrays.stream(queues).filter(Objects::nonNull).filter((queue) -> queue.endOffset > 0).toList();
     }
 
-    /** Enter the next message of its queue. A marker for a key without a value changes nothing. */
+    /** Enter the next message of its queue. A reader may have a value of an unknown key, so its marker counts too. */
     void put(final RecordView message, final long position)
     {
         final int keyHash = (int)hash(message);
         final LastValue known = find(message, keyHash);
-        if (message.bodyLength() > 0 || null != known && !known.isMarker)
+        if (message.bodyLength() > 0 || null == known || !known.isMarker)
         {
             store(known, message, keyHash, position);
         }
