@@ -61,7 +61,7 @@ public final class TimerCoordinator implements Feature
         positions = ctx.positions();
         levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
         clock = new TimerClock(ctx);
-        records = new TimerWriter(ctx, writer, log.newReader(), clock);
+        records = new TimerWriter(writer, log.newReader(), clock);
         queue = new TimerQueue(loader.maxQueueSize(), loader.load);
         mover = new TimerMover(table, topics, writer, records, queue, loader.move, log.retention()::wantedPosition);
     }

@@ -1,10 +1,8 @@
 package io.perigee.broker.timer;
 
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.topic.TopicQueue;
-import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.MessageReader;
@@ -30,18 +28,15 @@ final class TimerWriter
     private final MessageReader reader;
     private final TimerClock clock;
     private final UnsafeBuffer mark = new UnsafeBuffer(new byte[TimerRecords.MARK_LENGTH]);
-    private final long reserveLength;
     private long clockOffsetMs;
 
-    TimerWriter(final BrokerContext ctx, final RecordWriter writer, final LogReader reader, final TimerClock clock)
+    TimerWriter(final RecordWriter writer, final LogReader reader, final TimerClock clock)
     {
         this.writer = writer;
         this.log = writer.appender();
         this.logReader = reader;
         this.reader = new MessageReader(reader);
         this.clock = clock;
-        reserveLength = Math.min(
-            ctx.journal().get(JournalContext.METADATA_RESERVE), ctx.journal().get(JournalContext.SEGMENT_LENGTH)) / 2;
     }
 
     void begin(final TimerTable table)
@@ -138,7 +133,7 @@ final class TimerWriter
         final RecordView timer = reader.message().view();
         final int attributesLength = timer.keysLength() + timer.propertiesLength();
         final int bodyLength = timer.bodyLength();
-        final int record = hasRoom(timer.length()) ?
+        final int record = writer.hasRoomForWaiting(timer.length()) ?
             writer.claim(RecordLayout.EXTENSION_LENGTH + attributesLength + bodyLength) : RecordWriter.STORAGE_FULL;
         if (record < 0)
         {
@@ -179,7 +174,8 @@ final class TimerWriter
         put(TimerRecords.DROPPED_RECALLS, droppedRecalls);
         put(TimerRecords.DROPPED_LENGTH, droppedLength);
 
-        final long end = !hasRoom(RecordLayout.recordLength(mark.capacity())) ? RecordWriter.STORAGE_FULL :
+        final long end = !writer.hasRoomForWaiting(RecordLayout.recordLength(mark.capacity())) ?
+            RecordWriter.STORAGE_FULL :
             writer.appendMetadata(RecordType.TIMER_MARK, droppedTopicId, mark, mark.capacity());
         if (end > 0)
         {
@@ -193,11 +189,5 @@ final class TimerWriter
     private void put(final int field, final long value)
     {
         mark.putLong(field * Long.BYTES, value, LITTLE_ENDIAN);
-    }
-
-    /** Timers keep segments from being deleted, so they may use a part of the reserve of a full disk. */
-    private boolean hasRoom(final int lengthBytes)
-    {
-        return writer.appendPosition() + lengthBytes - reserveLength <= writer.spaceLimit();
     }
 }
