@@ -17,6 +17,8 @@ import org.junit.jupiter.api.function.Executable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import static io.perigee.client.consumer.MessageSelector.bySql;
@@ -131,6 +133,27 @@ interface FilterBehaviour extends Behaviour
         final String passing = sendNumbers(app.lastQueue(), 3).get(1);
         app.cluster.await(
             "the filter passes a message", () -> polled.poll(10).stream().map(Inbox::text).anyMatch(passing::equals));
+    }
+
+    @Test
+    default void shouldReadItsOtherTopicsBesideABadSqlFilterOfATopicThatIsCreatedLater() throws Exception
+    {
+        final Application app = app();
+        final String later = app.topic + "-later";
+        final MessageQueue laterQueue = app.queues(later, 1).get(0);
+        final DefaultMQPushConsumer consumer = app.newConsumer("*");
+        final Set<String> topics = ConcurrentHashMap.newKeySet();
+        consumer.setMessageQueueListener((topic, all, own) -> own.forEach((queue) -> topics.add(queue.getTopic())));
+        consumer.subscribe(later, bySql("n == 1"));
+        consumer.start();
+        app.producer.createTopic("", later, 1, null);
+        final String waiting = app.send(new Message(later, "waiting".getBytes()), laterQueue);
+
+        app.cluster.await("the consumer has found the topic", () -> topics.contains(later));
+        app.inbox.expect(app.sendToEachQueue(1));
+
+        consumer.subscribe(later, bySql("n IS NULL"));
+        app.inbox.expect(List.of(waiting));
     }
 
     private void startPush(final String sql) throws MQClientException

@@ -176,6 +176,22 @@ class SubscriberFilterTest extends SubscriberFixture
     }
 
     @Test
+    void shouldRefuseOnlyTheFilteredQueuesAtABrokerWithoutFilters()
+    {
+        edit(ConnectReplyEncoder.TEMPLATE_ID, ALWAYS,
+            (frame) -> frame.byteArray()[frame.wrapAdjustment() - Short.BYTES] = SCHEMA_OF_VERSION_0_2);
+        final Subscription subscription = queue0().sql("n = 1");
+        subscription.topics().get(0).isRefusedAlone(() -> true);
+
+        connect(subscription);
+        pollMs(3_000);
+
+        assertTrue(subscriber.isConnected());
+        assertEquals(ErrorCode.VERSION_UNSUPPORTED, subscriber.fault());
+        assertEquals(0, sent(PullEncoder.TEMPLATE_ID).count());
+    }
+
+    @Test
     void shouldPullNothingFromABrokerWithoutFilters()
     {
         // The version is the end of the header.

@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,6 +30,7 @@ public final class TopicFilter
     private final IntArrayList queueIds = new IntArrayList();
     private final Set<String> tags = new LinkedHashSet<>();
     private String sql = "";
+    private BooleanSupplier isRefusedAlone = () -> false;
     private long startOffset = EARLIEST;
     private LongSupplier startTimestampMs;
     private boolean isOptional;
@@ -86,6 +88,19 @@ public final class TopicFilter
     public String sql()
     {
         return sql;
+    }
+
+    /**
+     * Whether a refusal of the SQL filter now refuses only the queues of this topic, and not the whole subscription.
+     */
+    public boolean isRefusedAlone()
+    {
+        return isRefusedAlone.getAsBoolean();
+    }
+
+    public void isRefusedAlone(final BooleanSupplier condition)
+    {
+        isRefusedAlone = condition;
     }
 
     /**

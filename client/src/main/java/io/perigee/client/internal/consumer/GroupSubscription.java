@@ -151,6 +151,8 @@ final class GroupSubscription
     {
         final Subscription ofBroker =
             subscription(topics).broker(brokerName).returnsCredit(true).tracksMinOffsets(true);
+        // Until then the start can throw, and so can each pull from a queue that the application has chosen.
+        ofBroker.topics().forEach((topic) -> topic.isRefusedAlone(() -> isStarted && !isAssigned()));
         if (!isBroadcasting)
         {
             ofBroker.group(group).assignment(assignment);

@@ -101,7 +101,7 @@ public final class DeliverySession implements SessionFrameHandler
             0 == subscription.creditBytes() ? context.get(CREDIT) : subscription.creditBytes(),
             (int)TimeUnit.NANOSECONDS.toMillis(context.get(LONG_POLL)));
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, false);
-        this.filters = new FilterDefinitions(session, topics.topics());
+        this.filters = new FilterDefinitions(session, topics.topics(), false);
         this.slave = new SlaveDelivery(context, pulls, session.handshake(), () -> new DeliverySession(this));
         this.direct = subscription.directRead() ? new DirectReader(this, subscription, topics) : null;
     }
@@ -116,7 +116,7 @@ public final class DeliverySession implements SessionFrameHandler
         this.invoker = new HandlerInvoker(subscription, commits, session.tracer());
         this.pulls = master.pulls;
         this.pullEnds = new PullEndAdapter(session, pulls, subscription, true);
-        this.filters = new FilterDefinitions(session, topics.topics());
+        this.filters = new FilterDefinitions(session, topics.topics(), true);
         this.slave = null;
         this.direct = null;
     }

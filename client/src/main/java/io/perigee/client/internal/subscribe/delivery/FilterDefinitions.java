@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Defines the SQL filters of a subscription at the start of each delivery session. Nothing is pulled before the broker
- * has accepted all of them, and a refusal ends the session.
+ * has answered for all of them. A refusal ends the session, unless the other topics are read without the refused one.
  */
 final class FilterDefinitions
 {
@@ -22,13 +22,16 @@ final class FilterDefinitions
     private final TopicSubscription[] filtered;
     /** Null without filters. */
     private final SubscriberProxy requests;
+    /** The refusal of a slave only leaves the queues at the master. */
+    private final boolean isAtSlave;
     private int sentCount;
     /** Of the next filter. */
     private int sentLength;
-    private int acceptedCount;
+    private int answeredCount;
 
-    FilterDefinitions(final BrokerSession session, final TopicSubscription[] topics)
+    FilterDefinitions(final BrokerSession session, final TopicSubscription[] topics, final boolean isAtSlave)
     {
+        this.isAtSlave = isAtSlave;
         this.session = session;
         this.filtered = Stream.of(topics).filter(TopicSubscription::hasSql).toArray(TopicSubscription[]::new);
         this.requests = 0 == filtered.length ? null : new SubscriberProxy(session);
@@ -39,12 +42,12 @@ final class FilterDefinitions
     {
         sentCount = 0;
         sentLength = 0;
-        acceptedCount = 0;
+        answeredCount = 0;
     }
 
     boolean areAccepted()
     {
-        return acceptedCount == filtered.length;
+        return answeredCount == filtered.length;
     }
 
     /** Send the texts, as far as there is room. */
@@ -52,8 +55,11 @@ final class FilterDefinitions
     {
         if (session.isOpen() && session.handshake().schemaVersion() < FIRST_SCHEMA_VERSION)
         {
-            session.end(ErrorCode.VERSION_UNSUPPORTED,
-                "broker " + session.handshake().brokerName() + " has no SQL filters; they need version 0.3");
+            for (; sentCount < filtered.length && session.isOpen(); sentCount++)
+            {
+                refuse(filtered[sentCount], ErrorCode.VERSION_UNSUPPORTED,
+                    "broker " + session.handshake().brokerName() + " has no SQL filters; they need version 0.3");
+            }
         }
 
         while (session.isOpen() && sentCount < filtered.length)
@@ -87,11 +93,23 @@ final class FilterDefinitions
         }
         else if (ErrorCode.OK != status)
         {
-            session.end(status, reply.explanation() + " (topic '" + topic.name() + "')");
+            refuse(topic, status, reply.explanation() + " (topic '" + topic.name() + "')");
         }
         else
         {
-            acceptedCount++;
+            answeredCount++;
+        }
+    }
+
+    private void refuse(final TopicSubscription topic, final ErrorCode code, final String explanation)
+    {
+        if (!isAtSlave && topic.tryRefuseAlone(code, explanation))
+        {
+            answeredCount++;
+        }
+        else
+        {
+            session.end(code, explanation);
         }
     }
 }

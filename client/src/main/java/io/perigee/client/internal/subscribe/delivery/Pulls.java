@@ -226,7 +226,11 @@ public final class Pulls
         for (int i = 0; i < queues.length && !isRequestDue; i++)
         {
             final QueueSubscription queue = queues[i];
-            if (isDue(queue) && !hasPlace(queue) && room-- <= 0)
+            if (isDue(queue) && ErrorCode.OK != queue.topic().sqlRefusal())
+            {
+                refusals.refuse(queue, queue.topic().sqlRefusal(), queue.topic().sqlRefusalDetail());
+            }
+            else if (isDue(queue) && !hasPlace(queue) && room-- <= 0)
             {
                 onRefused(queue, ErrorCode.LIMIT_REACHED);
             }

@@ -22,6 +22,8 @@ public final class TopicSubscription
     private final long[] tagHashes;
     private final byte[] sql;
     private final int filterId;
+    private ErrorCode sqlRefusal = ErrorCode.OK;
+    private String sqlRefusalDetail = "";
     private BrokerStart start;
     private QueueSubscription[] queues = {};
     private int topicId;
@@ -87,6 +89,25 @@ public final class TopicSubscription
     public int filterId()
     {
         return filterId;
+    }
+
+    /** Why the broker has refused the SQL filter in this session; OK if it has not. */
+    public ErrorCode sqlRefusal()
+    {
+        return sqlRefusal;
+    }
+
+    public String sqlRefusalDetail()
+    {
+        return sqlRefusalDetail;
+    }
+
+    /** The broker refuses the SQL filter. Returns false if the other topics must not be read without this one. */
+    public boolean tryRefuseAlone(final ErrorCode code, final String detail)
+    {
+        sqlRefusal = code;
+        sqlRefusalDetail = detail;
+        return filter.isRefusedAlone();
     }
 
     /** Whether the broker leaves messages out. */
@@ -170,6 +191,7 @@ public final class TopicSubscription
         isDescribed = false;
         isAbsent = false;
         requestSequence = 0;
+        sqlRefusal = ErrorCode.OK;
     }
 
     public boolean isDescribed()
