@@ -67,8 +67,8 @@ final class ReplyCommand implements Callable<Integer>
         {
             try
             {
-                connect(perigee);
-                return serve(perigee.context().idleStrategy().get());
+                final int exitCode = connect(perigee);
+                return serve(perigee.context().idleStrategy().get()) ? exitCode : ExitCode.INTERRUPTED;
             }
             catch (final PerigeeException ex)
             {
@@ -81,20 +81,27 @@ final class ReplyCommand implements Callable<Integer>
         }
     }
 
-    private void connect(final PerigeeClient perigee)
+    /** Leaves out the brokers that are silent, and returns the exit code for that. */
+    private int connect(final PerigeeClient perigee)
     {
-        for (final String broker : BrokerAdmins.names(perigee, topic))
+        try (BrokerAdmins brokers = BrokerAdmins.find(perigee, topic))
         {
-            final Responder responder =
-                perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest());
-            responders.add(responder);
-            responder.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            for (final String broker : brokers.request((admin) -> admin.describeTopic(topic)).keySet())
+            {
+                final Responder responder =
+                    perigee.addResponder(new Subscription().broker(broker).topic(topic).fromLatest());
+                responders.add(responder);
+                responder.awaitConnected(Admin.TIMEOUT_DEFAULT);
+            }
+            printer = new MessagePrinter(terminal.out(), topic, brokers.areSeveral(), null, client.isJson());
+            final int exitCode = brokers.report(terminal);
+            terminal.err().println("waiting for requests to '" + topic + "'");
+            return exitCode;
         }
-        printer = new MessagePrinter(terminal.out(), topic, responders.size() > 1, null, client.isJson());
-        terminal.err().println("waiting for requests to '" + topic + "'");
     }
 
-    private int serve(final IdleStrategy idleStrategy)
+    /** Returns false if it is interrupted. */
+    private boolean serve(final IdleStrategy idleStrategy)
     {
         while (printer.count() < count || responders.stream().anyMatch((responder) -> responder.pending() > 0))
         {
@@ -105,12 +112,12 @@ final class ReplyCommand implements Callable<Integer>
             }
             if (terminal.shutdownSignal().isRequested())
             {
-                return ExitCode.INTERRUPTED;
+                return false;
             }
             count = printer.flush() ? count : 0;
             idleStrategy.idle(workCount);
         }
-        return ExitCode.OK;
+        return true;
     }
 
     private void answer(final Responder responder, final RecordView request)

@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.Servers;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +89,24 @@ class ManyBrokersCommandSystemTest
 
         first.kill();
         assertEquals("stored b2 keyed/1 offset 2", run(ExitCode.OK, "pub", "keyed", "x", "--key", "c").lines().get(0));
+    }
+
+    @Test
+    void shouldReplyAtTheOtherBrokersWhileOneIsSilent() throws Exception
+    {
+        run(ExitCode.OK, "topics", "create", "asked");
+        first.kill();
+
+        try (ChildCommand responder = ChildCommand.start(
+            directory, List.of(), "reply", "asked", "pong", "--count", "1", "-n", nameServer.address()))
+        {
+            Await.until(() -> !responder.isAlive() || responder.errors().contains("waiting for requests"));
+            responder.checkAlive();
+
+            assertEquals("pong\n",
+                run(ExitCode.OK, "request", "asked", "ping", "--broker", "b2", "--timeout", "30s").out());
+            assertEquals(ExitCode.PARTIAL, responder.awaitExit());
+        }
     }
 
     private void shouldCreateTopics()
