@@ -13,6 +13,7 @@ import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.PermissionText;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.server.terminal.SizeConverter;
 import io.perigee.server.terminal.Table;
 import io.perigee.server.terminal.Terminal;
 import picocli.CommandLine.Command;
@@ -133,6 +134,7 @@ final class TopicsCommand implements Callable<Integer>
         @Option(
             names = "--max-length",
             paramLabel = "BYTES",
+            converter = SizeConverter.class,
             description = "Longest key, properties and body together. Default: as before, at first 256.")
         final int maxLength)
     {
