@@ -158,6 +158,11 @@ final class ReadOptions
         }
     }
 
+    boolean hasSql()
+    {
+        return null != sql;
+    }
+
     Subscription subscription()
     {
         final Subscription subscription = new Subscription().topic(topic);

@@ -143,6 +143,10 @@ final class SubCommand implements Callable<Integer>
                 return;
             }
             reader.commit();
+            if (null != group && read.hasSql())
+            {
+                reader.commitExamined();
+            }
             idleStrategy.idle(received);
         }
     }

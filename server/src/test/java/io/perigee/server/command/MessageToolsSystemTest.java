@@ -129,6 +129,19 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldCommitPastMessagesThatAFilterLeavesOut()
+    {
+        run("topics create filtered --queues 1");
+        run("pub filtered first -H n=1");
+        run("a\nb\n", "pub filtered -H n=2");
+
+        assertEquals("first", run("sub filtered --group filtering --sql n=1 --until end -f %v"));
+
+        run("pub filtered last");
+        assertEquals("last", run("sub filtered --group filtering --until end -f %v"));
+    }
+
+    @Test
     void shouldKeepAndPrintLastValues()
     {
         final String nameServer = server.nameServer();
@@ -145,8 +158,8 @@ class MessageToolsSystemTest
                 Commands.runAt(nameServer, "sub", "prices", mode, "--until", "end", "-f", "%k=%v\\n").expect(0).out());
             Commands.runAt(nameServer, "sub", "prices", mode, "--from", "latest").expect(2);
         }
-        assertTrue(Commands.runAt(nameServer, "topics", "last-values", "prices", "--max-length", "99", "-o", "json")
-            .expect(0).out().contains("\"keys\":2,\"maxKeys\":2,\"maxLength\":99"));
+        assertTrue(Commands.runAt(nameServer, "topics", "last-values", "prices", "--max-length", "1k", "-o", "json")
+            .expect(0).out().contains("\"keys\":2,\"maxKeys\":2,\"maxLength\":1024"));
     }
 
     @Test

@@ -113,6 +113,16 @@ public final class TopicReader implements AutoCloseable
         uncommitted.clear();
     }
 
+    /** In a group, commit also the messages before the end that a SQL filter has left out. */
+    public void commitExamined()
+    {
+        // Until the offsets of the end are known, messages after its time may have been dropped.
+        if (null != ends || NEVER == untilMs)
+        {
+            subscribers.forEach(this::commitExamined);
+        }
+    }
+
     public boolean isAtEnd()
     {
         return null != ends && ends.keySet().stream().allMatch(this::isAtEnd);
@@ -154,6 +164,15 @@ public final class TopicReader implements AutoCloseable
     void release(final String broker, final RecordView message)
     {
         subscribers.get(broker).returnCredit(message.topicId(), message.queueId(), message.length());
+    }
+
+    private void commitExamined(final String broker, final Subscriber subscriber)
+    {
+        for (int queueId = 0; queueId < subscriber.queueCount(topic); queueId++)
+        {
+            final long endOffset = null == ends ? Long.MAX_VALUE : ends.getOrDefault(new Queue(broker, queueId), -1L);
+            subscriber.commit(queueId, Math.min(endOffset, subscriber.nextOffset(subscriber.topicId(topic), queueId)));
+        }
     }
 
     private void onMessage(final String broker, final RecordView message, final BiConsumer<String, RecordView> handler)
