@@ -190,7 +190,7 @@ public final class LastValueKeys implements ReplicatedTable
     {
         if (RowType.LAST_VALUE == row.type())
         {
-            final RecordView message = values.readValue(row);
+            final MessageCursor message = values.readValue(row);
             if (message.bodyLength() > 0)
             {
                 topic(row.id()).hashes.add(TopicValues.hash(message));
@@ -259,11 +259,10 @@ public final class LastValueKeys implements ReplicatedTable
         while (cursor.next())
         {
             final TopicKeys topic = topic(cursor.topicId());
-            final RecordView message = null == topic ? null : cursor.view();
-            if (null != message && topic.limits.fits(message))
+            if (null != topic && topic.limits.fits(cursor))
             {
-                final long hash = TopicValues.hash(message);
-                final boolean isChanged = 0 == message.bodyLength() ? topic.hashes.remove(hash) :
+                final long hash = TopicValues.hash(cursor);
+                final boolean isChanged = 0 == cursor.bodyLength() ? topic.hashes.remove(hash) :
                     topic.count() < topic.limits.slotCount() && topic.hashes.add(hash);
                 if (isChanged && isUncommitted)
                 {

@@ -1,5 +1,6 @@
 package io.perigee.broker.lastvalue;
 
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import org.agrona.MutableDirectBuffer;
@@ -54,7 +55,7 @@ public record LastValueLimits(int maxKeys, int maxLengthBytes)
     }
 
     /** A delayed message that was sent before the limits were set may not fit. */
-    boolean fits(final RecordView message)
+    boolean fits(final MessageCursor message)
     {
         return fits(message.keysLength(), message.keysLength() + message.propertiesLength() + message.bodyLength());
     }

@@ -104,14 +104,14 @@ public final class LastValueTable implements ReplicatedTable
     }
 
     /** Read a row of the type LAST_VALUE, and return its message. */
-    RecordView readValue(final RowReader row)
+    MessageCursor readValue(final RowReader row)
     {
         final TopicValues topic = topics.get(row.id());
         final UnsafeBuffer record = new UnsafeBuffer(row.getBytes());
         row.check(null != topic && record.capacity() == RecordView.check(record, 0, record.capacity()));
-        final RecordView message = new RecordView().wrap(record, 0);
+        final MessageCursor message = new MessageCursor().wrap(record, 0, RecordLayout.deliveredPosition(record, 0));
         final QueueValues queue = topic.queue(message.queueId());
-        row.check(RecordType.MESSAGE == message.type() && row.id() == message.topicId() &&
+        row.check(RecordType.MESSAGE == RecordLayout.type(record, 0) && row.id() == message.topicId() &&
             message.queueOffset() >= 0 && message.queueOffset() < queue.endOffset &&
             queue.size() == queue.indexOf(message.queueOffset()) && topic.restore(message));
 
@@ -136,10 +136,9 @@ public final class LastValueTable implements ReplicatedTable
 
     private void put(final TopicValues topic)
     {
-        final RecordView message = null == topic ? null : cursor.view();
-        if (null != message && topic.limits.fits(message))
+        if (null != topic && topic.limits.fits(cursor))
         {
-            topic.put(message, cursor.position());
+            topic.put(cursor);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.perigee.broker.lastvalue;
 
 import io.perigee.journal.index.KeyHash;
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.RecordLayout;
-import io.perigee.journal.record.RecordView;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -10,8 +10,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * The last values of one topic, by key and by queue. A key has one value, in the queue of its last message. The marker
@@ -41,7 +39,7 @@ public final class TopicValues
         this.limits = limits;
     }
 
-    static long hash(final RecordView message)
+    static long hash(final MessageCursor message)
     {
         return KeyHash.STANDARD.hash(
             0, message.topicId(), message.buffer(), message.keysOffset(), message.keysLength());
@@ -73,22 +71,22 @@ public final class TopicValues
     }
 
     /** Enter the next message of its queue. A reader may have a value of an unknown key, so its marker counts too. */
-    void put(final RecordView message, final long position)
+    void put(final MessageCursor message)
     {
         final int keyHash = (int)hash(message);
         final LastValue known = find(message, keyHash);
         if (message.bodyLength() > 0 || null == known || !known.isMarker)
         {
-            store(known, message, keyHash, position);
+            store(known, message, keyHash);
         }
     }
 
     /** Enter a value or marker of a snapshot; false if its key is there already, or the limits leave no slot. */
-    boolean restore(final RecordView message)
+    boolean restore(final MessageCursor message)
     {
         final int keyHash = (int)hash(message);
 
-        return null == find(message, keyHash) && store(null, message, keyHash, message.position());
+        return null == find(message, keyHash) && store(null, message, keyHash);
     }
 
     /** Change the limits, and drop the markers that they have no slots for. */
@@ -98,7 +96,7 @@ public final class TopicValues
         dropMarkers(limits.slotCount());
     }
 
-    private boolean store(final LastValue known, final RecordView message, final int keyHash, final long position)
+    private boolean store(final LastValue known, final MessageCursor message, final int keyHash)
     {
         final LastValue value = null == known ? newValue(keyHash) : unlist(known);
         if (null == value)
@@ -111,10 +109,9 @@ public final class TopicValues
         {
             value.record = new byte[BitUtil.align(value.length, RECORD_ALIGNMENT)];
         }
-        message.buffer().getBytes(message.offset(), value.record, 0, value.length);
         stored.wrap(value.record);
-        stored.putLong(RecordLayout.DELIVERED_POSITION_OFFSET, position, LITTLE_ENDIAN);
-        value.tagHash = (int)message.tagHash();
+        message.copyTo(stored);
+        value.tagHash = message.tagHash();
         value.queueId = message.queueId();
         value.queueOffset = message.queueOffset();
         value.isMarker = 0 == message.bodyLength();
@@ -127,7 +124,7 @@ public final class TopicValues
         return true;
     }
 
-    private LastValue find(final RecordView message, final int keyHash)
+    private LastValue find(final MessageCursor message, final int keyHash)
     {
         LastValue value = buckets[keyHash & buckets.length - 1];
         while (null != value && !(keyHash == value.keyHash && hasKey(value, message)))
@@ -138,7 +135,7 @@ public final class TopicValues
         return value;
     }
 
-    private boolean hasKey(final LastValue value, final RecordView message)
+    private boolean hasKey(final LastValue value, final MessageCursor message)
     {
         stored.wrap(value.record);
         final int length = message.keysLength();

@@ -1,7 +1,10 @@
 package io.perigee.journal.record;
 
 import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
  * Walks through the messages of a record: one of a record of type {@link RecordType#MESSAGE}, those of the entries of a
@@ -154,11 +157,31 @@ public final class MessageCursor
             RecordLayout.propertiesLength(buffer, record) : BatchLayout.propertiesLength(buffer, record + distance);
     }
 
+    public int bodyLength()
+    {
+        return 0 == distance ? RecordLayout.bodyLength(buffer, record) :
+            BatchLayout.payloadLength(buffer, record + distance) - keysLength() - propertiesLength();
+    }
+
     /** As {@link RecordView#originLength()}. A batch record has an origin only if its producer id is -1. */
     public int originLength()
     {
         return 0 == distance || -1 == buffer.getLong(record + RecordLayout.PRODUCER_ID_OFFSET) ?
             view().originLength() : 0;
+    }
+
+    /** Write the {@link #length()} bytes of the message as it is delivered, with its position. */
+    public void copyTo(final MutableDirectBuffer target)
+    {
+        if (0 == distance)
+        {
+            target.putBytes(0, buffer, record, length());
+            target.putLong(RecordLayout.DELIVERED_POSITION_OFFSET, recordPosition, LITTLE_ENDIAN);
+        }
+        else
+        {
+            BatchLayout.expand(buffer, record, record + distance, position(), target, 0, length());
+        }
     }
 
     /** The message as a record of its own, until the next call. Copies the message of an entry. */
@@ -172,7 +195,7 @@ public final class MessageCursor
         {
             expanded = new UnsafeBuffer(new byte[BatchLayout.MAX_LENGTH]);
         }
-        BatchLayout.expand(buffer, record, record + distance, position(), expanded, 0, length());
+        copyTo(expanded);
 
         return view.wrap(expanded, 0);
     }
