@@ -1,7 +1,6 @@
 package io.perigee.broker.filter;
 
 import io.perigee.journal.record.MessageCursor;
-import io.perigee.journal.record.RecordView;
 import org.apache.activemq.artemis.selector.filter.BooleanExpression;
 import org.apache.activemq.artemis.selector.filter.FilterException;
 import org.apache.activemq.artemis.selector.strict.Token;
@@ -54,11 +53,6 @@ public final class SqlFilter
             // No value of a message may end the thread of the filters.
             return false;
         }
-    }
-
-    boolean accepts(final RecordView message)
-    {
-        return accepts(new MessageCursor().wrap(message.buffer(), message.offset(), 0));
     }
 
     /** Estimate of the work for a message, in steps of about a nanosecond. It is the same on every machine. */

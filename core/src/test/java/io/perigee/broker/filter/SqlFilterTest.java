@@ -1,10 +1,10 @@
 package io.perigee.broker.filter;
 
+import io.perigee.journal.record.MessageCursor;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
-import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -29,10 +30,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(20)
 class SqlFilterTest
 {
-    private static final RecordView ORDER = message("k1 k2", Map.of(
+    private static final MessageCursor ORDER = message("k1 k2", Map.of(
         "TAGS", "new", "qty", "20", "px", "100.5", "limit", "9", "id", "9007199254740993", "isLive", "true",
         "venue", "Z\u00fcrich's", "order-id", "7", "empty", "", "xpath", "-3"));
-    private static final RecordView NUMBERS = message("", Map.of(
+    private static final MessageCursor NUMBERS = message("", Map.of(
         "id", "9007199254740993", "qty", "20", "n", "3", "total", "60.0", "debt", "-16", "zero", "-0.0", "text", "x"));
 
     @ParameterizedTest
@@ -111,13 +112,13 @@ class SqlFilterTest
     void shouldFindNoPropertiesInARegionThatIsNotWellFormed() throws Exception
     {
         final SqlFilter filter = new SqlFilter("a IS NULL AND KEYS = 'k'");
-        final RecordView message = message("k", new TreeMap<>(Map.of("a", "1", "b", "2")));
+        final MessageCursor message = message("k", new TreeMap<>(Map.of("a", "1", "b", "2")));
         assertFalse(filter.accepts(message));
 
         for (final int length : new int[]{0, 2, 0xFFFF})
         {
             // The length of the last value.
-            ((UnsafeBuffer)message.buffer()).putShort(message.bodyOffset() - 3, (short)length, LITTLE_ENDIAN);
+            ((UnsafeBuffer)message.buffer()).putShort(message.view().bodyOffset() - 3, (short)length, LITTLE_ENDIAN);
             assertTrue(filter.accepts(message));
         }
     }
@@ -190,7 +191,7 @@ class SqlFilterTest
         final String[] words = ("a b 1 2.5 0x 99999999999999999999 'x' '%' '' ' \"a\" ( ( ) ) , = = <> > + - * NOT " +
             "AND OR BETWEEN IN IS NULL LIKE ESCAPE TRUE CONTAINS XQUERY /* -- \n \u20ac").split(" ");
         final SplittableRandom random = new SplittableRandom(1);
-        final RecordView message = message("", Map.of("a", "1", "b", "x"));
+        final MessageCursor message = message("", Map.of("a", "1", "b", "x"));
         int compiledCount = 0;
         for (int i = 0; i < 20_000; i++)
         {
@@ -209,6 +210,43 @@ class SqlFilterTest
         assertTrue(compiledCount > 50);
     }
 
+    /** In parentheses a condition gets no pretest. */
+    @Test
+    void shouldRejectInAPretestOnlyWhatTheLibraryLeavesOut() throws Exception
+    {
+        final String[] constants = ("0 -0 5 -5 05 5.0 5.5 -5.5 1e1 5L 0x5 9007199254740993 9223372036854775807 " +
+            "-9223372036854775807 99999999999999999999 '5' '' 'x' '\u00fc' 'it''s' TRUE b").split(" ");
+        final String[] forms = {
+            "a = %s", "a <> %s", "a < %s", "a <= %s", "a > %s", "\"a\" >= %s", "a between %s and %s", "a IN (%s, %s)",
+            "a NOT BETWEEN %s AND %s", "a NOT IN (%s)", "NOT a = %s", "a > %s - 1", "a = %s OR b = %s",
+            "b = %s AND a > %s", "a = %s AND b = 1 OR a < %s", "b BETWEEN 1 AND %s AND a = %s"};
+        final List<MessageCursor> messages = Stream.of(("|0|-0|-0.0|5|+5|05|-5|4|6|5.0|5.5|-5.5|10|1e1|1e999|-|x|5x|" +
+            "true|\u00fc|it's|9007199254740992|9007199254740993|9007199254740994|9223372036854775807|" +
+            "-9223372036854775808|99999999999999999999").split("\\|"))
+            .map((value) -> message("", Map.of("a", value, "b", "5"))).collect(Collectors.toList());
+        messages.add(message("", Map.of()));
+
+        final SplittableRandom random = new SplittableRandom(1);
+        int passedCount = 0;
+        for (int i = 0; i < 5_000; i++)
+        {
+            final String sql = String.format(forms[i % forms.length],
+                random.ints(2, 0, constants.length).mapToObj((index) -> constants[index]).toArray());
+            try
+            {
+                final SqlFilter filter = new SqlFilter(sql);
+                final List<MessageCursor> passed = messages.stream().filter(filter::accepts).toList();
+                assertEquals(messages.stream().filter(new SqlFilter("(" + sql + ")")::accepts).toList(), passed, sql);
+                passedCount += passed.size();
+            }
+            catch (final InvalidFilterException ex)
+            {
+                assertEquals(ErrorCode.FILTER_INVALID, ex.code());
+            }
+        }
+        assertTrue(passedCount > 5_000);
+    }
+
     private static void assertLimit(final String limit, final String sql)
     {
         final String explanation = refusal(sql, ErrorCode.FILTER_TOO_COMPLEX);
@@ -222,7 +260,7 @@ class SqlFilterTest
         return refusal.getMessage();
     }
 
-    private static RecordView message(final String keys, final Map<String, String> properties)
+    private static MessageCursor message(final String keys, final Map<String, String> properties)
     {
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[keys.length() + PropertiesCodec.MAX_LENGTH]);
         final int keysLength = payload.putStringWithoutLengthAscii(0, keys);
@@ -234,6 +272,6 @@ class SqlFilterTest
         header.type(RecordType.MESSAGE).bornDelayAndLengths(0, keysLength, length - keysLength);
         header.publish(record.capacity(), 0, 0);
         record.putBytes(RecordLayout.HEADER_LENGTH, payload, 0, length);
-        return new RecordView().wrap(record, 0);
+        return new MessageCursor().wrap(record, 0, 0);
     }
 }
