@@ -25,6 +25,8 @@ public final class Checkpointer implements Duty
     private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Slices of the log that are followed between two forces of a checkpoint. */
     private static final int SLICES_PER_STEP = 64;
+    /** After a slice of last values. The hot thread applies them too, and needs more than half of a shared core. */
+    private static final long REST_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     private final LogFollower follower;
     private final CheckpointTask task;
@@ -36,6 +38,7 @@ public final class Checkpointer implements Duty
     private final long pauseNs;
     private final long intervalLength;
     private boolean isBehind;
+    private int slicesSinceStep;
     private long followLimit;
     private long nextFollowNs;
     private long nextCheckpointNs;
@@ -75,6 +78,12 @@ public final class Checkpointer implements Duty
         marks.perform(nowNs);
         if (nowNs - pausedUntilNs < 0)
         {
+            return 0;
+        }
+        if (follower.isRestDue())
+        {
+            follower.onRest();
+            pausedUntilNs = nowNs + REST_NS;
             return 0;
         }
 
@@ -135,12 +144,16 @@ public final class Checkpointer implements Duty
     {
         // Forces take long on a busy disk: records that leave the tail window meanwhile would have to be read from it.
         final long limit = follower.limit();
-        int slices = task.needsMetadata() ? 0 : SLICES_PER_STEP;
-        while (slices > 0 && follower.follow(limit))
+        while (!task.needsMetadata() && slicesSinceStep < SLICES_PER_STEP && follower.follow(limit))
         {
-            slices--;
+            slicesSinceStep++;
+            if (follower.isRestDue())
+            {
+                return 1;
+            }
         }
 
+        slicesSinceStep = 0;
         if (task.step())
         {
             isRunning.setRelease(0);

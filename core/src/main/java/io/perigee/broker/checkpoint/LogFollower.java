@@ -18,6 +18,8 @@ import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
  */
 public final class LogFollower
 {
+    private static final int COPIES_PER_CYCLE = 2048;
+
     private final LogReader reader;
     private final Position dispatch;
     private final Position durable;
@@ -29,6 +31,7 @@ public final class LogFollower
     private long storeTimestampMs;
     private int crc;
     private boolean isInBatch;
+    private boolean isRestDue;
     /** A plain message to go on from when it is durable. */
     private long nextPosition;
 
@@ -89,19 +92,22 @@ public final class LogFollower
      */
     boolean follow(final long limit)
     {
+        isRestDue = false;
         final long lastPosition = plainMessages.lastPosition();
         if (reader.cursor() >= plainMessages.startPosition())
         {
             return passOver(lastPosition, limit);
         }
 
+        final long copyLimit = metadata.copyCount() + COPIES_PER_CYCLE;
         int count = 0;
-        while ((count < RECORDS_PER_CYCLE || isInBatch) && reader.next(limit) > 0)
+        while ((count < RECORDS_PER_CYCLE && !isRestDue || isInBatch) && reader.next(limit) > 0)
         {
             apply();
             count++;
+            isRestDue = metadata.copyCount() >= copyLimit;
         }
-        if (count < RECORDS_PER_CYCLE)
+        if (count < RECORDS_PER_CYCLE && !isRestDue)
         {
             // The segment that was read last may be removed.
             reader.release();
@@ -109,6 +115,17 @@ public final class LogFollower
         }
 
         return true;
+    }
+
+    /** Whether the last call of {@link #follow} has ended because it has copied many messages into the metadata. */
+    boolean isRestDue()
+    {
+        return isRestDue;
+    }
+
+    void onRest()
+    {
+        isRestDue = false;
     }
 
     /** Whether the rest of a batch is still to be applied: no start may begin here. */

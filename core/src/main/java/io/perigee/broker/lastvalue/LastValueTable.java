@@ -27,6 +27,7 @@ public final class LastValueTable implements ReplicatedTable
 {
     private final Int2ObjectHashMap<TopicValues> topics = new Int2ObjectHashMap<>();
     private final MessageCursor cursor = new MessageCursor();
+    private long copyCount;
 
     /** Null if the topic keeps no values. */
     public TopicValues topic(final int topicId)
@@ -49,6 +50,12 @@ public final class LastValueTable implements ReplicatedTable
     public boolean needsBody(final RecordView message)
     {
         return topics.containsKey(message.topicId()) && message.length() <= LastValueLimits.MOST_RECORD_LENGTH;
+    }
+
+    @Override
+    public long copyCount()
+    {
+        return copyCount;
     }
 
     @Override
@@ -139,6 +146,7 @@ public final class LastValueTable implements ReplicatedTable
         if (null != topic && topic.limits.fits(cursor))
         {
             topic.put(cursor);
+            copyCount++;
         }
     }
 

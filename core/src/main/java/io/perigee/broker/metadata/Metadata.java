@@ -58,6 +58,17 @@ public final class Metadata
         return isNeeded;
     }
 
+    /** Sum of {@link ReplicatedTable#copyCount()}. */
+    public long copyCount()
+    {
+        long count = 0;
+        for (final ReplicatedTable table : messageTables)
+        {
+            count += table.copyCount();
+        }
+        return count;
+    }
+
     /** Take back a record that will not be committed, or only in another term. */
     public void revert(final DirectBuffer buffer, final int offset, final long position)
     {

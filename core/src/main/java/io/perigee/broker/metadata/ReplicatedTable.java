@@ -44,6 +44,12 @@ public interface ReplicatedTable
         return false;
     }
 
+    /** How many messages {@link #apply} has copied so far, which takes far longer than to read them. */
+    default long copyCount()
+    {
+        return 0;
+    }
+
     /** Do a bounded step before {@link #writeRows}; true once the table is exact at the position of the snapshot. */
     default boolean prepareRows(final long position)
     {
