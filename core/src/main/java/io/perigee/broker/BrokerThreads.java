@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -77,20 +76,19 @@ final class BrokerThreads
     }
 
     /**
-     * @param touchLog   runs on the thread of all duties, between its sleeps during a silence.
-     * @param isTimerDue whether a delayed message is due within so many milliseconds.
-     * @param writing    duties up to the append, whose frames to other replicas leave before the others work.
+     * @param touchLog runs on the thread of all duties, between its sleeps during a silence.
+     * @param writing  duties up to the append, whose frames to other replicas leave before the others work.
      */
     void startHot(
         final BrokerRole role,
         final Runnable touchLog,
-        final LongPredicate isTimerDue,
+        final EventLoop.Timers timers,
         final List<Duty> writing,
         final List<Duty> answering)
     {
         if (ThreadingMode.SHARED == ctx.get(THREADING))
         {
-            startEventLoop(role, touchLog, isTimerDue, writing, answering);
+            startEventLoop(role, touchLog, timers, writing, answering);
         }
         else
         {
@@ -102,7 +100,7 @@ final class BrokerThreads
     private void startEventLoop(
         final BrokerRole role,
         final Runnable touchLog,
-        final LongPredicate isTimerDue,
+        final EventLoop.Timers timers,
         final List<Duty> writing,
         final List<Duty> answering)
     {
@@ -119,10 +117,10 @@ final class BrokerThreads
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
         final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
-            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake, isTimerDue);
+            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake,
+            timers.isDueWithin());
         scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&
-            !isTimerDue.test(EventLoop.LONG_WAIT_MS) &&
-            !(isReplica && ctx.masterAccess().links().mayShareMemory()), lull, agent::onWake));
+            !(isReplica && ctx.masterAccess().links().mayShareMemory()), timers, lull, agent::onWake));
     }
 
     /** The end of that wait is too near for a sleep on the sockets, which counts in milliseconds. */

@@ -7,6 +7,7 @@ import org.agrona.concurrent.IdleStrategy;
 
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -17,11 +18,26 @@ public final class EventLoop
 {
     /** Timers of the duties are late by up to the short wait, or by the long one after a silence. */
     static final long SHORT_WAIT_MS = 2;
-    public static final long LONG_WAIT_MS = 4;
+    static final long LONG_WAIT_MS = 4;
+    /** While a delayed message is due soon. Polling would be more exact, but only with a core to spare. */
+    static final long TIMER_WAIT_MS = 1;
     static final long LONG_WAIT_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(8);
     /** While the log grows by this length in each interval, the thread polls, which costs less than its wake-ups. */
     static final int BUSY_LENGTH = 8 * 1024;
     static final long BUSY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(8);
+
+    /** Delayed messages wake the thread only once in a millisecond: it is not busy if they are this part of the log. */
+    private static final int TIMER_SHARE_DIVISOR = 4;
+
+    /**
+     * The delayed messages of the duties.
+     *
+     * @param isDueWithin    whether one is due within so many milliseconds.
+     * @param deliveredBytes grows with each one that enters its queue, also on a follower.
+     */
+    public record Timers(LongPredicate isDueWithin, LongSupplier deliveredBytes)
+    {
+    }
 
     private final Sockets sockets;
     private final LongSupplier position;
@@ -62,14 +78,18 @@ public final class EventLoop
      * A strategy that sleeps on the sockets where it can.
      *
      * @param polling idles the thread at all other times; closed with the result.
-     * @param mayWait whether the duties poll only the links of this transport, and no timer is due very soon.
+     * @param mayWait whether the duties poll only the links of this transport.
      * @param lull    which ends when the thread serves the sockets.
      * @param onWake  runs after each sleep on the sockets.
      */
     public IdleStrategy waiting(
-        final IdleStrategy polling, final BooleanSupplier mayWait, final Lull lull, final Runnable onWake)
+        final IdleStrategy polling,
+        final BooleanSupplier mayWait,
+        final Timers timers,
+        final Lull lull,
+        final Runnable onWake)
     {
-        return new Waiting(polling, mayWait, lull, onWake);
+        return new Waiting(polling, mayWait, timers, lull, onWake);
     }
 
     private boolean isWanted(final long nowNs)
@@ -146,17 +166,25 @@ public final class EventLoop
     {
         private final IdleStrategy polling;
         private final BooleanSupplier mayWait;
+        private final Timers timers;
         private final Lull lull;
         private final Runnable onWake;
         private long lastWorkNs;
         private long intervalNs;
         private long intervalPosition = position.getAsLong();
+        private long intervalDeliveredBytes;
         private boolean isBusy;
 
-        Waiting(final IdleStrategy polling, final BooleanSupplier mayWait, final Lull lull, final Runnable onWake)
+        Waiting(
+            final IdleStrategy polling,
+            final BooleanSupplier mayWait,
+            final Timers timers,
+            final Lull lull,
+            final Runnable onWake)
         {
             this.polling = polling;
             this.mayWait = mayWait;
+            this.timers = timers;
             this.lull = lull;
             this.onWake = onWake;
         }
@@ -176,8 +204,7 @@ public final class EventLoop
             {
                 lastWorkNs = cycleNs;
             }
-            else if (!isBusy() &&
-                sockets.tryAwait(cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS))
+            else if (!isBusy() && sockets.tryAwait(waitMs()))
             {
                 onWake.run();
             }
@@ -214,6 +241,12 @@ public final class EventLoop
             }
         }
 
+        private long waitMs()
+        {
+            return timers.isDueWithin.test(LONG_WAIT_MS) ? TIMER_WAIT_MS :
+                cycleNs - lastWorkNs < LONG_WAIT_SILENCE_NS ? SHORT_WAIT_MS : LONG_WAIT_MS;
+        }
+
         private boolean isBusy()
         {
             // The clock's origin may lie after the first cycle.
@@ -221,7 +254,11 @@ public final class EventLoop
             if (intervals > 0)
             {
                 final long newPosition = position.getAsLong();
-                isBusy = (newPosition - intervalPosition) / intervals >= BUSY_LENGTH;
+                final long deliveredBytes = timers.deliveredBytes.getAsLong();
+                final long length = newPosition - intervalPosition;
+                isBusy = length / intervals >= BUSY_LENGTH &&
+                    deliveredBytes - intervalDeliveredBytes < length / TIMER_SHARE_DIVISOR;
+                intervalDeliveredBytes = deliveredBytes;
                 intervalPosition = newPosition;
                 intervalNs = cycleNs;
             }

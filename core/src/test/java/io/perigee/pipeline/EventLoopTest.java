@@ -18,6 +18,8 @@ class EventLoopTest implements Sockets, IdleStrategy
     private boolean hasPeers = true;
     private boolean isWaitable = true;
     private boolean mayWait = true;
+    private boolean isTimerDue;
+    private long deliveredBytes;
     private long position;
     private long nowNs;
     private EventLoop loop;
@@ -53,6 +55,22 @@ class EventLoopTest implements Sockets, IdleStrategy
         nowNs++;
         cycle(1);
         assertEquals("receive send await-2 wake", cycle(0));
+    }
+
+    @Test
+    void shouldSleepBetweenTheMillisecondsOfManyDelayedMessages()
+    {
+        start(false);
+        isTimerDue = true;
+        position += 2 * EventLoop.BUSY_LENGTH;
+        deliveredBytes += EventLoop.BUSY_LENGTH;
+        nowNs += EventLoop.BUSY_INTERVAL_NS;
+        assertEquals("receive send await-1 wake", cycle(0));
+
+        position += 2 * EventLoop.BUSY_LENGTH;
+        deliveredBytes += 100;
+        nowNs += EventLoop.BUSY_INTERVAL_NS;
+        assertEquals("receive send poll", cycle(0));
     }
 
     @Test
@@ -98,7 +116,8 @@ class EventLoopTest implements Sockets, IdleStrategy
     private void start(final boolean leavesInSilence)
     {
         loop = new EventLoop(this, () -> position, leavesInSilence);
-        idleStrategy = loop.waiting(this, () -> mayWait, lull, () -> calls.add("wake"));
+        idleStrategy = loop.waiting(this, () -> mayWait,
+            new EventLoop.Timers((withinMs) -> isTimerDue, () -> deliveredBytes), lull, () -> calls.add("wake"));
     }
 
     private String cycle(final int workCount)
