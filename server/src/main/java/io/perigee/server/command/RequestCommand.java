@@ -1,12 +1,14 @@
 package io.perigee.server.command;
 
 import io.perigee.client.Admin;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
 import io.perigee.client.internal.reply.Replies;
+import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.print.MessageFormat;
@@ -52,6 +54,12 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
         description = "How long to wait for the reply. Default: 3s.")
     private Duration timeout = Duration.ofSeconds(3);
 
+    @Option(names = "--tag", paramLabel = "T", description = "Tag of the request, for responders that select by tag.")
+    private String tag = "";
+
+    @Option(names = "--key", paramLabel = "K", description = "Key of the request.")
+    private String key = "";
+
     private MessagePrinter printer;
     private ErrorCode failure;
 
@@ -94,12 +102,11 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
 
     private int exchange(final Requester requester, final IdleStrategy idleStrategy)
     {
-        final UnsafeBuffer bytes = new UnsafeBuffer(body.getBytes(StandardCharsets.UTF_8));
         final long startNs = System.nanoTime();
         long id = 0;
         while (id <= 0 || requester.pending() > 0)
         {
-            id = id > 0 ? id : requester.request(0, bytes, 0, bytes.capacity());
+            id = id > 0 ? id : requester.request(message());
             if (Publisher.MESSAGE_TOO_LARGE == id || id < 0 && System.nanoTime() - startNs >= timeout.toNanos())
             {
                 throw new PerigeeException(
@@ -116,5 +123,14 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
             throw new PerigeeException(failure, "the request to '" + topic + "'");
         }
         return ExitCode.OK;
+    }
+
+    private OutgoingMessage message()
+    {
+        final UnsafeBuffer bodyBytes = new UnsafeBuffer(body.getBytes(StandardCharsets.UTF_8));
+        final UnsafeBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        final OutgoingMessage message = new OutgoingMessage().queueId(0)
+            .keys(keyBytes, 0, keyBytes.capacity()).body(bodyBytes, 0, bodyBytes.capacity());
+        return tag.isEmpty() ? message : message.tagHash(tag.hashCode()).property(MessageConst.PROPERTY_TAGS, tag);
     }
 }

@@ -107,6 +107,16 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldRequestWithKeyAndTag()
+    {
+        run("topics create quotes");
+
+        Commands.runAt(server.nameServer(), "request quotes a --key k --tag t --timeout 500ms".split(" ")).expect(1);
+
+        assertEquals("k t a", run("sub quotes --tag t --count 1 --timeout 10s -f %k\\x20%g\\x20%v"));
+    }
+
+    @Test
     void shouldRequestAndReply()
     {
         final String nameServer = server.nameServer();
