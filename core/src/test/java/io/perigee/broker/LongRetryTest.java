@@ -11,6 +11,7 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Path;
 import java.util.List;
 
 import static io.perigee.broker.BrokerFixture.MAX_MESSAGE_LENGTH;
@@ -46,7 +47,8 @@ class LongRetryTest extends RetryFixture
     void shouldShortenTheOriginWhileAnOlderReplicaMayTakeOver()
     {
         fixture.stop();
-        // Slaves have some seconds to connect after a start.
+        // Without the list of slaves, as after a run of 0.2, they have some seconds to connect after a start.
+        fixture.storage.delete(Path.of("/data/aside/slaves"));
         fixture.start();
         join();
         final RecordView letter = deadLetter(40);
