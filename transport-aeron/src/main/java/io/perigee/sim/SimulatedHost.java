@@ -7,6 +7,7 @@ import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
+import io.perigee.transport.PortProbe;
 import io.perigee.transport.ServerTransport;
 
 import java.io.UncheckedIOException;
@@ -240,6 +241,13 @@ public final class SimulatedHost
             opened.add(link);
             network.after(network.delayNs(), () -> accept(link, target, lane));
             return link;
+        }
+
+        @Override
+        public PortProbe probe(final BrokerAddress target)
+        {
+            return () -> null == network.acceptor(target, Lane.REQUEST) &&
+                !network.isPartitioned(address, target.host());
         }
 
         @Override

@@ -196,6 +196,18 @@ class RaftTest extends RaftFixture
     }
 
     @Test
+    void shouldElectOnceAndBeforeTheTimeoutWhenTheLeadersPortIsClosed()
+    {
+        start(AckLevel.REPLICATED);
+        final long term = leader.view().node().term();
+
+        kill(leader);
+
+        assertTrue(set.simulation.runUntil(() -> null != set.leader(), RaftSet.ELECTION_NS * 3 / 4));
+        assertEquals(term + 1, set.leader().view().node().term());
+    }
+
+    @Test
     void shouldRestartWithAllMembersAfterAllHaveLostPower()
     {
         start(AckLevel.REPLICATED);
