@@ -56,7 +56,7 @@ class MemoryExperimentsTest
     @Test
     void shouldReportDamage()
     {
-        final String said = run("rot", "--flips", "200", "--seed", "1");
+        final String said = run("rot", "--flips", "200", "--seed", "201");
         assertTrue(said.contains("commitlog: refused at the start"), said);
         assertTrue(said.contains("commitlog: answered CORRUPT"), said);
         assertTrue(said.endsWith("200 passed, 0 failed" + System.lineSeparator()), said);
