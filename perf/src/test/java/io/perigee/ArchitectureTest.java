@@ -98,7 +98,7 @@ class ArchitectureTest
             .should().onlyDependOnClassesThat()
             .resideInAnyPackage(
                 "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.settings",
-                "io.aeron..", "org.agrona..", "java..")
+                "io.aeron..", "org.agrona..", "java..", "javax.net..", "javax.security..", "io.netty.internal.tcnative")
             .because("clients and brokers are built on it"));
     }
 
