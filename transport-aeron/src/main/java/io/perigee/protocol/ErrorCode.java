@@ -295,7 +295,36 @@ public enum ErrorCode
     MEMBER_CHANGE_INVALID(6013, "the members cannot be changed in this way", "'cluster' lists them."),
     /** A follower got a request for the leader. */
     NOT_LEADER(6014, "only the leader of the Raft group can serve this request",
-        "Clients follow the leader by themselves. If there is none, start a majority of the members.");
+        "Clients follow the leader by themselves. If there is none, start a majority of the members."),
+
+    /** A credentials file cannot be used. */
+    CREDENTIALS_INVALID(7001, "the credentials file cannot be used",
+        "Correct what the message names, or create another file with 'access issue'."),
+    /** A server refuses a connection without TLS. */
+    CREDENTIALS_REQUIRED(7002, "the server accepts only clients with credentials",
+        "Create a file with 'access issue', and name it with --credentials or perigee.client.credentials."),
+    /** A certificate has another authority or cluster, or names another server. */
+    CREDENTIALS_FOREIGN(7003, "the credentials belong to another cluster or authority",
+        "Check the address, and use a file that 'access issue' has created with the authority of this cluster."),
+    /** A certificate is not valid at this time. */
+    CREDENTIALS_EXPIRED(7004, "the credentials have expired, or are not valid yet",
+        "Replace the file with one from 'access issue', or correct the clock."),
+    /** The policy lists the serial number of a certificate. */
+    CREDENTIALS_REVOKED(7005, "the credentials are revoked", "Replace the file with one from 'access issue'."),
+    /** The principal lacks a right. */
+    ACCESS_DENIED(7006, "the policy does not allow this",
+        "'access check' shows the rule that decides, and 'access apply' changes the policy."),
+    /** The principal has used up a quota. */
+    QUOTA_EXCEEDED(7007, "the user has reached a quota", "Use less, or raise the quota in the policy."),
+    /** A client with credentials has reached a server without them. */
+    SERVER_NOT_SECURED(7008, "the server does not support TLS",
+        "Upgrade it and start it with --credentials, or connect without credentials."),
+    /** A policy has an error. */
+    POLICY_INVALID(7009, "the policy is not valid", "Correct what the message names."),
+    /** One of the replicas may not support the record of a policy. */
+    POLICY_UNSUPPORTED(7010, "one of the broker's replicas may be too old for a policy",
+        "Upgrade and start all replicas, and leave perigee.broker.max.record.version at 0. After a start the broker " +
+        "waits 6 s for unknown replicas.");
 
     /**
      * The name of {@link #LONG_POLL_EXPIRED} in version 0.1.

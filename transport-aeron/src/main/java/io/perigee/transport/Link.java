@@ -1,5 +1,7 @@
 package io.perigee.transport;
 
+import io.perigee.protocol.access.Identity;
+
 /**
  * One two-way session of the transport between a client and a server, seen from either end. A link delivers every
  * frame in order or ends; it never skips one and never resumes. The sessions above it check liveness.
@@ -45,6 +47,28 @@ public interface Link extends FrameSink, AutoCloseable
     default boolean isLocal()
     {
         return false;
+    }
+
+    /** Whether the frames travel through shared memory, whose file mode authenticates the other end. */
+    default boolean isSharedMemory()
+    {
+        return false;
+    }
+
+    /**
+     * The identity that the other end has proved with TLS. Any thread; constant once frames can be exchanged.
+     *
+     * @return null for shared memory and plain UDP.
+     */
+    default Identity identity()
+    {
+        return null;
+    }
+
+    /** The address of the other end, for the audit log; empty if it is not known. For the server's end only. */
+    default String source()
+    {
+        return "";
     }
 
     /**

@@ -6,12 +6,14 @@ import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.IsolatedDriver;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.internal;
+import static io.perigee.settings.Setting.optionalPath;
 import static io.perigee.settings.Setting.powerOfTwo;
 import static io.perigee.settings.Setting.size;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -35,6 +37,8 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
     public static final Setting<UdpThreading> UDP_THREADING = choice(
         "perigee.client.udp.threading", UdpThreading.SHARED,
         "Threads for UDP: shared (the callers, and two in the background) or invoker (only the callers).");
+    public static final Setting<String> CREDENTIALS = optionalPath(
+        "perigee.client.credentials", "File from 'access issue'. With it, every UDP link to a broker uses TLS.");
 
     /** Length of a term of the delivery lane's requests, which are short. */
     public static final Setting<Integer> PULL_TERM_LENGTH = internal(128 * 1024);
@@ -46,6 +50,7 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
 
     private MediaDriverContext driver = new MediaDriverContext()
         .set(MediaDriverContext.ACCESS, DriverAccess.OWNER).mediaDriverContext(IsolatedDriver::newContext);
+    private LinkSecurity security;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = (throwable) -> {};
 
@@ -81,6 +86,18 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
     public AeronClientContext driver(final MediaDriverContext driver)
     {
         this.driver = driver;
+        return this;
+    }
+
+    /** Of UDP links; by default from {@link #CREDENTIALS}, and null for plain UDP. */
+    public LinkSecurity security()
+    {
+        return security;
+    }
+
+    public AeronClientContext security(final LinkSecurity security)
+    {
+        this.security = security;
         return this;
     }
 

@@ -128,6 +128,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
     }
 
     @Override
+    public boolean isSharedMemory()
+    {
+        return null != channels && Media.IPC == channels.media();
+    }
+
+    @Override
     public void close()
     {
         end("the connection was closed");

@@ -4,6 +4,7 @@ import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -56,6 +57,7 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
     static final int MAX_CLIENT_TERM_LENGTH = 16 * 1024 * 1024;
 
     private MediaDriverContext driver = new MediaDriverContext();
+    private LinkSecurity security;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = ErrorLog.PRINTING;
     private Runnable driverLostHandler = () -> {};
@@ -145,6 +147,18 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
     public AeronServerContext driverLostHandler(final Runnable driverLostHandler)
     {
         this.driverLostHandler = driverLostHandler;
+        return this;
+    }
+
+    /** Of UDP links; null for plain UDP. */
+    public LinkSecurity security()
+    {
+        return security;
+    }
+
+    public AeronServerContext security(final LinkSecurity security)
+    {
+        this.security = security;
         return this;
     }
 }

@@ -74,6 +74,18 @@ final class AeronServerLink extends AeronLink
         return Media.IPC == media || Hosts.isLocal(image().sourceIdentity());
     }
 
+    @Override
+    public boolean isSharedMemory()
+    {
+        return Media.IPC == media;
+    }
+
+    @Override
+    public String source()
+    {
+        return image().sourceIdentity();
+    }
+
     /** Only marks the link as closed: the acceptor releases its Aeron resources at the next poll. */
     @Override
     public void close()

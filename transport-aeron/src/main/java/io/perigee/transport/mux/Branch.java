@@ -1,5 +1,6 @@
 package io.perigee.transport.mux;
 
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Link;
@@ -83,6 +84,24 @@ abstract class Branch implements Link
     public final boolean isLocal()
     {
         return trunk.isLocal();
+    }
+
+    @Override
+    public final boolean isSharedMemory()
+    {
+        return trunk.isSharedMemory();
+    }
+
+    @Override
+    public final Identity identity()
+    {
+        return trunk.identity();
+    }
+
+    @Override
+    public final String source()
+    {
+        return trunk.source();
     }
 
     @Override
