@@ -72,6 +72,7 @@ public final class PerigeeServer implements AutoCloseable
     private final PerigeeServerContext context;
     private final ServerLog log;
     private AeronServerTransport transport;
+    private ServerSecurity security;
     private Broker broker;
     private RegistrationAgent registration;
     private HttpEndpoint http;
@@ -94,7 +95,7 @@ public final class PerigeeServer implements AutoCloseable
     public static PerigeeServer launch(final PerigeeServerContext context)
     {
         ModuleFlags.check();
-        context.conclude();
+        context.adoptNames().conclude();
         final PerigeeServer server = new PerigeeServer(context);
         try
         {
@@ -221,6 +222,7 @@ public final class PerigeeServer implements AutoCloseable
 
     private void start()
     {
+        security = new ServerSecurity(context, this::warn);
         FileBudget.ofProcess().apply(context, this::warn);
         final BrokerPlacement placement =
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
@@ -348,7 +350,8 @@ public final class PerigeeServer implements AutoCloseable
     /** Over UDP, the links of a slave to its master go through the media driver of this server. */
     private ClientTransport masterLinks()
     {
-        final AeronClientContext links = new AeronClientContext().errorHandler(log);
+        final AeronClientContext links = new AeronClientContext()
+            .set(AeronClientContext.CREDENTIALS, "").security(security.links()).errorHandler(log);
         links.driver().set(MediaDriverContext.IS_EXTERNAL, true).set(MediaDriverContext.DIRECTORY, driverDirectory());
         final ClientTransport launchedLinks = AeronClientTransport.launch(links);
         launched.add(launchedLinks);
@@ -361,6 +364,7 @@ public final class PerigeeServer implements AutoCloseable
             .setAll(context)
             .set(AeronServerContext.REQUEST_PORT, context.get(BROKER_PORT))
             .set(AeronServerContext.MAX_LINKS, context.get(BrokerContext.MAX_SESSIONS) + SPARE_LINKS)
+            .security(security.links())
             .errorHandler(log)
             .driverLostHandler(() -> onFault(ErrorCode.DRIVER_LOST, ErrorCode.DRIVER_LOST.sentence()));
         transportContext.driver()

@@ -5,15 +5,23 @@ import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.tls.CredentialsFile;
+import org.agrona.concurrent.SystemEpochClock;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -24,6 +32,7 @@ import java.util.regex.Pattern;
 import static io.perigee.settings.Setting.count;
 import static io.perigee.settings.Setting.duration;
 import static io.perigee.settings.Setting.list;
+import static io.perigee.settings.Setting.optionalPath;
 import static io.perigee.settings.Setting.text;
 
 /**
@@ -52,6 +61,15 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     public static final Setting<Long> WARM_UP = duration(
         "perigee.broker.warm.up", "10s", "0", "600s",
         "Longest time that the verb broker runs scratch messages before it reports ready; 0 for none, as in dev.");
+    public static final Setting<String> CREDENTIALS = optionalPath(
+        "perigee.security.credentials", "The server's file from 'access issue'. It is reread when it changes.");
+    public static final Setting<String> SECURITY_MODE = text(
+        "perigee.security.mode", "", (mode) -> mode.matches("(?i)|off|optional|required"), "off, optional or required",
+        "Use of TLS: off; optional, during a migration; or required. By default required with credentials, else off.");
+    public static final Setting<String> REVOKED = list(
+        "perigee.nameserver.revoked", "",
+        "Serial numbers of the certificates that a NameServer refuses, separated by commas. A change in the " +
+        "--config file needs no restart.");
 
     private static final int PORT_COUNT = 3;
     private static final int BROKER_PORT_COUNT = 2;
@@ -64,6 +82,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     private BooleanSupplier cancellation = () -> false;
     private Runnable faultHandler = () -> {};
     private Consumer<String> warningHandler = (warning) -> {};
+    private boolean areNamesAdopted;
 
     public PerigeeServerContext()
     {
@@ -86,6 +105,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         require(!new InetSocketAddress(host, get(PORT)).isUnresolved(), AeronServerContext.BIND_HOST,
             "an address or a name of this machine");
         httpAddress(0);
+        securityMode();
         if (hasNameServer())
         {
             set(PORT, 0 == get(PORT) ? FreePorts.find(host, PORT_COUNT) : get(PORT));
@@ -97,6 +117,55 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         }
 
         return set(JournalContext.DIRECTORY, get(JournalContext.DIRECTORY).toAbsolutePath().normalize());
+    }
+
+    /** @throws IllegalArgumentException if the mode is not valid, or lacks credentials. */
+    public SecurityMode securityMode()
+    {
+        final String given = SECURITY_MODE.parse(get(SECURITY_MODE));
+        final boolean hasCredentials = !get(CREDENTIALS).isEmpty();
+        final SecurityMode mode = !given.isEmpty() ? SecurityMode.valueOf(given.toUpperCase(Locale.ROOT)) :
+            hasCredentials ? SecurityMode.REQUIRED : SecurityMode.OFF;
+        require(hasCredentials || SecurityMode.OFF == mode, SECURITY_MODE + " is " + given +
+            ", but the server has no credentials; name its file with --credentials or " + CREDENTIALS);
+        return mode;
+    }
+
+    /**
+     * Replace the default name and cluster of the broker by those in its credentials. Only the first call has an
+     * effect; the launch calls it, and refuses names that contradict the credentials.
+     */
+    public PerigeeServerContext adoptNames()
+    {
+        if (!areNamesAdopted && SecurityMode.OFF != securityMode())
+        {
+            areNamesAdopted = true;
+            final Principal own = readCredentials(Principal.Kind.BROKER, warningHandler)
+                .current().identity().principal();
+            if (!BrokerContext.NAME.isConfigured())
+            {
+                replaceDefault(BrokerContext.NAME, own.name());
+            }
+            if (!RegistrationContext.CLUSTER.isConfigured())
+            {
+                replaceDefault(RegistrationContext.CLUSTER, own.cluster());
+            }
+        }
+        return this;
+    }
+
+    CredentialsFile readCredentials(final Principal.Kind kind, final Consumer<String> warnings)
+    {
+        final CredentialsFile file =
+            new CredentialsFile(Path.of(get(CREDENTIALS)), SystemEpochClock.INSTANCE, warnings);
+        final Principal own = file.current().identity().principal();
+        if (kind != own.kind())
+        {
+            throw new CommandException(ErrorCode.CREDENTIALS_INVALID,
+                "the credentials file " + get(CREDENTIALS) + " belongs to " + own + ", not to a " + kind,
+                "Create one with 'access issue " + kind + " NAME'.");
+        }
+        return file;
     }
 
     /** Address of the HTTP endpoint of a server with a UDP port; null for none. */
