@@ -5,6 +5,7 @@ import io.perigee.client.internal.message.HostAddress;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.settings.Setting;
 
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,6 +25,7 @@ public class ClientConfig
     private String namesrvAddr = System.getProperty(NAMESRV_ADDR_PROPERTY, System.getenv(NAMESRV_ADDR_ENV));
     private String clientIP = HostAddress.text();
     private String instanceName = System.getProperty(INSTANCE_NAME_PROPERTY, DEFAULT_INSTANCE_NAME);
+    private Path credentials;
     private String unitName;
     private String namespace;
     private String namespaceV2;
@@ -85,6 +87,7 @@ public class ClientConfig
         this.namesrvAddr = other.namesrvAddr;
         this.clientIP = other.clientIP;
         this.instanceName = other.instanceName;
+        this.credentials = other.credentials;
         this.unitName = other.unitName;
         this.namespace = other.namespace;
         this.namespaceV2 = other.namespaceV2;
@@ -132,6 +135,21 @@ public class ClientConfig
     public void setNamesrvAddr(final String namesrvAddr)
     {
         this.namesrvAddr = namesrvAddr;
+    }
+
+    public Path getCredentials()
+    {
+        return credentials;
+    }
+
+    /**
+     * Set the identity of this client, as {@link ClientContext#credentials(Path)} does.
+     *
+     * @param credentials file from {@code perigee access issue}; null for {@code perigee.client.credentials}.
+     */
+    public void setCredentials(final Path credentials)
+    {
+        this.credentials = credentials;
     }
 
     public String getClientIP()

@@ -20,6 +20,7 @@ import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -106,6 +107,7 @@ public class ClientContext extends Settings<ClientContext>
     private boolean ownsTransport;
     private Supplier<ClientTransport> transportLauncher = this::launchAeron;
     private AeronClientContext aeronContext;
+    private Path credentials;
     private DatagramTransport datagrams;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private EpochClock epochClock = SystemEpochClock.INSTANCE;
@@ -139,6 +141,8 @@ public class ClientContext extends Settings<ClientContext>
         checkSettings();
         require(2 * get(KEEP_ALIVE_INTERVAL) <= get(SESSION_TIMEOUT), SESSION_TIMEOUT,
             "at least " + SESSION_TIMEOUT.format(2 * get(KEEP_ALIVE_INTERVAL)) + ", two keep-alives");
+        require(null == credentials || null == transport,
+            "credentials and a transport are both set: give the credentials to the context of that transport");
         nameServerAddresses = NameServerAddresses.parse(get(NAMESERVERS));
         if (get(CLIENT_ID).isEmpty())
         {
@@ -160,7 +164,9 @@ public class ClientContext extends Settings<ClientContext>
 
     private ClientTransport launchAeron()
     {
-        return AeronClientTransport.launch(null == aeronContext ? new AeronClientContext() : aeronContext);
+        final AeronClientContext aeron = null == aeronContext ? new AeronClientContext() : aeronContext;
+        return AeronClientTransport.launch(null == credentials ? aeron :
+            aeron.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString()));
     }
 
     void release()
@@ -205,6 +211,24 @@ public class ClientContext extends Settings<ClientContext>
     public String clientId()
     {
         return get(CLIENT_ID).isEmpty() ? null : get(CLIENT_ID);
+    }
+
+    /**
+     * The file from {@code perigee access issue}, with which every UDP link to a broker uses TLS. It is reread for
+     * each new link. A client that uses shared memory has all rights, whatever its credentials.
+     *
+     * @param credentials null for the setting {@code perigee.client.credentials}.
+     */
+    public ClientContext credentials(final Path credentials)
+    {
+        this.credentials = credentials;
+        return this;
+    }
+
+    /** The file of {@link #credentials(Path)}; null if that was not called. */
+    public Path credentials()
+    {
+        return credentials;
     }
 
     /** Messages of a publisher that may wait for responses, 1 to 65,536; a broker may grant less. */

@@ -219,7 +219,8 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         try
         {
-            final ClientContext context = settings.apply(new ClientContext().transportLauncher(SharedTransport::lease));
+            final ClientContext context = settings.apply(new ClientContext()
+                .credentials(getCredentials()).transportLauncher(() -> SharedTransport.lease(getCredentials())));
             context.set(ClientContext.NAMESPACE, checkedNamespace().name());
             final int intervalMs = getPollNameServerInterval();
             if (intervalMs > 0 && intervalMs != new ClientConfig().getPollNameServerInterval())

@@ -6,6 +6,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.producer.ClientInstance;
 import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
 
 import java.util.Arrays;
@@ -370,7 +371,8 @@ abstract class ProducerSettings extends MQAdminMethods
     final List<Object> sharedSettings()
     {
         // In a simulation each producer is a process, which can be killed alone.
-        final Object process = null == SimulatorThread.current() ? getNamesrvAddr() : new Object();
+        final Object process = null == SimulatorThread.current() ?
+            Arrays.asList(getNamesrvAddr(), SharedTransport.identityKey(getCredentials())) : new Object();
         return Arrays.asList(process, maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
             Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval(),
             getNamespace());

@@ -4,12 +4,16 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.Lane;
+import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.mux.MuxClientTransport;
+import io.perigee.transport.tls.CredentialsFile;
+import org.agrona.concurrent.SystemEpochClock;
 
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +61,7 @@ public final class SharedTransport
         return workCount;
     }
 
-    /** One thread cannot wait for several transports, which only changed settings lead to. */
+    /** One thread cannot wait for several transports, which only different credentials or settings lead to. */
     static Doorbell doorbell()
     {
         final SharedTransport[] all = open;
@@ -67,12 +71,14 @@ public final class SharedTransport
     /**
      * The transport for a further client.
      *
+     * @param credentials null for those of the setting, if any.
      * @throws IllegalArgumentException if a setting is not valid.
      */
-    public static synchronized Lease lease()
+    public static synchronized Lease lease(final Path credentials)
     {
-        final AeronClientContext context = new AeronClientContext();
+        final AeronClientContext context = newContext(credentials);
         final List<Object> settings = List.of(
+            identityKey(credentials),
             context.get(AeronClientContext.CHANNEL),
             context.get(AeronClientContext.SEND_TERM_LENGTH),
             context.get(AeronClientContext.UDP_MTU_LENGTH),
@@ -83,6 +89,33 @@ public final class SharedTransport
         open = TRANSPORTS.values().toArray(SharedTransport[]::new);
         shared.leaseCount++;
         return shared.new Lease();
+    }
+
+    /**
+     * Equal for clients that may share links: they name the same file, and found the same principal in it.
+     *
+     * @param credentials null for those of the setting, if any.
+     */
+    public static Object identityKey(final Path credentials)
+    {
+        try
+        {
+            final String name = newContext(credentials).get(AeronClientContext.CREDENTIALS);
+            final Path file = Path.of(name).toAbsolutePath();
+            return name.isEmpty() ? name : List.of(file,
+                new CredentialsFile(file, SystemEpochClock.INSTANCE, (warning) -> {}).current().identity().principal());
+        }
+        catch (final TransportException | IllegalArgumentException ex)
+        {
+            return new Object(); // The launch of its own transport reports the reason.
+        }
+    }
+
+    private static AeronClientContext newContext(final Path credentials)
+    {
+        final AeronClientContext context = new AeronClientContext();
+        return null == credentials ? context :
+            context.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
     }
 
     private boolean tryReserveBulk(final Lease lease)
