@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 class PollingTurnTest implements Agent
 {
     private final PerigeeClient client =
-        PerigeeClient.connect(new ClientContext().transportLauncher(SharedTransport::lease));
+        PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
     private final SharedAgent runner = new SharedAgent(this, client, () -> false);
     private final TaskThreads threads = new TaskThreads(2, PollingTurnTest::quietThread, SystemNanoClock.INSTANCE);
     private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();

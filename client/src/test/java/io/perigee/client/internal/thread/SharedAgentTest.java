@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SharedAgentTest
 {
     private final PerigeeClient client =
-        PerigeeClient.connect(new ClientContext().transportLauncher(SharedTransport::lease));
+        PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
     private final List<Probe> probes = new ArrayList<>();
 
     @AfterEach
