@@ -917,4 +917,51 @@
     <field name="delay" id="15" type="int64" description="Of a recall: the due time"/>
     <data name="payload" id="16" type="bytes"/>
   </sbe:message>
+
+  <!-- Access control. -->
+  <sbe:message name="PolicyApply" id="118" sinceVersion="12" description="A part of a policy; each is answered by AccessReply, the last one when the policy is committed">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="lengthBytes" id="3" type="int32" description="Of the whole policy"/>
+    <field name="partOffset" id="4" type="int32" description="0 starts a policy; other parts follow without a gap"/>
+    <data name="part" id="5" type="bytes"/>
+  </sbe:message>
+
+  <sbe:message name="AccessQuery" id="119" sinceVersion="12" description="Requests the state of access control; answered by AccessReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+  </sbe:message>
+
+  <sbe:message name="AccessReply" id="120" sinceVersion="12" description="The state of access control at one replica">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="policyVersion" id="4" type="int64" description="Counts the policies of this log; 0 without one"/>
+    <field name="policyDigest" id="5" type="int64" description="First 64 bits of the SHA-256 of the policy; 0 without one"/>
+    <field name="appliedMs" id="6" type="int64" description="When the policy was stored"/>
+    <field name="ownExpiryMs" id="7" type="int64" description="End of the broker's certificate; 0 without one"/>
+    <field name="nextExpiryMs" id="8" type="int64" description="Earliest end among the certificates of its sessions; 0 without one"/>
+    <field name="status" id="9" type="int32"/>
+    <field name="mode" id="10" type="int32" description="0 off, 1 optional, 2 required"/>
+    <field name="plainSessions" id="11" type="int32" description="Over UDP without TLS, on all lanes"/>
+    <field name="secureSessions" id="12" type="int32" description="With TLS"/>
+    <data name="nextExpiryPrincipal" id="13" type="text" description="Kind and name"/>
+    <data name="explanation" id="14" type="text" description="Of a refusal"/>
+  </sbe:message>
+
+  <sbe:message name="PolicyRead" id="121" sinceVersion="12" description="Requests a part of the policy; answered by PolicyPart">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="partOffset" id="3" type="int32"/>
+  </sbe:message>
+
+  <sbe:message name="PolicyPart" id="122" sinceVersion="12" description="A part of the policy">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <field name="requestSequence" id="3" type="int64"/>
+    <field name="policyVersion" id="4" type="int64" description="A reader starts again if it changes"/>
+    <field name="status" id="5" type="int32"/>
+    <field name="lengthBytes" id="6" type="int32" description="Of the whole policy; 0 without one"/>
+    <data name="part" id="7" type="bytes"/>
+  </sbe:message>
 </sbe:messageSchema>

@@ -129,6 +129,12 @@ public final class FrameGuard
         texts(MemberRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.BLOCK_LENGTH, 1);
         texts(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.BLOCK_LENGTH, 2);
         group(MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.ElectionsDecoder.sbeBlockLength(), 0);
+        bytes(PolicyApplyDecoder.TEMPLATE_ID, PolicyApplyDecoder.BLOCK_LENGTH);
+        texts(AccessQueryDecoder.TEMPLATE_ID, AccessQueryDecoder.BLOCK_LENGTH, 0);
+        texts(AccessReplyDecoder.TEMPLATE_ID, AccessReplyDecoder.BLOCK_LENGTH, 2);
+        texts(PolicyReadDecoder.TEMPLATE_ID, PolicyReadDecoder.BLOCK_LENGTH, 0);
+        bytes(PolicyPartDecoder.TEMPLATE_ID, PolicyPartDecoder.BLOCK_LENGTH);
+
         texts(TraceDecoder.TEMPLATE_ID, TraceDecoder.BLOCK_LENGTH, 0);
         texts(LatencyQueryDecoder.TEMPLATE_ID, LatencyQueryDecoder.BLOCK_LENGTH, 0);
         texts(LatencyReplyDecoder.TEMPLATE_ID, LatencyReplyDecoder.BLOCK_LENGTH, 1);

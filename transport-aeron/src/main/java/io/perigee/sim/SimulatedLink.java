@@ -1,5 +1,6 @@
 package io.perigee.sim;
 
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
@@ -21,6 +22,8 @@ public final class SimulatedLink implements ClientLink
     private SimulatedAcceptor acceptor;
     private SimulatedStream.Frame claim;
     private Object attachment;
+    private Identity identity;
+    private boolean isSharedMemory;
     private String explanation = "";
     private boolean isRemote;
     private boolean isConnected;
@@ -56,6 +59,10 @@ public final class SimulatedLink implements ClientLink
         serverEnd.acceptor = acceptor;
         serverEnd.peer = clientEnd;
         clientEnd.peer = serverEnd;
+        serverEnd.isSharedMemory = network.isSharedMemory(clientEnd.address());
+        clientEnd.isSharedMemory = serverEnd.isSharedMemory;
+        serverEnd.identity = network.identity(clientEnd.address());
+        clientEnd.identity = null == serverEnd.identity ? null : network.identity(serverEnd.address());
         serverEnd.outbound = new SimulatedStream(network, serverEnd, clientEnd);
         serverEnd.inbound = new SimulatedStream(network, clientEnd, serverEnd);
         clientEnd.outbound = serverEnd.inbound;
@@ -114,6 +121,24 @@ public final class SimulatedLink implements ClientLink
     public boolean isLocal()
     {
         return !isRemote && !network.isRemote(peer.address());
+    }
+
+    @Override
+    public boolean isSharedMemory()
+    {
+        return isSharedMemory;
+    }
+
+    @Override
+    public Identity identity()
+    {
+        return identity;
+    }
+
+    @Override
+    public String source()
+    {
+        return peer.address();
     }
 
     public void connected(final boolean isNowConnected)

@@ -1,5 +1,6 @@
 package io.perigee.sim;
 
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.Lane;
 
@@ -25,6 +26,8 @@ public final class SimulatedNetwork
     private final Map<InetSocketAddress, SimulatedDatagramPort> ports = new LinkedHashMap<>();
     private final List<Partition> partitions = new ArrayList<>();
     private final List<String> localAddresses = new ArrayList<>();
+    private final Map<String, Identity> identities = new LinkedHashMap<>();
+    private final List<String> sharedMemoryAddresses = new ArrayList<>();
     private NetworkSettings settings;
     private FrameTap tap = (senderId, receiverId, buffer, offset, length) -> {};
     private long nextLinkId = 1;
@@ -58,6 +61,28 @@ public final class SimulatedNetwork
     public void makeLocal(final String address)
     {
         localAddresses.add(address);
+    }
+
+    /** Let the new links of an address prove an identity, as with TLS; null for plain links. */
+    public void identify(final String address, final Identity identity)
+    {
+        identities.put(address, identity);
+    }
+
+    /** Let servers take the links of an address for shared memory. */
+    public void shareMemory(final String address)
+    {
+        sharedMemoryAddresses.add(address);
+    }
+
+    Identity identity(final String address)
+    {
+        return isSharedMemory(address) ? null : identities.get(address);
+    }
+
+    boolean isSharedMemory(final String address)
+    {
+        return sharedMemoryAddresses.contains(address);
     }
 
     boolean isRemote(final String address)

@@ -18,6 +18,8 @@ import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
 import io.perigee.settings.Setting;
@@ -39,6 +41,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.count;
@@ -224,6 +227,9 @@ public class BrokerContext extends Settings<BrokerContext>
     private RecordVersions versions;
     private RoleFile roleFile;
     private MasterAccess masterAccess;
+    private SecurityMode securityMode = SecurityMode.OFF;
+    private Supplier<Identity> identity = () -> null;
+    private Consumer<AuditEvent> auditHandler = (event) -> {};
     private Consumer<String> noticeHandler = (notice) -> {};
 
     /**
@@ -507,6 +513,42 @@ public class BrokerContext extends Settings<BrokerContext>
     public BrokerContext noticeHandler(final Consumer<String> noticeHandler)
     {
         this.noticeHandler = noticeHandler;
+        return this;
+    }
+
+    /** How sessions over UDP without TLS are treated. */
+    public SecurityMode securityMode()
+    {
+        return securityMode;
+    }
+
+    public BrokerContext securityMode(final SecurityMode securityMode)
+    {
+        this.securityMode = securityMode;
+        return this;
+    }
+
+    /** Supplies the broker's current identity, null without credentials. Called by hot threads: it must not wait. */
+    public Supplier<Identity> identity()
+    {
+        return identity;
+    }
+
+    public BrokerContext identity(final Supplier<Identity> identity)
+    {
+        this.identity = identity;
+        return this;
+    }
+
+    /** Receives refusals and administrative changes, on the housekeeping thread. */
+    public Consumer<AuditEvent> auditHandler()
+    {
+        return auditHandler;
+    }
+
+    public BrokerContext auditHandler(final Consumer<AuditEvent> auditHandler)
+    {
+        this.auditHandler = auditHandler;
         return this;
     }
 

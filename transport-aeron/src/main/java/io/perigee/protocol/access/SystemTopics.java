@@ -1,0 +1,26 @@
+package io.perigee.protocol.access;
+
+/** The topics whose names have a meaning for rights. */
+public final class SystemTopics
+{
+    public static final String RETRY_PREFIX = "%RETRY%";
+    public static final String DEAD_LETTER_PREFIX = "%DLQ%";
+    /** Holds the replies to all requesters. */
+    public static final String REPLY = "%REPLY%";
+    public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
+
+    private SystemTopics()
+    {
+    }
+
+    /** Index of the group's name in the name of a topic of retries or dead letters; 0 for other topics. */
+    public static int groupStart(final String topic)
+    {
+        if (topic.startsWith(RETRY_PREFIX))
+        {
+            return RETRY_PREFIX.length();
+        }
+
+        return topic.startsWith(DEAD_LETTER_PREFIX) ? DEAD_LETTER_PREFIX.length() : 0;
+    }
+}
