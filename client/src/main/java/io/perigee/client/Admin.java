@@ -7,6 +7,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.access.Policy;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -398,6 +399,29 @@ public interface Admin extends AutoCloseable
      * @return the stages in the order of the pipeline; none if the broker takes no samples.
      */
     List<StageLatency> stageLatencies();
+
+    /**
+     * Replace the policy of this broker and its replicas; other brokers keep theirs. Only an admin may do this. A
+     * broker accepts its first policy 6 s after its start, and this call waits for that within its timeout.
+     *
+     * @return the status once the policy is committed. An equal policy keeps its version.
+     */
+    default AccessStatus applyPolicy(final Policy policy)
+    {
+        throw new UnsupportedOperationException("applyPolicy");
+    }
+
+    /** The policy of the broker; {@link Policy#EMPTY} if it has none. Only an admin may read it. */
+    default Policy policy()
+    {
+        throw new UnsupportedOperationException("policy");
+    }
+
+    /** The state of access control at the connected replica. It needs the right {@code monitor}. */
+    default AccessStatus accessStatus()
+    {
+        throw new UnsupportedOperationException("accessStatus");
+    }
 
     /**
      * Search for messages by a key.

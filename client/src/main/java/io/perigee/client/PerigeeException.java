@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -57,7 +58,7 @@ public class PerigeeException extends RuntimeException
                 SUBSCRIPTION_DIFFERS, GROUP_NAME_INVALID, VERSION_UNSUPPORTED, TOO_MANY_SESSIONS, LIMIT_REACHED,
                 REQUEST_INVALID, SHARED_MEMORY_TOO_SMALL, LIBRARY_UNSUPPORTED,
                 FILTER_INVALID, FILTER_TOO_COMPLEX, TOO_MANY_FILTERS -> true;
-            default -> false;
+            default -> AccessRefusals.contains(code);
         };
     }
 }

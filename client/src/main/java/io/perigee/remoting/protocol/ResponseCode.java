@@ -1,5 +1,6 @@
 package io.perigee.remoting.protocol;
 
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -22,7 +23,7 @@ public class ResponseCode
     public static final int SERVICE_NOT_AVAILABLE = 14;
     /** Client and broker do not speak the same version. */
     public static final int VERSION_NOT_SUPPORTED = 15;
-    /** The topic must not be written or read. */
+    /** The topic must not be written or read, or access control refuses the client. */
     public static final int NO_PERMISSION = 16;
     /** There is no such topic. */
     public static final int TOPIC_NOT_EXIST = 17;
@@ -81,7 +82,7 @@ public class ResponseCode
             case MESSAGE_NOT_FOUND -> NO_MESSAGE;
             case GROUP_TAKEN, NOT_A_MEMBER, TOPIC_NOT_WRITABLE, TOPIC_NOT_READABLE, BROKER_DRAINED -> NO_PERMISSION;
             case OFFSET_TOO_SMALL, OFFSET_TOO_LARGE, OFFSET_MOVED -> PULL_OFFSET_MOVED;
-            default -> SYSTEM_ERROR;
+            default -> AccessRefusals.contains(code) ? NO_PERMISSION : SYSTEM_ERROR;
         };
     }
 }

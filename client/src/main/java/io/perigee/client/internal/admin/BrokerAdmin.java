@@ -1,5 +1,6 @@
 package io.perigee.client.internal.admin;
 
+import io.perigee.client.AccessStatus;
 import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
@@ -25,6 +26,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.access.Policy;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -57,6 +59,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private final GroupRequests groups;
     private final MessageSearches searches;
     private final TransactionRequests transactions;
+    private final AccessRequests access;
     private Duration timeout = TIMEOUT_DEFAULT;
     private boolean isTokenDue;
     private boolean isClosed;
@@ -79,6 +82,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         this.groups = new GroupRequests(requests, this::send);
         this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
         this.transactions = new TransactionRequests(context, this, connection);
+        this.access = new AccessRequests(context, this, connection);
     }
 
     @Override
@@ -279,6 +283,24 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     }
 
     @Override
+    public AccessStatus applyPolicy(final Policy policy)
+    {
+        return access.apply(policy);
+    }
+
+    @Override
+    public Policy policy()
+    {
+        return access.read();
+    }
+
+    @Override
+    public AccessStatus accessStatus()
+    {
+        return access.status();
+    }
+
+    @Override
     public String protocolVersion()
     {
         return session.handshake().protocolVersion();
@@ -414,6 +436,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public void onSessionEnded(final ErrorCode code, final String explanation)
     {
         pending.onSessionEnded();
+        access.onSessionEnded();
     }
 
     @Override

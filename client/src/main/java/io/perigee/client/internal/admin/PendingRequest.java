@@ -1,11 +1,13 @@
 package io.perigee.client.internal.admin;
 
+import io.perigee.client.AccessStatus;
 import io.perigee.client.Admin;
 import io.perigee.client.AdminRequest;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
+import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupInfoDecoder;
 import io.perigee.protocol.GroupReplyDecoder;
@@ -17,6 +19,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.Obstacle;
 import io.perigee.protocol.OffsetReplyDecoder;
+import io.perigee.protocol.PolicyPartDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.protocol.TopicReplyDecoder;
@@ -60,6 +63,8 @@ final class PendingRequest implements AdminRequest
     private LatencyRequests.Part latency;
     private TransactionRequests.Page transactions;
     private byte[] part;
+    private AccessStatus access;
+    private AccessRequests.Part policyPart;
 
     /**
      * @param writer writes the request, and returns its sequence, or a negative transport result.
@@ -327,6 +332,28 @@ final class PendingRequest implements AdminRequest
     {
         part = new byte[reply.partLength()];
         reply.getPart(part, 0, part.length);
+        onDone(ErrorCode.of(reply.status()), "");
+    }
+
+    AccessStatus access()
+    {
+        return access;
+    }
+
+    void onAccess(final AccessReplyDecoder reply)
+    {
+        access = AccessRequests.decode(reply);
+        onDone(ErrorCode.of(reply.status()), reply.explanation());
+    }
+
+    AccessRequests.Part policyPart()
+    {
+        return policyPart;
+    }
+
+    void onPolicyPart(final PolicyPartDecoder reply)
+    {
+        policyPart = AccessRequests.Part.decode(reply);
         onDone(ErrorCode.of(reply.status()), "");
     }
 

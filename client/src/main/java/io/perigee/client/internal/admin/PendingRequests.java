@@ -1,5 +1,6 @@
 package io.perigee.client.internal.admin;
 
+import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ErrorReplyDecoder;
 import io.perigee.protocol.GroupInfoDecoder;
@@ -10,6 +11,7 @@ import io.perigee.protocol.MemberReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
+import io.perigee.protocol.PolicyPartDecoder;
 import io.perigee.protocol.ReplicaReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.protocol.TransactionInfoDecoder;
@@ -92,6 +94,8 @@ final class PendingRequests
                 find(topicReplyDecoder.requestSequence()).onTopic(topicReplyDecoder);
             }
             case LastValuesReplyDecoder.TEMPLATE_ID -> onLastValues(buffer, offset);
+            case AccessReplyDecoder.TEMPLATE_ID -> onAccess(buffer, offset);
+            case PolicyPartDecoder.TEMPLATE_ID -> onPolicyPart(buffer, offset);
             case GroupReplyDecoder.TEMPLATE_ID ->
             {
                 groupReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
@@ -157,6 +161,18 @@ final class PendingRequests
     {
         final LastValuesReplyDecoder reply = new LastValuesReplyDecoder();
         find(reply.wrapAndApplyHeader(buffer, offset, headerDecoder).requestSequence()).onLastValues(reply);
+    }
+
+    private void onAccess(final DirectBuffer buffer, final int offset)
+    {
+        final AccessReplyDecoder reply = new AccessReplyDecoder();
+        find(reply.wrapAndApplyHeader(buffer, offset, headerDecoder).requestSequence()).onAccess(reply);
+    }
+
+    private void onPolicyPart(final DirectBuffer buffer, final int offset)
+    {
+        final PolicyPartDecoder reply = new PolicyPartDecoder();
+        find(reply.wrapAndApplyHeader(buffer, offset, headerDecoder).requestSequence()).onPolicyPart(reply);
     }
 
     /** The request that an answer belongs to; a dummy if there is none. */

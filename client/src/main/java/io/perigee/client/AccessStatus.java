@@ -1,0 +1,29 @@
+package io.perigee.client;
+
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.SecurityMode;
+
+/**
+ * The state of access control at one replica of a broker. Times are epoch milliseconds, and 0 if there is none.
+ *
+ * @param policyVersion       counts the policies of this broker; 0 without one.
+ * @param policyDigest        as {@link Policy#digest()}, and so equal at brokers with the same policy; 0 without one.
+ * @param appliedMs           when the policy was stored.
+ * @param plainSessions       over UDP without TLS.
+ * @param secureSessions      with TLS.
+ * @param ownExpiryMs         end of the broker's certificate.
+ * @param nextExpiryMs        earliest end among the certificates of its sessions.
+ * @param nextExpiryPrincipal kind and name in that certificate; empty if there is none.
+ */
+public record AccessStatus(
+    SecurityMode mode,
+    long policyVersion,
+    long policyDigest,
+    long appliedMs,
+    int plainSessions,
+    int secureSessions,
+    long ownExpiryMs,
+    long nextExpiryMs,
+    String nextExpiryPrincipal)
+{
+}
