@@ -5,12 +5,15 @@ import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.ClusterChannels;
 import io.perigee.perf.load.DisturbanceProcess;
+import io.perigee.perf.process.RigCredentials;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.Disturbance;
 import io.perigee.perf.scenario.IntervalLog;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.RunException;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Runs load processes, each against a fresh broker, peer or echo, and collects their results.
@@ -46,6 +50,7 @@ final class Rig
     private final Path dataParent;
     private final Path outDirectory;
     private Path longLogDirectory;
+    private RigCredentials credentials;
     private int runNumber;
 
     /**
@@ -239,10 +244,12 @@ final class Rig
 
         try (ChildProcess broker = new ChildProcess(
             "the broker",
-            jvmFlags.server(settings.isEpsilon(), brokerFlags(settings), BrokerCommand.arguments(settings, port)),
+            jvmFlags.server(settings.isEpsilon(), brokerFlags(settings),
+                secured(settings, Kind.BROKER, BrokerCommand.arguments(settings, port))),
             settings.resultDirectory().resolve("broker.log")))
         {
             broker.awaitLine("ready ", READY_TIMEOUT);
+            admitLoad(settings);
             return null != settings.during() && settings.during().hasClients() ?
                 runBesideClients(settings, broker) : runBesideSlaves(settings, broker);
         }
@@ -275,15 +282,40 @@ final class Rig
                     BrokerCommand.memberArguments(
                     settings, (member) -> BrokerCommand.HOST, port, id, workspace.newDriverDirectory());
                 servers.add(new ChildProcess(0 == id ? "the NameServer" : "member " + id,
-                    jvmFlags.server(false, List.of(), arguments),
+                    jvmFlags.server(
+                        false, List.of(), secured(settings, 0 == id ? Kind.NAMESERVER : Kind.BROKER, arguments)),
                     settings.resultDirectory().resolve("server-" + id + ".log")));
             }
             servers.forEach((server) -> server.awaitLine("ready ", READY_TIMEOUT));
+            admitLoad(settings);
             return launcher.runLoad(settings, servers);
         }
         finally
         {
             CloseHelper.closeAll(servers);
+        }
+    }
+
+    /** The arguments of a server, with its credentials if the run has some. */
+    private List<String> secured(final LoadSettings settings, final Kind kind, final List<String> arguments)
+    {
+        if (!settings.has(LoadFlag.SECURE))
+        {
+            return arguments;
+        }
+        if (null == credentials)
+        {
+            credentials = new RigCredentials(workspace.newDirectory(null, "access"), BrokerContext.NAME.defaultText());
+        }
+        return Stream.concat(arguments.stream(), Stream.of(credentials.option(kind))).toList();
+    }
+
+    private void admitLoad(final LoadSettings settings)
+    {
+        if (settings.has(LoadFlag.SECURE))
+        {
+            credentials.applyPolicy(settings.nameserver(), "perf*");
+            settings.credentials(credentials.file(Kind.USER));
         }
     }
 

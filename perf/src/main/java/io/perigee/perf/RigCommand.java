@@ -70,7 +70,11 @@ abstract class RigCommand implements Callable<Integer>
         final List<LoadSettings> loads = new ArrayList<>(options.isWithLimits() ? List.of(limits) : List.of());
         // The echo has one subscriber, and no log.
         loads.replaceAll((limit) -> limit.copy().subscribers(1).with(LoadFlag.DIRECT, false));
-        if (null != options.peer())
+        if (Peer.PLAIN == options.peer())
+        {
+            loads.add(settings.copy().peer(Peer.PLAIN).with(LoadFlag.SECURE, false));
+        }
+        else if (null != options.peer())
         {
             loads.add(settings.copy().isClassic(false).slaves(0, 0).peer(options.peer())
                 .with(LoadFlag.DIRECT, settings.has(LoadFlag.DIRECT) && Peer.ARCHIVE != options.peer()));
@@ -102,6 +106,7 @@ abstract class RigCommand implements Callable<Integer>
         return (null == settings.peer() ? "" : settings.peer().title() + " ") +
             settings.workload().label() + "  " + load +
             "  " + settings.carrier().name().toLowerCase(Locale.ROOT) +
+            (settings.has(LoadFlag.SECURE) ? "  secure" : "") +
             (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
             settings.roundTripNs() / 1000, settings.lossPercent())) +
             (isEcho ? "" : "  flush " + settings.flush() + "  threading " + settings.threading()) +

@@ -132,6 +132,11 @@ final class RigOptions
             "and Subscriber, and print the ratios; classic-polling: callbacks and listeners on the polling thread")
     private String api;
 
+    @Option(names = "--secure",
+        description = "use TLS, as a user under a policy, in turn with the same load without credentials, and " +
+        "print the ratios; the default transport is udp")
+    private boolean isSecure;
+
     @Option(names = "--slaves", paramLabel = "N",
         description = "attach slaves over UDP, in turn with a standalone broker, and print the ratios")
     private int slaves;
@@ -167,6 +172,7 @@ final class RigOptions
     LoadSettings toSettings(final Workload workload)
     {
         check();
+        checkSecure(workload);
         checkNetwork(workload);
         checkSlaves(workload);
         checkLoad(workload);
@@ -181,12 +187,13 @@ final class RigOptions
         }
         return new LoadSettings()
             .workload(workload)
-            .carrier(carrierOr(Carrier.IPC))
+            .carrier(carrierOr(isSecure ? Carrier.UDP : Carrier.IPC))
             .rate(rate())
             .sizeBytes((int)sizeBytes)
             .with(LoadFlag.MIXED, isMixed())
             .with(LoadFlag.DIRECT, isDirect)
             .with(LoadFlag.PLACED, isPlaced)
+            .with(LoadFlag.SECURE, isSecure)
             .with(LoadFlag.POLLING, "classic-polling".equalsIgnoreCase(api))
             .subscribers(subscribers)
             .durationNs(isQuick ? QUICK_DURATION_NS : durationNs)
@@ -241,7 +248,7 @@ final class RigOptions
     Peer peer()
     {
         return null != peer ? Peer.valueOf(peer.toUpperCase(Locale.ROOT)) :
-            null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
+            isSecure ? Peer.PLAIN : null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
     }
 
     boolean isJson()
@@ -289,7 +296,7 @@ final class RigOptions
         {
             throw invalid("--scaled needs --single-jvm, because it measures the core of one process");
         }
-        if (null != api && hasTransport())
+        if (null != api && hasTransport() && !isSecure)
         {
             throw invalid("--api and --transport exclude each other: a classic client chooses its transport itself");
         }
@@ -319,6 +326,18 @@ final class RigOptions
         if ((subscribers > 1 || isDirect) && (!workload.isReceiving() || Workload.ECHO == workload))
         {
             throw invalid("--subscribers and --direct are options of 'run e2e', throughput and soak");
+        }
+    }
+
+    private void checkSecure(final Workload workload)
+    {
+        if (isSecure && (isWithLimits || Workload.ECHO == workload || null != peer || slaves > 0))
+        {
+            throw invalid("--secure cannot be combined with the limits of the machine, --peer or --slaves");
+        }
+        if (isSecure && (isSingleJvm || !nameserver.isEmpty() || roundTripNs > 0 || lossPercent > 0))
+        {
+            throw invalid("--secure cannot be combined with --single-jvm, --nameserver, --round-trip or --loss");
         }
     }
 
@@ -370,7 +389,7 @@ final class RigOptions
         {
             throw invalid("--replicas cannot be combined with --slaves, --single-jvm, --nameserver or --peer archive");
         }
-        isWithLimits |= null == peer && 0 == roundTripNs && 0 == lossPercent;
+        isWithLimits |= null == peer && !isSecure && 0 == roundTripNs && 0 == lossPercent;
     }
 
     private void checkNetwork(final Workload workload)

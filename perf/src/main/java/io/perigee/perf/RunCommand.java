@@ -66,7 +66,8 @@ final class RunCommand extends RigCommand
         if (null != during && (isCompared || settings.isSingleJvm() || !settings.nameserver().isEmpty()))
         {
             throw new ParameterException(spec.commandLine(),
-                "--during cannot be combined with --limits, --peer, --api, --slaves, --single-jvm or --nameserver");
+                "--during cannot be combined with --limits, --peer, --api, --slaves, --secure, --single-jvm or " +
+                "--nameserver");
         }
     }
 

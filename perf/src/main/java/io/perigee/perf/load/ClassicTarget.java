@@ -1,5 +1,6 @@
 package io.perigee.perf.load;
 
+import io.perigee.client.ClientConfig;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -12,13 +13,16 @@ import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageExt;
 import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.Carrier;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.testkit.process.RunException;
+import io.perigee.transport.aeron.AeronClientContext;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,13 +42,17 @@ final class ClassicTarget implements LoadTarget
     {
         this.settings = settings;
         perigee = new PerigeeTarget(settings);
+        if (Carrier.UDP == settings.carrier())
+        {
+            System.setProperty(AeronClientContext.CHANNEL.name(), "udp");
+        }
     }
 
     @Override
     public LoadPublisher newPublisher(final AckListener ackListener)
     {
         final DefaultMQProducer producer = new DefaultMQProducer(GROUP);
-        producer.setNamesrvAddr(settings.nameserver());
+        configure(producer);
         producer.setBackPressureForAsyncSendNum(
             Math.max(settings.window(), producer.getBackPressureForAsyncSendNum()));
         if (settings.has(LoadFlag.POLLING))
@@ -67,7 +75,7 @@ final class ClassicTarget implements LoadTarget
     public LoadSubscriber newSubscriber()
     {
         final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
-        consumer.setNamesrvAddr(settings.nameserver());
+        configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         if (settings.has(LoadFlag.POLLING))
         {
@@ -92,6 +100,15 @@ final class ClassicTarget implements LoadTarget
     public void close()
     {
         perigee.close();
+    }
+
+    private void configure(final ClientConfig client)
+    {
+        client.setNamesrvAddr(settings.nameserver());
+        if (settings.has(LoadFlag.SECURE))
+        {
+            client.setCredentials(Path.of(settings.credentials()));
+        }
     }
 
     private static final class ClassicPublisher implements LoadPublisher, SendCallback

@@ -26,6 +26,7 @@ import io.perigee.transport.aeron.ChannelPreference;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,6 +65,10 @@ final class PerigeeTarget implements LoadTarget
             aeronContext.driver().set(IDLE_STRATEGY, settings.idle());
         }
         final ClientContext context = new ClientContext();
+        if (settings.has(LoadFlag.SECURE))
+        {
+            context.credentials(Path.of(settings.credentials()));
+        }
         client = PerigeeClient.connect(context
             .nameServers(settings.nameserver())
             .clientId("perf-" + ProcessHandle.current().pid())

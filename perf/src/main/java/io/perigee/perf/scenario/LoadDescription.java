@@ -38,6 +38,10 @@ final class LoadDescription
         {
             node.put("slaves", settings.slaves()).put("requiredSlaves", settings.requiredSlaves());
         }
+        if (settings.has(LoadFlag.SECURE))
+        {
+            node.put("secure", true);
+        }
         if (settings.isClassic())
         {
             node.put("api", settings.has(LoadFlag.POLLING) ? "classic-polling" : "classic");

@@ -21,6 +21,8 @@ public enum LoadFlag
     MERGED,
     /** The classic API runs callbacks and listeners on its polling thread. */
     POLLING,
+    /** The servers require TLS, and the load is a user under a policy. */
+    SECURE,
     /** The run does not wait for the broker to publish its allocations, and reports none. */
     WITHOUT_ALLOCATION
 }

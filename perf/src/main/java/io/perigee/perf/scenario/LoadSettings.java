@@ -279,6 +279,17 @@ public final class LoadSettings
         return set("nameserver", hostAndPort);
     }
 
+    /** File of the load's user; empty without {@link LoadFlag#SECURE}. */
+    public String credentials()
+    {
+        return text("credentials");
+    }
+
+    public LoadSettings credentials(final Path file)
+    {
+        return set("credentials", file);
+    }
+
     /** Flush mode of the broker. */
     public String flush()
     {

@@ -14,7 +14,9 @@ public enum Peer
     /** Perigee through {@code Publisher} and {@code Subscriber}, beside its classic API. */
     PUBLISHER("Publisher"),
     /** Perigee without slaves, beside a master with some. */
-    ALONE("Standalone");
+    ALONE("Standalone"),
+    /** Perigee without credentials, beside a secured one. */
+    PLAIN("Plain");
 
     private final String title;
 

@@ -1,0 +1,79 @@
+package io.perigee.perf.process;
+
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ClusterName;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal.Kind;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.UserRules;
+import io.perigee.server.access.Authority;
+import io.perigee.server.access.SecretFile;
+import io.perigee.testkit.process.RunException;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * An authority for a measurement or an experiment, with one principal of each kind.
+ */
+public final class RigCredentials
+{
+    private static final String NAME = "rig";
+    private static final Duration TIMEOUT = Duration.ofSeconds(40);
+    /** Never reached, but the broker has to count. */
+    private static final Quotas QUOTAS = new Quotas(100_000, 1L << 32, 1L << 30);
+
+    private final Path directory;
+    private final String brokerName;
+    private final Authority authority;
+
+    public RigCredentials(final Path directory, final String brokerName)
+    {
+        this.directory = directory;
+        this.brokerName = brokerName;
+        this.authority = Authority.init(directory, ClusterName.DEFAULT);
+    }
+
+    /** The first call for a kind issues the file. */
+    public Path file(final Kind kind)
+    {
+        final Path file = directory.resolve(kind + ".pem");
+        if (!Files.exists(file))
+        {
+            SecretFile.write(file, authority.issue(kind, Kind.BROKER == kind ? brokerName : NAME).text());
+        }
+        return file;
+    }
+
+    /** The words for the command of a server. */
+    public String[] option(final Kind kind)
+    {
+        return new String[]{ "--credentials", file(kind).toString() };
+    }
+
+    /** Let the user create, write and read the topics of a pattern, and join such groups. */
+    public void applyPolicy(final String nameServers, final String pattern)
+    {
+        final List<String> names = List.of(pattern);
+        final UserRules rules = new UserRules(names, names, names, names, false, QUOTAS);
+        final ClientContext context = new ClientContext().nameServers(nameServers).credentials(file(Kind.ADMIN))
+            .aeronContext(new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
+        try (PerigeeClient client = PerigeeClient.connect(context); Admin admin = client.admin(brokerName))
+        {
+            admin.timeout(TIMEOUT).applyPolicy(new Policy(Map.of(NAME, rules), Quotas.NONE, Set.of()));
+        }
+        catch (final PerigeeException ex)
+        {
+            throw new RunException("the policy was not applied: " + ex.getMessage(), ex);
+        }
+    }
+}
