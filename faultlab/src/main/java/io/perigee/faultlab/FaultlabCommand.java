@@ -5,6 +5,7 @@ import io.perigee.faultlab.cluster.ProducersCommand;
 import io.perigee.faultlab.cluster.RebalanceCommand;
 import io.perigee.faultlab.cluster.ReplicationCommand;
 import io.perigee.faultlab.experiment.SkippedException;
+import io.perigee.faultlab.group.ConnectsCommand;
 import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
 import io.perigee.faultlab.group.PartitionCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
     name = "scripts/faultlab",
     mixinStandardHelpOptions = true,
     subcommands = {
+        ConnectsCommand.class,
         CrashImagesCommand.class,
         DelaysDueCommand.class,
         DelaysWaitingCommand.class,

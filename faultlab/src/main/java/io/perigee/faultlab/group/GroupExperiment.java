@@ -32,6 +32,8 @@ final class GroupExperiment implements Experiment
         final int minNodes = fault.minNodes();
         options.require(options.nodes(minNodes) >= minNodes, "--nodes must be at least " + minNodes);
         options.require(options.rate() > 0, "--rate must be at least 1");
+        options.require(!options.isSecure() || null == fault.firstDistribution(),
+            "--secure and --upgrade-from exclude each other");
         this.options = options;
         this.runCount = runCount;
         this.fault = fault;

@@ -29,6 +29,9 @@ public final class GroupOptions
         description = "between the members and the clients, in network namespaces (default: none)")
     private long roundTripNs;
 
+    @Option(names = "--secure", description = "use TLS on all links, and run the load as a user under a policy")
+    private boolean isSecure;
+
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
@@ -36,6 +39,11 @@ public final class GroupOptions
     public int nodes(final int defaultNodes)
     {
         return null == nodes ? defaultNodes : nodes;
+    }
+
+    public boolean isSecure()
+    {
+        return isSecure;
     }
 
     long rate()

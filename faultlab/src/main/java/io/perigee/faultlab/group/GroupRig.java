@@ -11,8 +11,10 @@ import io.perigee.faultlab.process.BrokerCluster;
 import io.perigee.faultlab.process.BrokerProcess;
 import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.journal.storage.FileStorageIo;
+import io.perigee.perf.process.RigCredentials;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.ReplicaAction;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.FreePorts;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.Deadline;
@@ -62,7 +64,11 @@ final class GroupRig implements AutoCloseable
     private GroupNetwork network;
     private ChildProcess nameServer;
     private String nameServers;
+    /** Null without TLS. */
+    private RigCredentials credentials;
     private PerigeeClient client;
+    /** Of the load. */
+    private PerigeeClient user;
     private GroupLoad load;
     private AgentRunner runner;
 
@@ -76,7 +82,8 @@ final class GroupRig implements AutoCloseable
         final String host = host(GroupNetwork.CLIENTS);
         final int port = FreePorts.find(host, 2 * nodes + 2);
         nameServers = host + ":" + port;
-        nameServer = BrokerCluster.startNameServer(host, port, directory.resolve("nameserver.out"));
+        credentials = options.isSecure() ? new RigCredentials(directory.resolve("access"), NAME) : null;
+        nameServer = BrokerCluster.startNameServer(host, port, file("nameserver.out"), option(Kind.NAMESERVER));
         final String list = IntStream.rangeClosed(1, nodes)
             .mapToObj((id) -> id + "=" + host(id) + ":" + (port + 2 * id)).collect(Collectors.joining(","));
         for (int id = 1; id <= nodes; id++)
@@ -86,6 +93,7 @@ final class GroupRig implements AutoCloseable
                 .upgradeFrom(fault.firstDistribution())
                 .prefix(null == network ? List.of() : network.prefix(id))
                 .option("--id", Integer.toString(id), "--members", list, "--level", options.level())
+                .option(option(Kind.BROKER))
                 .property("perigee.broker.admin.token", TOKEN)
                 .property("perigee.raft.election.timeout", ELECTION_TIMEOUT_MS + "ms")
                 .property("perigee.journal.segment.length", SEGMENT_LENGTH)
@@ -95,14 +103,17 @@ final class GroupRig implements AutoCloseable
         }
         members.values().forEach((member) -> member.awaitReady(TIMEOUT));
 
-        final AeronClientContext aeron =
-            new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
-        client = PerigeeClient.connect(new ClientContext()
-            .set(ClientContext.ADMIN_TOKEN, TOKEN).nameServers(nameServers).aeronContext(aeron));
+        client = PerigeeClient.connect(
+            newContext(Kind.ADMIN, new AeronClientContext()).set(ClientContext.ADMIN_TOKEN, TOKEN));
         await(this::isHealthy, "the group does not form");
+        if (null != credentials)
+        {
+            credentials.applyPolicy(nameServers, "*");
+        }
+        user = PerigeeClient.connect(newContext(Kind.USER, new AeronClientContext()));
         try (Admin admin = client.admin(NAME).timeout(TIMEOUT))
         {
-            load = new GroupLoad(client, admin.createTopic(LoadSetup.TOPIC, LoadSetup.QUEUE_COUNT), options.rate());
+            load = new GroupLoad(user, admin.createTopic(LoadSetup.TOPIC, LoadSetup.QUEUE_COUNT), options.rate());
         }
         runner = new AgentRunner(new SleepingIdleStrategy(IDLE_NS), load::onError, null, load);
         AgentRunner.startOnThread(runner);
@@ -112,7 +123,7 @@ final class GroupRig implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(runner, client);
+        CloseHelper.quietCloseAll(runner, user, client);
         CloseHelper.quietCloseAll(members.values());
         CloseHelper.quietCloseAll(nameServer, network, directory);
     }
@@ -136,6 +147,19 @@ final class GroupRig implements AutoCloseable
     PerigeeClient client()
     {
         return client;
+    }
+
+    /** For a further client over UDP. */
+    ClientContext newContext(final Kind kind, final AeronClientContext aeron)
+    {
+        return new ClientContext().nameServers(nameServers).credentials(credentials(kind))
+            .aeronContext(aeron.set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
+    }
+
+    /** Null without TLS. */
+    Path credentials(final Kind kind)
+    {
+        return null == credentials ? null : credentials.file(kind);
     }
 
     GroupLoad load()
@@ -235,6 +259,11 @@ final class GroupRig implements AutoCloseable
         return equal;
     }
 
+    private String[] option(final Kind server)
+    {
+        return null == credentials ? new String[0] : credentials.option(server);
+    }
+
     private LogComparison log(final int id)
     {
         return new LogComparison(new FileStorageIo(), settings.get(id).directory(), SEGMENT_LENGTH);
@@ -279,7 +308,8 @@ final class GroupRig implements AutoCloseable
         }
     }
 
-    private boolean await(final Duration timeout, final BooleanSupplier isDone)
+    /** Returns false after the timeout; throws if the load has failed. */
+    boolean await(final Duration timeout, final BooleanSupplier isDone)
     {
         return Deadline.after(timeout).await(() ->
         {

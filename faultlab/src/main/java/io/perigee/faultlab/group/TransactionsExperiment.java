@@ -4,16 +4,19 @@ import io.perigee.client.Admin;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.Deadline;
 import io.perigee.testkit.process.JavaCommand;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shell;
 import io.perigee.testkit.process.Shutdown;
+import io.perigee.transport.aeron.AeronClientContext;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -127,8 +130,14 @@ final class TransactionsExperiment implements Experiment, GroupFault
 
     private ChildProcess startProducer(final GroupRig rig)
     {
-        return new ChildProcess("a producer", Shell.inOwnSession(JavaCommand.of(
-            List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
+        final List<String> flags =
+            new ArrayList<>(List.of("-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"));
+        if (options.isSecure())
+        {
+            flags.add("-D" + AeronClientContext.CREDENTIALS + "=" + rig.credentials(Kind.USER));
+            flags.add("-D" + AeronClientContext.CHANNEL + "=udp");
+        }
+        return new ChildProcess("a producer", Shell.inOwnSession(JavaCommand.of(flags,
             TransactionHost.class.getName(), List.of(rig.nameServers(), rig.file("ledger").toString(),
             Long.toString(PRODUCERS * TimeUnit.SECONDS.toNanos(1) / perSecond)))),
             rig.file("producer-" + startCount++ + ".out"));

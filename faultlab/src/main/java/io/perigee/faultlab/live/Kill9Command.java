@@ -44,7 +44,7 @@ public final class Kill9Command extends ExperimentCommand
     @Override
     protected Experiment prepare(final long seed)
     {
-        if (null != targets || 1 != group.nodes(1))
+        if (null != targets || 1 != group.nodes(1) || group.isSecure())
         {
             return KillTarget.experiment(null == targets ? List.of(KillTarget.values()) : targets, group, cycles);
         }

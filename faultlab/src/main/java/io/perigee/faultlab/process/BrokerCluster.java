@@ -167,12 +167,16 @@ public final class BrokerCluster implements AutoCloseable
     }
 
     /** Start a NameServer that the caller owns, and wait until it is ready. */
-    public static ChildProcess startNameServer(final String host, final int port, final Path output)
+    public static ChildProcess startNameServer(
+        final String host, final int port, final Path output, final String... options)
     {
+        final List<String> arguments =
+            new ArrayList<>(List.of("nameserver", "--bind", host, "--port", Integer.toString(port)));
+        arguments.addAll(List.of(options));
         final ChildProcess nameServer = new ChildProcess("the NameServer", Shell.inOwnSession(JavaCommand.of(
             List.of("-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
             BrokerSettings.MAIN_CLASS,
-            List.of("nameserver", "--bind", host, "--port", Integer.toString(port)))), output);
+            arguments)), output);
         nameServer.awaitLine("ready ", TIMEOUT);
         return nameServer;
     }
