@@ -23,7 +23,7 @@ final class HoconText
     static final String LEAF = "_";
 
     private static final String STRING = "\"(?:\\\\.|[^\"\\\\\n])*+\"";
-    private static final String COMMENT = "(?:#|//)[^\n]*+";
+    static final String COMMENT = "(?:#|//)[^\n]*+";
     private static final Pattern SPACE = Pattern.compile("(?:[\\s\\h]|" + COMMENT + ")*+");
     private static final Pattern GAP = Pattern.compile("(?:[\\s\\h,]|" + COMMENT + ")*+");
     private static final Pattern BLANKS = Pattern.compile("\\h*+");
@@ -35,7 +35,7 @@ final class HoconText
     private static final Pattern CLEAR_KEY = Pattern.compile("[A-Za-z][\\w.-]*+\\h*+(?:[={]|:\\h)");
     private static final Pattern KEY_IN_VALUE = Pattern.compile("\\h(?:[A-Za-z][\\w.-]*+\\h*+=\\h|perigee\\.)");
     private static final Pattern END_OF_VALUE = Pattern.compile("\\z|[\n}#]|//");
-    private static final Pattern QUOTED = Pattern.compile("\"\"\"(?s:.*?)\"\"\"+|" + STRING);
+    static final Pattern QUOTED = Pattern.compile("\"\"\"(?s:.*?)\"\"\"+|" + STRING);
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{([^}\n]*+)}");
     private static final Pattern IPV6 = Pattern.compile("\\[(?=[^]:]*:[^]:]*:)[\\p{XDigit}:.]++]");
     private static final Pattern COMMENT_START = Pattern.compile("#|//");
