@@ -36,6 +36,9 @@ final class BrokerCommand implements Callable<Integer>
     @Mixin
     private ServerOptions options;
 
+    @Mixin
+    private SecurityOptions security;
+
     @Option(
         names = {"-n", "--nameserver"}, paramLabel = "HOST:PORT",
         description = "NameServers to register with, separated by commas. Default: 127.0.0.1:9876.")
@@ -104,7 +107,7 @@ final class BrokerCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final PerigeeServerContext context = options.newContext();
+        final PerigeeServerContext context = security.applyTo(options.newContext()).adoptNames();
         ServerOptions.apply(context, PerigeeServerContext.NAMESERVERS, nameServers);
         if (context.get(PerigeeServerContext.NAMESERVERS).isEmpty())
         {

@@ -7,6 +7,8 @@ import io.perigee.server.ConfigFile;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.OutputOptions;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -39,6 +41,11 @@ final class ClientOptions
         names = "--config", paramLabel = "FILE",
         description = "Settings, in HOCON or as properties. See docs/configuration.md.")
     private Path configFile;
+
+    @Option(
+        names = "--credentials", paramLabel = "FILE",
+        description = "Act as the owner of this file from 'access issue', over UDP with TLS.")
+    private Path credentials;
 
     /** Whether the user names NameServers, in one way or another. */
     boolean areNameServersGiven()
@@ -123,13 +130,38 @@ final class ClientOptions
     PerigeeClient connect()
     {
         loadSettings();
-        return connect(nameServers());
+        return PerigeeClient.connect(context());
     }
 
-    /** Connect to other NameServers than those of the options, with the settings that are loaded. */
-    static PerigeeClient connect(final String nameServers)
+    /** Call it after {@link #loadSettings()}. */
+    ClientContext context()
     {
-        return PerigeeClient.connect(context(nameServers));
+        return context(nameServers(), credentials);
+    }
+
+    /** The file of the option, or else of the loaded setting; null if there is none. */
+    Path credentials()
+    {
+        final String setting = new AeronClientContext().get(AeronClientContext.CREDENTIALS);
+        return null != credentials || setting.isEmpty() ? credentials : Path.of(setting);
+    }
+
+    /** The file of the option alone; null if it is not given. */
+    Path givenCredentials()
+    {
+        return credentials;
+    }
+
+    /**
+     * A context that acts as the owner of some credentials. It selects UDP, because shared memory has all rights.
+     *
+     * @param credentials null leaves both to the settings.
+     */
+    static ClientContext context(final String nameServers, final Path credentials)
+    {
+        final ClientContext context = context(nameServers).credentials(credentials);
+        return null == credentials || AeronClientContext.CHANNEL.isConfigured() ? context :
+            context.aeronContext(new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
     }
 
     static ClientContext context(final String nameServers)

@@ -39,6 +39,9 @@ final class DevCommand implements Callable<Integer>
     @Mixin
     private ServerOptions options;
 
+    @Mixin
+    private SecurityOptions security;
+
     @Option(
         names = "--data", paramLabel = "DIR",
         description = "Data directory. Default: " + DefaultDirectories.USUAL + "/dev.")
@@ -69,7 +72,7 @@ final class DevCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
-        final PerigeeServerContext context = options.newContext()
+        final PerigeeServerContext context = security.applyTo(options.newContext())
             .topic(TOPIC, QUEUE_COUNT);
         ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
         ServerOptions.apply(context, PORT, port);

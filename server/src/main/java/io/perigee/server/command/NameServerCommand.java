@@ -8,6 +8,7 @@ import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.transport.aeron.AeronServerContext;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import java.io.OutputStreamWriter;
@@ -26,6 +27,9 @@ import static io.perigee.server.PerigeeServerContext.PORT;
 final class NameServerCommand implements Callable<Integer>
 {
     private final Terminal terminal;
+
+    @Mixin
+    private SecurityOptions security;
 
     @Option(
         names = "--port", paramLabel = "PORT",
@@ -54,7 +58,7 @@ final class NameServerCommand implements Callable<Integer>
     public Integer call()
     {
         ConfigFile.apply(configFile);
-        final PerigeeServerContext context = new PerigeeServerContext();
+        final PerigeeServerContext context = security.applyTo(new PerigeeServerContext());
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, AeronServerContext.BIND_HOST, bindHost);
         ServerOptions.apply(context, PerigeeServerContext.HTTP_ADDRESS, httpAddress);

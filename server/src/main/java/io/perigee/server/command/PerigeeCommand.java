@@ -177,6 +177,12 @@ public final class PerigeeCommand implements Runnable
         CommandLine.ParseResult last = parsed;
         while (last.hasSubcommand())
         {
+            // The verb would ignore the option, and could run with all rights over shared memory.
+            if (last.hasMatchedOption("--credentials"))
+            {
+                throw new ParameterException(last.subcommand().commandSpec().commandLine(),
+                    "--credentials belongs after '" + last.subcommand().commandSpec().name() + "'");
+            }
             last = last.subcommand();
         }
 

@@ -13,6 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
+import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /**
@@ -44,6 +45,11 @@ final class ReplayCommand implements Callable<Integer>
     private String targetNameServer;
 
     @Option(
+        names = "--to-credentials", paramLabel = "FILE",
+        description = "Credentials for the target. Default: those for the topic.")
+    private Path targetCredentials;
+
+    @Option(
         names = "--speed", paramLabel = "SPEED", converter = SpeedConverter.class, defaultValue = "1x",
         description = "Such as 10x or 0.5x, or max for no pauses. Default: ${DEFAULT-VALUE}.")
     private double speed;
@@ -60,7 +66,7 @@ final class ReplayCommand implements Callable<Integer>
         read.limitToStored();
         // The publisher comes last: its session would expire while the reader waits for a silent broker.
         try (PerigeeClient perigee = client.connect();
-            PerigeeClient other = null == targetNameServer ? null : ClientOptions.connect(targetNameServer);
+            PerigeeClient other = connectTarget();
             TopicReader reader = read.open(terminal, perigee, (it) -> it.returnsCredit(true).creditBytes(CREDIT_BYTES));
             TargetQueues queues = new PubTarget(null == other ? perigee : other, target).allBrokers())
         {
@@ -70,6 +76,14 @@ final class ReplayCommand implements Callable<Integer>
             terminal.err().println(source.summary());
             return ExitCode.OK == exitCode && read.isBrokerMissing() ? ExitCode.PARTIAL : exitCode;
         }
+    }
+
+    /** Returns null if the client of the topic serves the target, too. */
+    private PerigeeClient connectTarget()
+    {
+        return null == targetNameServer && null == targetCredentials ? null : PerigeeClient.connect(
+            ClientOptions.context(null == targetNameServer ? client.nameServers() : targetNameServer,
+            null == targetCredentials ? client.givenCredentials() : targetCredentials));
     }
 
     /**

@@ -151,7 +151,8 @@ final class SupportBundleCommand implements Callable<Integer>
 
     private static List<BrokerInfo> brokers(final SupportBundle bundle, final String nameServers)
     {
-        try (PerigeeClient perigee = ClientOptions.connect(nameServers); Admin admin = perigee.admin())
+        try (PerigeeClient perigee = PerigeeClient.connect(ClientOptions.context(nameServers));
+            Admin admin = perigee.admin())
         {
             return admin.replicas("");
         }
