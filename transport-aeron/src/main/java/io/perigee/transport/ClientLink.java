@@ -24,6 +24,12 @@ public interface ClientLink extends Link
      */
     String explanation();
 
+    /** Whether a new link would show other credentials. Any thread; may read a file. */
+    default boolean isOutdated()
+    {
+        return false;
+    }
+
     /**
      * The kind of failure that {@link #explanation()} explains.
      *

@@ -62,6 +62,24 @@ public interface FrameSink
      * @param bodyLength   how many there are, may be 0.
      * @return the stream position after the frame, or a negative {@link TransportResult}.
      */
-    long offer(
-        DirectBuffer header, int headerOffset, int headerLength, DirectBuffer body, int bodyOffset, int bodyLength);
+    default long offer(
+        final DirectBuffer header,
+        final int headerOffset,
+        final int headerLength,
+        final DirectBuffer body,
+        final int bodyOffset,
+        final int bodyLength)
+    {
+        final long result = tryClaim(headerLength + bodyLength);
+        if (result >= 0)
+        {
+            claimedBuffer().putBytes(claimedOffset(), header, headerOffset, headerLength);
+            if (bodyLength > 0)
+            {
+                claimedBuffer().putBytes(claimedOffset() + headerLength, body, bodyOffset, bodyLength);
+            }
+            commit();
+        }
+        return result;
+    }
 }

@@ -6,10 +6,14 @@ import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.IsolatedDriver;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.tls.CredentialsFile;
 import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
+
+import java.nio.file.Path;
 
 import static io.perigee.settings.Setting.choice;
 import static io.perigee.settings.Setting.internal;
@@ -73,6 +77,11 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
             driver.set(MediaDriverContext.IS_INVOKED, true);
         }
         driver.conclude();
+        if (null == security && !get(CREDENTIALS).isEmpty())
+        {
+            security = new LinkSecurity(new CredentialsFile(Path.of(get(CREDENTIALS)), SystemEpochClock.INSTANCE,
+                (warning) -> AeronClientTransport.LOGGER.log(System.Logger.Level.WARNING, warning)));
+        }
 
         return this;
     }

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.Bursts;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
@@ -19,6 +20,7 @@ import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.Failures;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
+import io.perigee.transport.tls.TlsConnector;
 import org.agrona.CloseHelper;
 
 import java.util.ArrayList;
@@ -46,7 +48,8 @@ import static io.perigee.transport.aeron.driver.MediaDriverContext.IS_PRE_TOUCHE
  */
 public final class AeronClientTransport implements ClientTransport
 {
-    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+    static final System.Logger LOGGER = System.getLogger("io.perigee.client");
+
     private static final String UDP_WAY = "UDP: ";
 
     private final AeronClientContext context;
@@ -59,6 +62,8 @@ public final class AeronClientTransport implements ClientTransport
     /** Of all drivers that were joined: clients of the process may still have the route of an earlier one. */
     private final Set<String> usedDirectories = new HashSet<>();
     private final ClientDoorbell doorbell;
+    /** Null without credentials. */
+    private final TlsConnector tls;
     private EmbeddedDriver ownDriver;
     private volatile boolean hasSharedMemory;
     private boolean isClosed;
@@ -67,6 +72,7 @@ public final class AeronClientTransport implements ClientTransport
     {
         this.context = context;
         this.doorbell = new ClientDoorbell(context.nanoClock());
+        this.tls = null == context.security() ? null : new TlsConnector(context.security(), doorbell.doorbell()::ring);
     }
 
     /**
@@ -141,7 +147,8 @@ public final class AeronClientTransport implements ClientTransport
                 newLink(Media.UDP, ownConnection(), address, host, lane, termLength);
             links.add(link);
             doorbell.watch(links);
-            return link;
+            return null == tls || link.isSharedMemory() || link.isClosed() ?
+                link : tls.secure(link, null == link.pacer() ? Bursts.NONE : link.pacer(), address, lane);
         }
         catch (final RuntimeException ex)
         {
@@ -185,6 +192,7 @@ public final class AeronClientTransport implements ClientTransport
             isClosed = true;
             replaced.forEach(AeronConnection::prepareClose);
             connectionByDirectory.values().forEach(AeronConnection::prepareClose);
+            CloseHelper.close(tls);
             links.forEach(AeronClientLink::close);
             doorbell.close();
             Uninterruptible.run(this::closeDrivers);

@@ -27,6 +27,7 @@ import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.idle.Doorbell;
 import io.perigee.transport.idle.Lull;
+import io.perigee.transport.tls.TlsAcceptor;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.status.AtomicCounter;
@@ -71,6 +72,7 @@ public final class AeronServerTransport implements ServerTransport
     private final BrokerAddress address;
     private final CounterFactory counters;
     private final ArrayList<AeronLinkAcceptor> acceptors = new ArrayList<>();
+    private final ArrayList<TlsAcceptor> tlsAcceptors = new ArrayList<>();
 
     private AeronServerTransport(final AeronServerContext context)
     {
@@ -158,7 +160,13 @@ public final class AeronServerTransport implements ServerTransport
             final AeronLinkAcceptor acceptor =
                 new AeronLinkAcceptor(connection, context, streams, lane, doorbell, wires);
             acceptors.add(acceptor);
-            return acceptor;
+            if (null == context.security())
+            {
+                return acceptor;
+            }
+            final TlsAcceptor tls = new TlsAcceptor(acceptor, context.security(), context.nanoClock(), doorbell::ring);
+            tlsAcceptors.add(tls);
+            return tls;
         }
         catch (final RuntimeException ex)
         {
@@ -251,6 +259,7 @@ public final class AeronServerTransport implements ServerTransport
     @Override
     public void close()
     {
+        tlsAcceptors.forEach(TlsAcceptor::close);
         boolean isAnybodyThere = false;
         for (final AeronLinkAcceptor acceptor : acceptors)
         {

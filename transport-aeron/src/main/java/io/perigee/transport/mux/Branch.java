@@ -200,28 +200,6 @@ abstract class Branch implements Link
     }
 
     @Override
-    public final long offer(
-        final DirectBuffer header,
-        final int headerOffset,
-        final int headerLength,
-        final DirectBuffer body,
-        final int bodyOffset,
-        final int bodyLength)
-    {
-        final long result = tryClaim(headerLength + bodyLength);
-        if (result >= 0)
-        {
-            claimedBuffer().putBytes(claimedOffset(), header, headerOffset, headerLength);
-            if (bodyLength > 0)
-            {
-                claimedBuffer().putBytes(claimedOffset() + headerLength, body, bodyOffset, bodyLength);
-            }
-            commit();
-        }
-        return result;
-    }
-
-    @Override
     public final void close()
     {
         abortOwnClaim();

@@ -76,7 +76,7 @@ final class ClientTrunk implements FrameHandler
     /** Whether a new branch belongs here. */
     boolean serves(final BrokerAddress otherAddress, final Lane otherLane)
     {
-        return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed();
+        return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed() && !link.isOutdated();
     }
 
     boolean hasEnded()

@@ -10,10 +10,12 @@ import io.perigee.protocol.KeepAliveDecoder;
 import io.perigee.protocol.KeepAliveEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.access.Identity;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.FrameHandler;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.Transitions;
@@ -67,6 +69,7 @@ public final class BrokerSession
 
     private State state = State.IDLE;
     private BrokerAddress address;
+    private String brokerName;
     private ClientLink link;
     private long sessionId;
     private long nextOutSequence;
@@ -109,6 +112,17 @@ public final class BrokerSession
     /** Start to open a session. */
     public void connect(final BrokerAddress address, final long nowNs)
     {
+        connect(address, null, nowNs);
+    }
+
+    /**
+     * Start to open a session.
+     *
+     * @param brokerName that the certificate must have if the link has TLS.
+     */
+    public void connect(final BrokerAddress address, final String brokerName, final long nowNs)
+    {
+        this.brokerName = brokerName;
         this.address = address;
         link = isBulk ? options.transport().connectForBulk(address, lane) : options.transport().connect(address, lane);
         handshake.begin();
@@ -318,6 +332,12 @@ public final class BrokerSession
         return handshake;
     }
 
+    /** Of the broker; null without a link that has TLS. */
+    public Identity identity()
+    {
+        return null == link ? null : link.identity();
+    }
+
     public SessionTracer tracer()
     {
         return tracer;
@@ -359,13 +379,13 @@ public final class BrokerSession
     {
         if (State.LINKING == state && link.isClosed() && ErrorCode.VERSION_UNSUPPORTED == link.fault())
         {
-            connect(address, nowNs); // The broker has no shared links; the next link is a plain one.
+            connect(address, brokerName, nowNs); // The broker lacks trunks or TLS; the next link is a plain one.
         }
         else if (link.isClosed())
         {
             end(link.fault(), link.explanation());
         }
-        else if (State.LINKING == state && link.isConnected() && handshake.send(link, headerEncoder))
+        else if (State.LINKING == state && link.isConnected() && checkBroker() && handshake.send(link, headerEncoder))
         {
             transition(State.HANDSHAKE);
             return 1;
@@ -376,6 +396,18 @@ public final class BrokerSession
         }
 
         return 0;
+    }
+
+    /** Routes are not authenticated, so any process with a certificate could answer at the address. */
+    private boolean checkBroker()
+    {
+        final Identity identity = link.identity();
+        if (null != identity && null != brokerName && !identity.principal().isBroker(brokerName))
+        {
+            end(ErrorCode.CREDENTIALS_FOREIGN, "the server at " + HostPort.text(address.host(), address.requestPort()) +
+                " has the certificate of " + identity.principal() + ", not of broker " + brokerName);
+        }
+        return null == endCode;
     }
 
     private int keepAlive(final long nextInSequenceBefore, final long nowNs, final long pauseNs)

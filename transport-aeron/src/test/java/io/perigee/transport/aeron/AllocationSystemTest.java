@@ -7,11 +7,14 @@ import io.perigee.transport.FrameHandler;
 import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +35,18 @@ class AllocationSystemTest
     @EnumSource(value = ChannelPreference.class, names = {"IPC", "UDP"})
     void shouldEchoWithoutGarbage(final ChannelPreference preference)
     {
-        try (TransportPair pair = new TransportPair(preference).launch())
+        assertNoGarbage(new TransportPair(preference));
+    }
+
+    @Test
+    void shouldEncryptWithoutGarbage(@TempDir final Path directory)
+    {
+        assertNoGarbage(new TransportPair(ChannelPreference.UDP).secure(directory));
+    }
+
+    private void assertNoGarbage(final TransportPair unlaunched)
+    {
+        try (TransportPair pair = unlaunched.launch())
         {
             final ClientLink link = pair.connect(Lane.REQUEST);
             pair.recorder.delegate = (from, buffer, offset, length) ->

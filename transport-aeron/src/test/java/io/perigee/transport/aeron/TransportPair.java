@@ -1,5 +1,6 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.protocol.access.Principal;
 import io.perigee.transport.AcceptorHandler;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
@@ -8,6 +9,9 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.tls.CredentialsFile;
+import io.perigee.transport.tls.LinkSecurity;
+import io.perigee.transport.tls.TestAuthority;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,6 +20,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -84,6 +89,16 @@ final class TransportPair implements AutoCloseable
         {
             return false;
         }
+    }
+
+    TransportPair secure(final Path directory)
+    {
+        final TestAuthority authority = new TestAuthority("prod");
+        clientContext.set(
+            AeronClientContext.CREDENTIALS, authority.issue(directory, Principal.Kind.USER, "risk").toString());
+        serverContext.security(new LinkSecurity(new CredentialsFile(
+            authority.issue(directory, Principal.Kind.BROKER, "b0"), System::currentTimeMillis, (warning) -> {})));
+        return this;
     }
 
     TransportPair launch()

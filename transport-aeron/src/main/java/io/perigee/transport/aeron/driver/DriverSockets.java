@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * The sender and the receiver of a shared media driver, which any thread may step. A thread that finds another one at
@@ -39,6 +41,9 @@ public final class DriverSockets implements Sockets
     private volatile boolean hasSleeper;
     private volatile boolean isPolled;
     private volatile boolean hasUnsent;
+    private volatile Runnable[] flushes = {};
+    /** Each thread compares it only with itself. */
+    private Thread flusher;
 
     /** @param hasOtherWork whether work can come without a datagram or a ring; called by the serving thread. */
     DriverSockets(
@@ -193,6 +198,22 @@ public final class DriverSockets implements Sockets
         return hasUnsent;
     }
 
+    synchronized void addFlush(final Runnable flush)
+    {
+        flushes = Stream.concat(Arrays.stream(flushes), Stream.of(flush)).toArray(Runnable[]::new);
+    }
+
+    synchronized void removeFlush(final Runnable flush)
+    {
+        flushes = Arrays.stream(flushes).filter((other) -> flush != other).toArray(Runnable[]::new);
+    }
+
+    /** Whether the caller writes kept frames now, which the current send takes. */
+    boolean isFlushing()
+    {
+        return Thread.currentThread() == flusher;
+    }
+
     /** Returns -1 if another thread is sending. */
     int trySend()
     {
@@ -206,6 +227,10 @@ public final class DriverSockets implements Sockets
             if (hasUnsent)
             {
                 hasUnsent = false;
+            }
+            if (flushes.length > 0)
+            {
+                flush();
             }
             return drain(sender);
         }
@@ -283,6 +308,22 @@ public final class DriverSockets implements Sockets
         {
             ring();
             Thread.yield();
+        }
+    }
+
+    private void flush()
+    {
+        flusher = Thread.currentThread();
+        try
+        {
+            for (final Runnable flush : flushes)
+            {
+                flush.run();
+            }
+        }
+        finally
+        {
+            flusher = null;
         }
     }
 

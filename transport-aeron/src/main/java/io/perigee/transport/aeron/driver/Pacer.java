@@ -1,9 +1,11 @@
 package io.perigee.transport.aeron.driver;
 
+import io.perigee.transport.Bursts;
+
 /**
  * Does work of a client's media driver in the calls of a link, so that its frames wait for no other thread.
  */
-public interface Pacer
+public interface Pacer extends Bursts
 {
     /**
      * The link was polled while it connects.

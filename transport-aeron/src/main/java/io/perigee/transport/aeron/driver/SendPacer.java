@@ -56,8 +56,40 @@ final class SendPacer implements Pacer
     }
 
     @Override
+    public void addFlush(final Runnable flush)
+    {
+        sockets.addFlush(flush);
+    }
+
+    @Override
+    public void removeFlush(final Runnable flush)
+    {
+        sockets.removeFlush(flush);
+    }
+
+    @Override
+    public boolean tryJoin()
+    {
+        hasWritten = true;
+        if (!sockets.hasUnsent())
+        {
+            if (isPauseOver())
+            {
+                return false;
+            }
+            unsentLength = 0;
+            sockets.sendSoon();
+        }
+        return true;
+    }
+
+    @Override
     public void onFrame(final int length)
     {
+        if (sockets.isFlushing())
+        {
+            return;
+        }
         hasWritten = true;
         if (sockets.hasUnsent())
         {
