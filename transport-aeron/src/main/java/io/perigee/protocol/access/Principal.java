@@ -8,6 +8,10 @@ import java.util.regex.Pattern;
 
 /**
  * The owner of a certificate, named in it as {@code perigee://CLUSTER/KIND/NAME}.
+ *
+ * @param cluster whose servers accept it.
+ * @param kind    that decides which rules apply.
+ * @param name    of a user in the policy, or of a broker in routes.
  */
 public record Principal(String cluster, Kind kind, String name)
 {

@@ -20,6 +20,8 @@ import java.util.Set;
 
 /**
  * The authorities that a process trusts. One of them must have signed a certificate itself.
+ *
+ * @param certificates of roots or intermediate authorities.
  */
 record Authorities(List<X509Certificate> certificates)
 {

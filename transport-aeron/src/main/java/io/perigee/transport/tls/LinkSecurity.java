@@ -5,7 +5,9 @@ import io.perigee.protocol.ErrorCode;
 /**
  * How a transport secures its UDP links.
  *
- * @param isOptional whether a server accepts plain links too, and a client uses one to a broker without TLS.
+ * @param credentials    which are reread for each new link.
+ * @param isOptional     whether a server accepts plain links too, and a client uses one to a broker without TLS.
+ * @param refusalHandler for the audit log of a server.
  */
 public record LinkSecurity(CredentialsFile credentials, boolean isOptional, RefusalHandler refusalHandler)
 {

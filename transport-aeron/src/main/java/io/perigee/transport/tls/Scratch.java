@@ -7,6 +7,9 @@ import java.nio.ByteBuffer;
 /**
  * The native memory in which a thread encrypts and decrypts. Links keep their own bytes on the heap, so that they need
  * little memory and leave none behind.
+ *
+ * @param plain  holds the plaintext of one record.
+ * @param cipher holds one record or flight.
  */
 record Scratch(UnsafeBuffer plain, UnsafeBuffer cipher)
 {

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * What the links of an acceptor or connector share.
  *
+ * @param security    of the transport.
+ * @param engines     is called in the background.
  * @param background  runs the steps of handshakes and the reports of refusals. A link has one step there at most.
  * @param wake        rings the polling thread after such a step.
  * @param bytesPerKey after which the client of a link starts another handshake in it.
