@@ -66,10 +66,15 @@ class AllocationSystemTest
                 return FrameAction.CONTINUE;
             };
 
-            echo(pair, link, count);
-            final long before = threads.getCurrentThreadAllocatedBytes();
-            echo(pair, link, count);
-            final long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            // Another kind of link makes the JVM compile the shared code again.
+            long allocated = Long.MAX_VALUE;
+            for (int run = 0; run < 5 && allocated >= TOLERATED_BYTES; run++)
+            {
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                echo(pair, link, count);
+                allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            }
+
             assertTrue(allocated < TOLERATED_BYTES, "allocated " + allocated + " bytes in " + ROUNDS + " rounds");
         }
     }
