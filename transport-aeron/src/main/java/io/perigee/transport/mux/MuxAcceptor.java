@@ -260,6 +260,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
             if (isCheckDue)
             {
                 trunk.closeIfSilent(nowNs);
+                trunk.closeIfUnused(trunks.size() > maxBranches / 2);
             }
         }
     }
@@ -269,12 +270,23 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         private final TrunkWriter writer;
         private final Int2ObjectHashMap<ServerBranch> branches = new Int2ObjectHashMap<>();
         private boolean hasReceived;
+        private boolean wasUnused;
         private long lastAliveNs;
 
         Trunk(final Link link, final long nowNs)
         {
             this.writer = new TrunkWriter(link);
             this.lastAliveNs = nowNs;
+        }
+
+        /** Quotas count sessions, so a user's trunks without any must not keep the links that others need. */
+        void closeIfUnused(final boolean areLinksScarce)
+        {
+            if (areLinksScarce && wasUnused && branches.isEmpty() && null != writer.link().identity())
+            {
+                writer.link().close();
+            }
+            wasUnused = branches.isEmpty();
         }
 
         void closeIfSilent(final long nowNs)

@@ -1,7 +1,10 @@
 package io.perigee.transport.mux;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Principal;
 import io.perigee.sim.NetworkSettings;
+import io.perigee.sim.SimulatedHost;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
@@ -181,6 +184,21 @@ class MuxTransportTest
         mux.run(ClientTrunk.UNUSED_NS - TimeUnit.SECONDS.toNanos(1));
         assertEquals(1, mux.network.linkCount());
         mux.await(() -> 0 == mux.network.linkCount());
+    }
+
+    @Test
+    void shouldEndUnusedTrunksOfUsersWhileLinksAreScarce()
+    {
+        mux.network.identify("10.0.0.2", new Identity(Principal.parse("perigee://prod/user/risk"), "1", 0));
+        final Caller caller = mux.caller(1);
+        final List<Caller> unused = Stream.generate(() -> mux.caller(mux.plain.connect(mux.address, Lane.REQUEST), 0))
+            .limit(SimulatedHost.MAX_LINKS / 2).toList();
+
+        mux.await(caller::isDone);
+        mux.run(TimeUnit.SECONDS.toNanos(3));
+
+        assertTrue(unused.stream().allMatch((other) -> other.link.isClosed()));
+        assertFalse(caller.link.isClosed());
     }
 
     @Test
