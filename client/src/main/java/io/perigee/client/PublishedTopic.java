@@ -45,6 +45,22 @@ public interface PublishedTopic
     }
 
     /**
+     * Why offers are {@link Publisher#REFUSED}, such as {@link ErrorCode#ACCESS_DENIED}; OK if they are not.
+     */
+    default ErrorCode refusal()
+    {
+        return ErrorCode.OK;
+    }
+
+    /**
+     * The cause of a {@link #refusal()}, or of such a status of an acknowledgement: the missing right, for instance.
+     */
+    default String explanation(final ErrorCode refusal)
+    {
+        return "";
+    }
+
+    /**
      * Look the topic up again, because it has changed. Until the answer, offers to further queues are
      * {@link Publisher#NOT_CONNECTED}.
      */

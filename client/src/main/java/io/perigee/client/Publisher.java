@@ -39,6 +39,8 @@ public interface Publisher extends AutoCloseable
     long DELAY_UNSUPPORTED = -13;
     /** The broker is of a version without transactions; a result of {@link TransactionPublisher} only. */
     long TRANSACTIONS_UNSUPPORTED = -14;
+    /** Access control refuses the session or the topic: see {@link PublishedTopic#refusal()}. Polls try again. */
+    long REFUSED = -15;
 
     /**
      * Set the receiver of the results.

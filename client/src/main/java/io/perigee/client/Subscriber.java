@@ -69,6 +69,17 @@ public interface Subscriber extends AutoCloseable
     ErrorCode fault();
 
     /**
+     * Why access control keeps the subscriber from a topic: it refuses the session, the group, or that topic. Polls
+     * read the other topics, and try again.
+     *
+     * @return null if no refusal is known.
+     */
+    default PerigeeException refusal(final String topic)
+    {
+        return null;
+    }
+
+    /**
      * What {@link #fault()} is about: the queue, topic or group, and a limit with its value and setting.
      *
      * @return may be empty.

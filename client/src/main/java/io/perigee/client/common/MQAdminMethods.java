@@ -422,7 +422,8 @@ public abstract class MQAdminMethods extends ClientConfig implements MQAdmin
         }
         catch (final PerigeeException ex)
         {
-            if (ErrorCode.MESSAGE_NOT_FOUND == ex.code() || ErrorCode.REQUEST_INVALID == ex.code())
+            if (ErrorCode.MESSAGE_NOT_FOUND == ex.code() || ErrorCode.REQUEST_INVALID == ex.code() ||
+                ErrorCode.ACCESS_DENIED == ex.code())
             {
                 return null;
             }

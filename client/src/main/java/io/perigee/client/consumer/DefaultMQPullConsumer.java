@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullConsumer
 {
     private static final int DEFAULT_PULL_BATCH_SIZE = 32;
+    private static final long ACCESS_CHECK_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final PollDispatcher messages = new PollDispatcher();
     private final Map<MessageQueue, PulledQueue> queues = new ConcurrentHashMap<>();
@@ -374,7 +375,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             {
                 return pullBySql(queue, pulled, offset, maxCount, timeoutMs, waitMs);
             }
-            List<MessageExt> found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(waitMs));
+            List<MessageExt> found = take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(waitMs));
             if (found.isEmpty())
             {
                 checkInterrupt();
@@ -474,6 +475,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
         while (found.isEmpty() && !isOver.holds())
         {
             checkInterrupt();
+            running().checkAccess(queue);
             if (clock.nanoTime() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeoutMs))
             {
                 throw new MQClientException("no answer for " + queue + " within " + timeoutMs + " ms: its broker is " +
@@ -481,7 +483,30 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             }
             found = messages.take(queue, maxCount, TimeUnit.MILLISECONDS.toNanos(10));
         }
-        return found.isEmpty() ? messages.take(queue, maxCount, waitNs) : found;
+        return found.isEmpty() ? take(queue, maxCount, waitNs) : found;
+    }
+
+    /** Wait for messages, but not after a refusal. */
+    private List<MessageExt> take(final MessageQueue queue, final int maxCount, final long waitNs)
+        throws MQClientException, InterruptedException
+    {
+        long remainingNs = waitNs;
+        while (true)
+        {
+            final List<MessageExt> found = messages.take(queue, maxCount, Math.min(remainingNs, ACCESS_CHECK_NS));
+            final RunningConsumer consumer = running;
+            if (!found.isEmpty() || null == consumer)
+            {
+                return found;
+            }
+            checkInterrupt();
+            consumer.checkAccess(queue);
+            if (remainingNs <= ACCESS_CHECK_NS)
+            {
+                return found;
+            }
+            remainingNs -= ACCESS_CHECK_NS;
+        }
     }
 
     private static void checkInterrupt() throws InterruptedException

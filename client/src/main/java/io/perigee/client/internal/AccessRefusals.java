@@ -8,6 +8,7 @@ import io.perigee.protocol.access.Right;
  */
 public final class AccessRefusals
 {
+    public static final String WAITING_QUOTA = "too many of its retries and delayed messages are waiting";
     public static final String NEEDS_ADMIN = "it needs the credentials of an admin";
     public static final String NEEDS_MONITOR = "it needs the right '" + Right.MONITOR + "'";
 

@@ -100,7 +100,7 @@ public final class TopicCreation implements AutoCloseable
 
     private boolean onAnswer(final ErrorCode status)
     {
-        if (ErrorCode.NOT_AUTHORIZED == status && !isAutomatic)
+        if ((ErrorCode.NOT_AUTHORIZED == status || ErrorCode.ACCESS_DENIED == status) && !isAutomatic)
         {
             isAutomatic = true;
             request = admin.requestCreateTopic(topic, AUTOMATIC);
@@ -111,7 +111,7 @@ public final class TopicCreation implements AutoCloseable
         refusal = switch (status)
         {
             case TOPIC_NOT_FOUND -> ErrorCode.NOT_AUTHORIZED;
-            case LIMIT_REACHED, TOPIC_NAME_INVALID -> status;
+            case LIMIT_REACHED, TOPIC_NAME_INVALID, ACCESS_DENIED, QUOTA_EXCEEDED -> status;
             default -> ErrorCode.OK;
         };
         return ErrorCode.OK == status || ErrorCode.TOPIC_EXISTS == status;

@@ -2,6 +2,7 @@ package io.perigee.client.internal;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.List;
@@ -73,6 +74,12 @@ public interface TopicRoutes extends AutoCloseable
     default String explanation(final String topic)
     {
         return "";
+    }
+
+    /** Why access control has kept a missing topic from being created; null if it has not. */
+    default PerigeeException refusal(final String topic)
+    {
+        return null;
     }
 
     /**

@@ -38,6 +38,9 @@ public interface TransactionSession
 
     ErrorCode fault();
 
+    /** Of the fault; may be empty. */
+    String explanation();
+
     /** The outcome of the ends without an answer is unknown. */
     void close();
 }

@@ -20,6 +20,8 @@ import io.perigee.transport.session.BrokerSession;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 
+import static io.perigee.client.internal.AccessRefusals.NEEDS_ADMIN;
+import static io.perigee.client.internal.AccessRefusals.NEEDS_MONITOR;
 import static io.perigee.client.internal.admin.PendingRequest.check;
 
 /**
@@ -72,7 +74,7 @@ final class AccessRequests extends RequestProxy
         checkVersion();
         final PendingRequest query = admin.send(() ->
             write(new AccessQueryEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder).encodedLength()));
-        return check(query, "").access();
+        return check(query.ifDenied(NEEDS_MONITOR), "").access();
     }
 
     AccessStatus apply(final Policy policy)
@@ -85,7 +87,7 @@ final class AccessRequests extends RequestProxy
             final PendingRequest last = sendParts(bytes);
             if (!isPassing(last.status()) || deadline.isOver())
             {
-                return check(last, "").access();
+                return check(last.ifDenied(NEEDS_ADMIN), "").access();
             }
             final Deadline pause = new Deadline(context, RETRY_PAUSE);
             while (!pause.isOver())
@@ -104,8 +106,8 @@ final class AccessRequests extends RequestProxy
         while (true)
         {
             final Part part = check(admin.send(() -> write(new PolicyReadEncoder()
-                .wrapAndApplyHeader(scratch, 0, headerEncoder).partOffset(bytes.size()).encodedLength())), "")
-                .policyPart();
+                .wrapAndApplyHeader(scratch, 0, headerEncoder).partOffset(bytes.size()).encodedLength()))
+                .ifDenied(NEEDS_ADMIN), "").policyPart();
             if (bytes.size() > 0 && version != part.version)
             {
                 bytes.reset();

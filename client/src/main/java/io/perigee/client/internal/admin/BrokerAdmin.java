@@ -27,6 +27,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -40,6 +41,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import static io.perigee.client.ClientContext.ADMIN_TOKEN;
+import static io.perigee.client.internal.AccessRefusals.NEEDS_ADMIN;
+import static io.perigee.client.internal.AccessRefusals.NEEDS_MONITOR;
 import static io.perigee.client.internal.admin.PendingRequest.check;
 
 /**
@@ -79,7 +82,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         this.session = connection.session();
         this.requests = new AdminProxy(session, connection.namespace());
         this.pending = new PendingRequests(session);
-        this.groups = new GroupRequests(requests, this::send);
+        this.groups = new GroupRequests(connection, requests, this::send);
         this.searches = new MessageSearches(context, this, requests, connection, brokerName, subscribers);
         this.transactions = new TransactionRequests(context, this, connection);
         this.access = new AccessRequests(context, this, connection);
@@ -108,7 +111,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         final String name = Names.checkTopic(topic);
         return await(
-            add(() -> requests.topicAlter(name, readQueueCount, writeQueueCount, permission)), topic).topic();
+            manage(name, () -> requests.topicAlter(name, readQueueCount, writeQueueCount, permission)), topic).topic();
     }
 
     @Override
@@ -131,7 +134,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public void deleteTopic(final String topic)
     {
         final String name = Names.checkTopic(topic);
-        await(add(() -> requests.topicDelete(name)).acceptIfRepeated(ErrorCode.TOPIC_NOT_FOUND), topic);
+        await(manage(name, () -> requests.topicDelete(name)).acceptIfRepeated(ErrorCode.TOPIC_NOT_FOUND), topic);
     }
 
     @Override
@@ -169,11 +172,12 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         final int topicId = describeTopic(topic).topicId();
         final String detail = topic + "/" + queueId;
+        final String need = connection.needs(Right.READ, topic);
         return new QueueOffsets(
             topic,
             queueId,
-            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MIN), detail).queueOffset(),
-            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX), detail).queueOffset());
+            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MIN).ifDenied(need), detail).queueOffset(),
+            await(requestOffset(topicId, queueId, 0, RequestProxy.OFFSET_MAX).ifDenied(need), detail).queueOffset());
     }
 
     @Override
@@ -192,7 +196,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public void deleteGroup(final String group)
     {
         final String name = Names.checkGroup(group);
-        await(add(() -> requests.groupDelete(name)).acceptIfRepeated(ErrorCode.GROUP_NOT_FOUND), group);
+        await(manage(name, () -> requests.groupDelete(name)).acceptIfRepeated(ErrorCode.GROUP_NOT_FOUND), group);
     }
 
     @Override
@@ -206,8 +210,8 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     public long committedOffset(final String group, final String topic, final int queueId)
     {
         return await(
-            requestOffset(describeTopic(topic).topicId(), queueId, groups.id(group), RequestProxy.OFFSET_COMMITTED),
-            topic + "/" + queueId).queueOffset();
+            requestOffset(describeTopic(topic).topicId(), queueId, groups.id(group), RequestProxy.OFFSET_COMMITTED)
+            .ifDenied(connection.needs(Right.READ, topic)), topic + "/" + queueId).queueOffset();
     }
 
     @Override
@@ -255,25 +259,27 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public Replica describeReplica()
     {
-        return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)), "").replica();
+        return await(add(() -> requests.replica(ReplicaAction.QUERY, 0)).ifDenied(NEEDS_MONITOR), "").replica();
     }
 
     @Override
     public MemberState members(final int action, final int memberId, final String address)
     {
-        return await(add(() -> requests.member(action, memberId, address)), "").member();
+        return await(add(() -> requests.member(action, memberId, address))
+            .ifDenied(ReplicaAction.QUERY == action ? NEEDS_MONITOR : NEEDS_ADMIN), "").member();
     }
 
     @Override
     public Replica promote()
     {
-        return await(add(() -> requests.replica(ReplicaAction.PROMOTE, 0)), "").replica();
+        return await(add(() -> requests.replica(ReplicaAction.PROMOTE, 0)).ifDenied(NEEDS_ADMIN), "").replica();
     }
 
     @Override
     public void requireSlaves(final int count)
     {
-        await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)), count + " slaves");
+        await(add(() -> requests.replica(ReplicaAction.REQUIRE_SLAVES, count)).ifDenied(NEEDS_ADMIN),
+            count + " slaves");
     }
 
     @Override
@@ -352,21 +358,21 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         final int topicId = describeTopic(topic).topicId();
         final PendingRequest found = searches.search(() -> requests.offsetByTime(topicId, queueId, timestampMs));
-        return check(found, topic + "/" + queueId).locations().get(0);
+        return check(found.ifDenied(connection.needs(Right.READ, topic)), topic + "/" + queueId).locations().get(0);
     }
 
     @Override
     public PendingRequest requestCreateTopic(final String topic, final int queueCount)
     {
         final String name = Names.checkTopic(topic);
-        return add(() -> requests.topicCreate(name, queueCount));
+        return manage(name, () -> requests.topicCreate(name, queueCount));
     }
 
     @Override
     public PendingRequest requestTopic(final String topic)
     {
         final String name = Names.checkTopic(topic);
-        return add(() -> requests.topicDescribe(name, 0));
+        return add(() -> requests.topicDescribe(name, 0)).ifDenied(connection.needs(Right.READ, name));
     }
 
     @Override
@@ -437,6 +443,14 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         pending.onSessionEnded();
         access.onSessionEnded();
+        if (connection.isRefused())
+        {
+            pending.onRefused(code, explanation);
+        }
+        else if (ErrorCode.ACCESS_DENIED == code)
+        {
+            connection.clearFault(); // The pending requests may need other rights than the lost one.
+        }
     }
 
     @Override
@@ -474,12 +488,14 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
         final String name = Names.checkTopic(topic);
-        return await(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes)), topic).lastValues();
+        return await(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes))
+            .ifDenied(connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, name)), topic).lastValues();
     }
 
     private int alterBroker(final int permission)
     {
-        return await(add(() -> requests.brokerAlter(permission)), "").brokerPermission();
+        return await(add(() -> requests.brokerAlter(permission))
+            .ifDenied(UNCHANGED == permission ? NEEDS_MONITOR : NEEDS_ADMIN), "").brokerPermission();
     }
 
     private PendingRequest requestOffset(final int topicId, final int queueId, final int groupId, final int kind)
@@ -490,6 +506,11 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private PendingRequest add(final LongSupplier writer)
     {
         return pending.add(writer);
+    }
+
+    private PendingRequest manage(final String name, final LongSupplier writer)
+    {
+        return add(writer).ifDenied(connection.needs(Right.MANAGE, name));
     }
 
     private PendingRequest await(final PendingRequest request, final String detail)
@@ -512,7 +533,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
                 final int workCount = poll();
                 if (!request.isDone())
                 {
-                    deadline.check(connection.fault(), connection.explanation());
+                    connection.check(deadline);
                     deadline.idle(workCount);
                 }
             }

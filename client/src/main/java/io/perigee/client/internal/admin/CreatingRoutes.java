@@ -5,6 +5,7 @@ import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.session.RouteQueries;
@@ -93,6 +94,12 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
     }
 
     @Override
+    public PerigeeException refusal(final String topic)
+    {
+        return creations.containsKey(topic) ? creations.get(topic).denial : null;
+    }
+
+    @Override
     public int poll()
     {
         final int workCount = routes.poll();
@@ -169,6 +176,7 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
         private final Set<String> creators = new HashSet<>();
         private final String topic;
         private String refusal = "";
+        private PerigeeException denial;
         private boolean isAnswered;
         private long answeredNs;
 
@@ -198,6 +206,11 @@ public final class CreatingRoutes implements TopicRoutes, TopicRoutes.Listener
             if (ErrorCode.OK == result.status())
             {
                 creation.creators.add(brokerName);
+            }
+            else if (AccessRefusals.contains(result.status()) && result instanceof final PendingRequest request)
+            {
+                creation.denial = new PerigeeException(result.status(),
+                    "topic " + creation.topic + " does not exist, and was not created: " + request.explanation());
             }
             else if (ErrorCode.LIMIT_REACHED == result.status() && result instanceof final PendingRequest request)
             {

@@ -6,7 +6,9 @@ import io.perigee.client.Admin.Rebalance;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.TopicInfo;
 import io.perigee.client.internal.Names;
+import io.perigee.client.internal.session.Connection;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -21,14 +23,17 @@ import static io.perigee.client.internal.admin.PendingRequest.check;
  */
 final class GroupRequests
 {
+    private final Connection connection;
     private final AdminProxy requests;
     private final Function<LongSupplier, PendingRequest> sender;
 
     /**
      * @param sender sends a request, and waits for its answer.
      */
-    GroupRequests(final AdminProxy requests, final Function<LongSupplier, PendingRequest> sender)
+    GroupRequests(
+        final Connection connection, final AdminProxy requests, final Function<LongSupplier, PendingRequest> sender)
     {
+        this.connection = connection;
         this.requests = requests;
         this.sender = sender;
     }
@@ -52,14 +57,15 @@ final class GroupRequests
 
     Group describe(final String group)
     {
-        return complete(check(send(group, 0, 0), group));
+        return complete(check(send(group, 0, 0).ifDenied(connection.needs(Right.GROUPS, group)), group));
     }
 
     /** Id of a group, 0 if there is none of that name. */
     int id(final String group)
     {
         final String name = Names.checkGroup(group);
-        return check(sender.apply(() -> requests.groupDescribe(name)), group).groupId();
+        return check(sender.apply(() -> requests.groupDescribe(name))
+            .ifDenied(connection.needs(Right.GROUPS, group)), group).groupId();
     }
 
     /** Move a group in all queues of a topic. */
@@ -78,7 +84,8 @@ final class GroupRequests
             final int queueId = i;
             check(
                 sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets[queueId],
-                    concernsMembers && queueId == queueOffsets.length - 1)), topic.name() + "/" + queueId);
+                    concernsMembers && queueId == queueOffsets.length - 1))
+                .ifDenied(connection.needs(Right.MANAGE, group)), topic.name() + "/" + queueId);
         }
     }
 

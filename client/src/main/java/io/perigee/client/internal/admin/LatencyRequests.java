@@ -1,6 +1,7 @@
 package io.perigee.client.internal.admin;
 
 import io.perigee.client.StageLatency;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.LatencyReplyDecoder;
 import org.agrona.collections.LongArrayList;
 
@@ -45,7 +46,8 @@ final class LatencyRequests
         while (stages.size() < stageCount)
         {
             final long fromNs = nextNs;
-            final Part part = check(sender.apply(() -> requests.latencyQuery(stages.size(), fromNs)), "").latency();
+            final Part part = check(sender.apply(() -> requests.latencyQuery(stages.size(), fromNs))
+                .ifDenied(AccessRefusals.NEEDS_MONITOR), "").latency();
             stageCount = Math.min(part.stageCount(), MAX_STAGES);
             final StageLatency added = new StageLatency(part.stage(), part.pairs());
             stage = 0 == fromNs ? added : stage.plus(added);

@@ -126,7 +126,7 @@ final class MessageFetch implements SubscriptionListener, MessageHandler
             final int workCount = subscriber.poll(this, 1);
             if (null == found && !isGone)
             {
-                deadline.check(subscriber.fault(), "");
+                deadline.check(subscriber.fault(), subscriber.faultDetail());
                 deadline.idle(workCount);
             }
         }

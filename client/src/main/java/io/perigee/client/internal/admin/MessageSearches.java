@@ -7,11 +7,13 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.HostPort;
 
@@ -79,7 +81,7 @@ final class MessageSearches
 
     FoundMessages find(final String topic, final LongSupplier search, final Predicate<StoredMessage> predicate)
     {
-        final PendingRequest found = check(search(search), topic);
+        final PendingRequest found = check(search(search).ifDenied(connection.needs(Right.READ, topic)), topic);
         final MessageFetch fetch = fetch(topic, found.locations());
         final List<StoredMessage> messages = fetch.get(admin.timeout());
         return new FoundMessages(messages.stream().filter(predicate).toList(), found.isCut() || fetch.isCut());
@@ -129,6 +131,7 @@ final class MessageSearches
 
     private StoredMessage fetch(final PendingRequest found, final String detail)
     {
+        found.ifDenied(AccessRefusals.needs(Right.READ, "the topic of the message at " + detail));
         final MessageLocation location = check(found, detail).locations().get(0);
         final String topic =
             check(admin.send(() -> requests.topicDescribe("", location.topicId())), detail).topic().name();

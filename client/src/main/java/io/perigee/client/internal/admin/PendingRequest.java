@@ -44,6 +44,7 @@ final class PendingRequest implements AdminRequest
     private boolean isDone;
     private ErrorCode status = ErrorCode.OK;
     private String explanation = "";
+    private String need = "";
     private long reachedLimit = Limit.NONE;
     private TopicInfo topic;
     private LastValueInfo lastValues;
@@ -147,9 +148,16 @@ final class PendingRequest implements AdminRequest
         return replica;
     }
 
+    /** Set the explanation of a denial for which the broker sends none. */
+    PendingRequest ifDenied(final String text)
+    {
+        need = text;
+        return this;
+    }
+
     String explanation()
     {
-        return explanation;
+        return ErrorCode.ACCESS_DENIED == status && explanation.isEmpty() ? need : explanation;
     }
 
     /** The highest id of a topic of the broker. */

@@ -73,6 +73,13 @@ final class PendingRequests
         pending.forEach(PendingRequest::onSessionEnded);
     }
 
+    /** There will be no session for the requests. */
+    void onRefused(final ErrorCode code, final String explanation)
+    {
+        pending.removeIf(PendingRequest::isDone);
+        pending.forEach((request) -> request.onDone(code, explanation));
+    }
+
     /** The request is not written any more, and its answer is ignored. */
     void remove(final PendingRequest request)
     {

@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.TransactionInfo;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.Connection;
@@ -14,6 +15,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.TransactionInfoDecoder;
+import io.perigee.protocol.access.Right;
 import org.agrona.ExpandableArrayBuffer;
 
 import java.time.Duration;
@@ -125,7 +127,8 @@ final class TransactionRequests
             request = admin.send(writer);
         }
 
-        return PendingRequest.check(request, detail);
+        return PendingRequest.check(request.ifDenied(detail.isEmpty() ? AccessRefusals.NEEDS_MONITOR :
+            AccessRefusals.needs(Right.MANAGE, "the producer group (" + detail + ")")), detail);
     }
 
     private static String name(final long id)

@@ -4,14 +4,18 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -58,6 +62,7 @@ public final class BrokerConsumer
     /** Where a broadcasting consumer stores its offsets; null if the broker does it for the group. */
     private final LocalOffsets localOffsets;
     private State state = State.CONSUMING;
+    private ErrorCode lastFault = ErrorCode.OK;
     private long stateSinceNs;
     private long nextCommitNs;
     private boolean isSuspended;
@@ -128,11 +133,17 @@ public final class BrokerConsumer
     private int settle(final long nowNs)
     {
         final int workCount = failedMessages.send(subscriber) + queues.returnRoom(commitBatch);
+        if (lastFault != subscriber.fault())
+        {
+            lastFault = subscriber.fault();
+            logRefusals();
+        }
         if (nowNs - nextCommitNs >= 0)
         {
             nextCommitNs = nowNs + commitIntervalNs;
             commit();
             log.onFault(subscriber.fault());
+            logRefusals();
             log.reportStarts();
         }
         return workCount;
@@ -281,6 +292,12 @@ public final class BrokerConsumer
         return !subscriber.isConnected() && !PerigeeException.isFinal(subscriber.fault());
     }
 
+    /** Why access control keeps the consumer from a topic; null if it does not. */
+    PerigeeException accessRefusal(final String topic)
+    {
+        return subscriber.refusal(topic);
+    }
+
     /** Why the broker refuses a SQL filter, or all of them; null if it does not. */
     PerigeeException filterRefusal()
     {
@@ -295,10 +312,15 @@ public final class BrokerConsumer
     /**
      * The start of the consumer waits no longer.
      *
-     * @return why the broker is not connected, which is logged; null if it is.
+     * @return why the broker is not connected, or denies all topics, which is logged; otherwise null.
      */
     PerigeeException onStartEnded(final String brokerName)
     {
+        final List<PerigeeException> refusals = accessRefusals();
+        if (!refusals.isEmpty() && refusals.size() == topics.size())
+        {
+            return refusals.get(0);
+        }
         return isConnected() ? null : log.onNotConnected(brokerName, subscriber.fault(), subscriber.faultDetail());
     }
 
@@ -328,6 +350,23 @@ public final class BrokerConsumer
     {
         return null == localOffsets ? subscriber.commit(window.topicId(), window.queue().getQueueId(), offset) :
             localOffsets.put(subscriber, window, offset);
+    }
+
+    private List<PerigeeException> accessRefusals()
+    {
+        return topics.stream().map(subscriber::refusal).filter(Objects::nonNull).toList();
+    }
+
+    private void logRefusals()
+    {
+        if (AccessRefusals.contains(subscriber.fault()))
+        {
+            accessRefusals().forEach((refusal) -> log.onAccessRefused(subscriber.broker(), refusal));
+        }
+        else if (isConnected())
+        {
+            log.onAccessGranted();
+        }
     }
 
     private boolean isOver()

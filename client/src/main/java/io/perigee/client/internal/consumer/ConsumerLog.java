@@ -4,11 +4,14 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.consumer.dispatch.FailedMessage;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -21,10 +24,12 @@ final class ConsumerLog
     private final String group;
     /** For each topic the number of queues, and of messages before the start. */
     private final Map<String, long[]> starts = new TreeMap<>();
+    private final Set<String> accessRefusals = new HashSet<>();
     private ErrorCode lastRefusal = ErrorCode.OK;
     private ErrorCode lastFault = ErrorCode.OK;
     private boolean isDisconnected;
     private boolean wasRefused;
+    private long quotaRefusals;
 
     ConsumerLog(final String group)
     {
@@ -96,7 +101,11 @@ final class ConsumerLog
 
     void onDisconnected(final ErrorCode code, final String explanation)
     {
-        if (!isDisconnected)
+        if (AccessRefusals.contains(code))
+        {
+            isDisconnected = true; // logged as a refusal
+        }
+        else if (!isDisconnected)
         {
             isDisconnected = true;
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||
@@ -104,6 +113,20 @@ final class ConsumerLog
             log(isMeant ? System.Logger.Level.INFO : System.Logger.Level.WARNING,
                 "is disconnected and reconnects: " + describe(code, explanation));
         }
+    }
+
+    void onAccessRefused(final BrokerInfo broker, final PerigeeException refusal)
+    {
+        if (accessRefusals.add(refusal.getMessage()))
+        {
+            warn("is refused by " + broker.name() + ", and tries again: " +
+                MQAdminMethods.failure(refusal).getErrorMessage());
+        }
+    }
+
+    void onAccessGranted()
+    {
+        accessRefusals.clear();
     }
 
     void onSessionEndExplained(final ErrorCode code)
@@ -124,6 +147,10 @@ final class ConsumerLog
 
     void onQueueRefused(final MessageQueue queue, final ErrorCode code, final String explanation)
     {
+        if (ErrorCode.ACCESS_DENIED == code)
+        {
+            return; // logged once for its topic
+        }
         warn("cannot read " + name(queue) + " at " + queue.getBrokerName() + ", and tries again: " +
             describe(code, explanation));
         lastFault = code;
@@ -145,7 +172,16 @@ final class ConsumerLog
     /** The broker has answered for a message that the listener has failed on. */
     void onSentBack(final FailedMessage failed, final ErrorCode code, final String explanation)
     {
-        if (ErrorCode.OK != code && lastRefusal != code)
+        if (ErrorCode.QUOTA_EXCEEDED == code)
+        {
+            // At a quota, refused and accepted messages take turns.
+            if (1 == Long.bitCount(++quotaRefusals))
+            {
+                warn("retries failed messages itself (" + quotaRefusals + " so far): " +
+                    MQAdminMethods.failure(new PerigeeException(code, explanation)).getErrorMessage());
+            }
+        }
+        else if (ErrorCode.OK != code && lastRefusal != code)
         {
             warn("has failed on the message at offset " + failed.message().queueOffset() + " in " +
                 name(failed.window().queue()) + ", and the broker has not taken it back: " +

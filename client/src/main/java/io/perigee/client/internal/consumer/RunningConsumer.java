@@ -289,6 +289,24 @@ public final class RunningConsumer implements Agent, AutoCloseable
         return call(() -> null != consumers.current(brokerName) && consumers.current(brokerName).isConnected());
     }
 
+    /**
+     * Check that a queue may be read.
+     *
+     * @throws MQClientException if its broker refuses the session, the group or the topic.
+     */
+    public void checkAccess(final MessageQueue queue) throws MQClientException
+    {
+        final PerigeeException refusal = call(() ->
+        {
+            final BrokerConsumer broker = consumers.current(queue.getBrokerName());
+            return null == broker ? null : broker.accessRefusal(queue.getTopic());
+        });
+        if (null != refusal)
+        {
+            throw MQAdminMethods.failure(refusal);
+        }
+    }
+
     /** The queues that the consumer reads now. */
     public Set<MessageQueue> queues()
     {

@@ -140,8 +140,9 @@ final class SubscribedRoutes implements TopicRoutes.Listener, AutoCloseable
         if (ErrorCode.OK != code && code != route.code && route.queueCounts.isEmpty())
         {
             // As in RocketMQ, consuming starts when there is a route.
-            LOGGER.log(System.Logger.Level.WARNING, MQAdminMethods.failure(new PerigeeException(
-                code, ErrorCode.TOPIC_NOT_FOUND == code ? topic :
+            final PerigeeException refusal = routes.refusal(topic);
+            LOGGER.log(System.Logger.Level.WARNING, MQAdminMethods.failure(null != refusal ? refusal :
+                new PerigeeException(code, ErrorCode.TOPIC_NOT_FOUND == code ? topic :
                 "asked " + routes.nameServers() + " for " + topic + ", and asks again")).getMessage());
         }
         if (ErrorCode.OK == code || ErrorCode.TOPIC_NOT_FOUND == code)

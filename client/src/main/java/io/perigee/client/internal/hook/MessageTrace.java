@@ -4,7 +4,10 @@ import io.perigee.client.ClientConfig;
 import io.perigee.client.ClientContext;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.thread.SharedAgent;
@@ -119,7 +122,7 @@ public final class MessageTrace implements Agent
         {
             workCount++;
         }
-        if (nowNs - nextWarningNs >= 0 && (droppedCount.get() > 0 || creation.isRefused() || isRefused()))
+        if (nowNs - nextWarningNs >= 0 && (droppedCount.get() > 0 || isBlocked() || isRefused()))
         {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             warn();
@@ -133,7 +136,7 @@ public final class MessageTrace implements Agent
     {
         final IdleStrategy idleStrategy = client.context().idleStrategy().get();
         final long deadlineNs = clock.nanoTime() + client.context().get(ClientContext.CLOSE_TIMEOUT);
-        while (hasWork() && !creation.isRefused() && clock.nanoTime() - deadlineNs < 0)
+        while (hasWork() && !isBlocked() && clock.nanoTime() - deadlineNs < 0)
         {
             flushNs = clock.nanoTime();
             idleStrategy.idle(doWork());
@@ -184,6 +187,12 @@ public final class MessageTrace implements Agent
     {
         return openCount.get() > 0 || !waiting.isEmpty() || null != batch ||
             null != publisher && publisher.inFlight() > 0;
+    }
+
+    /** Whether only an operator can make the trace work. */
+    private boolean isBlocked()
+    {
+        return creation.isRefused() || null != publisher && ErrorCode.OK != publisher.topic().refusal();
     }
 
     private boolean isRefused()
@@ -262,11 +271,17 @@ public final class MessageTrace implements Agent
             .keys(new UnsafeBuffer(keyBytes), 0, keyBytes.length).body(new UnsafeBuffer(body), 0, body.length);
     }
 
+    private String describe(final ErrorCode code)
+    {
+        return !AccessRefusals.contains(code) ? code.sentence() + " (" + code.label() + ")" :
+            MQAdminMethods.failure(new PerigeeException(code, publisher.topic().explanation(code))).getErrorMessage();
+    }
+
     private void warn()
     {
         final ErrorCode code = isRefused() || null == publisher ? lastRefusal : publisher.fault();
         final String reason = creation.isRefused() ? creation.explanation() : ErrorCode.OK == code ?
-            "the broker takes them too slowly" : code.sentence() + " (" + code.label() + ")";
+            "the broker takes them too slowly" : describe(code);
         LOGGER.log(System.Logger.Level.WARNING, "the message trace in " + topic + " is incomplete, with " +
             droppedCount.getAndSet(0) + " records dropped: " + reason);
         lastRefusal = ErrorCode.OK;

@@ -300,6 +300,10 @@ final class BrokerSends implements AckHandler
         {
             send.completeExceptionally(SendFailure.tooLarge(send, publisher));
         }
+        else if (Publisher.REFUSED == result)
+        {
+            agent.onRefused(send, send.target().topic().refusal());
+        }
         else if (Publisher.TRANSACTIONS_UNSUPPORTED == result)
         {
             agent.onRefused(send, ErrorCode.TRANSACTIONS_UNSUPPORTED);
@@ -332,12 +336,14 @@ final class BrokerSends implements AckHandler
         for (final Iterator<SendOperation> unanswered = inFlight.iterator(); unanswered.hasNext();)
         {
             final SendOperation send = unanswered.next();
-            if (send.isExpired(nowNs))
+            final boolean isShutOut = !isConnected() && send.target().isRefused();
+            if (isShutOut || send.isExpired(nowNs))
             {
                 publisher.giveUp(send.sequence());
                 unanswered.remove();
                 avoid(agent.faults().afterUnknownNs());
-                send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs));
+                send.completeExceptionally(
+                    isShutOut ? SendFailure.shutOut(send) : SendFailure.notAnswered(send, name, nowNs));
             }
         }
     }

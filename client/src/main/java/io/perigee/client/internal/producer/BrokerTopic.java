@@ -64,6 +64,12 @@ final class BrokerTopic
         return ErrorCode.TOPIC_NOT_FOUND == topic.fault();
     }
 
+    /** Whether access control refuses the session or the topic. */
+    boolean isRefused()
+    {
+        return ErrorCode.OK != topic.refusal();
+    }
+
     /** Whether a message that is added now can be sent soon. */
     boolean isReady()
     {
@@ -73,7 +79,8 @@ final class BrokerTopic
     /** Whether the first answer of the broker for this topic is expected soon. */
     boolean isConnecting()
     {
-        return !isReady() && ErrorCode.OK == topic.fault() && (broker.isConnected() || broker.isNew());
+        return !isReady() && ErrorCode.OK == topic.fault() && !isRefused() &&
+            (broker.isConnected() || broker.isNew());
     }
 
     /** Whether a message that is added now can be sent soon, and stored. */
@@ -93,7 +100,8 @@ final class BrokerTopic
         if (!isReady())
         {
             // Otherwise the first sends of a producer would use up their attempts at the broker that connects first.
-            return isMissing() ? REFUSING : null != refuser && broker != refuser && isConnecting() ? 2 : 0;
+            return isMissing() || isRefused() ? REFUSING :
+                null != refuser && broker != refuser && isConnecting() ? 2 : 0;
         }
         return !topic.isWritable() || queueId >= topic.queueCount() ? REFUSING :
             broker == refuser ? 1 : broker.isAvoided() ? 3 : BEST;

@@ -77,6 +77,12 @@ final class EncodedMessage
         return new EncodedMessage(handle.msgId(), 0, null, handle);
     }
 
+    /** Of a half message; otherwise null. */
+    String producerGroup()
+    {
+        return null == attributes ? null : attributes.producerGroup();
+    }
+
     boolean isDelayed()
     {
         return null != attributes && attributes.isDelayed();

@@ -32,7 +32,7 @@ final class MessageAttributes
     private final int flag;
     private final int tagHash;
     private final int keysLength;
-    private final boolean isHalf;
+    private final String producerGroup;
     private final MessageDelay delay;
 
     /**
@@ -46,7 +46,8 @@ final class MessageAttributes
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
-        isHalf = message instanceof HalfMessage;
+        producerGroup =
+            message instanceof HalfMessage ? message.getProperty(MessageConst.PROPERTY_PRODUCER_GROUP) : null;
         final boolean arePlain = CommonProperty.arePlain(message);
         delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
         bytes = null == compression && arePlain ?
@@ -56,6 +57,12 @@ final class MessageAttributes
         {
             throw tooLong();
         }
+    }
+
+    /** Of a half message; otherwise null. */
+    String producerGroup()
+    {
+        return producerGroup;
     }
 
     boolean isDelayed()
@@ -74,7 +81,7 @@ final class MessageAttributes
     OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
         buffer.wrap(bytes);
-        if (isHalf)
+        if (null != producerGroup)
         {
             message.queueId(HalfSend.mark(message.queueId()));
         }

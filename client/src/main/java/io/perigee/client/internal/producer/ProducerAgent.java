@@ -2,6 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.protocol.ErrorCode;
@@ -227,6 +228,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
         else
         {
+            route.refusal(topicRoutes.refusal(topic));
             route.onNoRoute(code, ErrorCode.NAMESERVER_UNREACHABLE == code ?
                 "Asked " + topicRoutes.nameServers() : topicRoutes.explanation(topic));
         }
@@ -357,7 +359,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         }
         else
         {
-            send.completeExceptionally(
+            send.completeExceptionally(AccessRefusals.contains(code) ? SendFailure.denied(send, code) :
                 SendFailure.refused(code, send.route().topic(), send.target().broker().name()));
         }
     }

@@ -1,10 +1,15 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.client.PerigeeException;
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.common.ClientErrorCode;
+import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 import io.perigee.remoting.exception.RemotingConnectException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
@@ -43,7 +48,7 @@ final class SendFailure
 
     static boolean isRetryable(final ErrorCode code)
     {
-        return RETRYABLE.contains(code);
+        return RETRYABLE.contains(code) || AccessRefusals.contains(code);
     }
 
     /** Whether a refusal shows that the route is out of date. */
@@ -68,6 +73,27 @@ final class SendFailure
             return new MQClientException(responseCode, describe(code));
         }
         return new MQBrokerException(responseCode, describe(code), brokerName.isEmpty() ? null : brokerName);
+    }
+
+    /** Access control has refused the message, its topic or the session. */
+    static MQBrokerException denied(final SendOperation send, final ErrorCode code)
+    {
+        final PublishedTopic topic = send.target().topic();
+        final boolean mayLackGroup =
+            ErrorCode.ACCESS_DENIED == code && topic.isResolved() && null != send.message().producerGroup();
+        final String detail = topic.explanation(code) +
+            (mayLackGroup ? ", and '" + Right.GROUPS + "' for " + send.message().producerGroup() : "");
+        return new MQBrokerException(ResponseCode.NO_PERMISSION,
+            MQAdminMethods.failure(new PerigeeException(code, detail)).getErrorMessage(),
+            send.target().broker().name());
+    }
+
+    /** The session has ended before the answer, and access control refuses the next one. */
+    static MQBrokerException shutOut(final SendOperation send)
+    {
+        final MQBrokerException refusal = denied(send, send.target().topic().refusal());
+        return new MQBrokerException(refusal.getResponseCode(),
+            refusal.getErrorMessage() + "; " + describe(ErrorCode.OUTCOME_UNKNOWN), refusal.getBrokerAddr());
     }
 
     /** The message exceeds a limit that the broker has announced. */
@@ -121,7 +147,9 @@ final class SendFailure
      */
     static MQClientException noRoute(final TopicRoute route, final ErrorCode reason)
     {
-        return noRoute(route.topic(), reason, route.explanation());
+        final PerigeeException refusal = route.refusal();
+        return null != refusal && ErrorCode.TOPIC_NOT_FOUND == reason ?
+            MQAdminMethods.failure(refusal) : noRoute(route.topic(), reason, route.explanation());
     }
 
     private static MQClientException noRoute(final String topic, final ErrorCode reason, final String details)

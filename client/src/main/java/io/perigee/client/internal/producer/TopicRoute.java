@@ -1,6 +1,7 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -34,6 +35,7 @@ final class TopicRoute implements ProducerCommand
     /** Guarded by the lock. */
     private boolean isWarm;
     private volatile String explanation = "";
+    private volatile PerigeeException refusal;
     private volatile List<BrokerInfo> lastBrokers = List.of();
     private volatile KnownQueues known = KnownQueues.NONE;
 
@@ -75,6 +77,17 @@ final class TopicRoute implements ProducerCommand
     String explanation()
     {
         return explanation;
+    }
+
+    /** Why access control has kept a missing topic from being created; null if it has not. */
+    PerigeeException refusal()
+    {
+        return refusal;
+    }
+
+    void refusal(final PerigeeException reason)
+    {
+        refusal = reason;
     }
 
     /** HOST:PORT of a broker in the last route; null if it is not in there. Called by any thread. */

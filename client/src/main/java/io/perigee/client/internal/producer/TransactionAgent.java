@@ -2,7 +2,10 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.TransactionInfo;
+import io.perigee.client.common.MQAdminMethods;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.TransactionSession;
 import io.perigee.client.internal.thread.SharedAgent;
@@ -93,7 +96,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         boolean isAnyExpecting = false;
         for (final Broker broker : brokers.values())
         {
-            workCount += broker.session.poll();
+            workCount += broker.poll();
             isAnyExpecting |= broker.session.isExpecting();
         }
         isExpecting = isAnyExpecting;
@@ -131,11 +134,25 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
     {
         private final String name;
         private final TransactionSession session;
+        private ErrorCode lastFault = ErrorCode.OK;
 
         Broker(final String name)
         {
             this.name = name;
             this.session = client.addTransactionSession(name, group, this);
+        }
+
+        int poll()
+        {
+            final int workCount = session.poll();
+            if (lastFault != session.fault() && AccessRefusals.contains(session.fault()))
+            {
+                final PerigeeException refusal = new PerigeeException(session.fault(), session.explanation());
+                LOGGER.log(System.Logger.Level.WARNING, "producer group " + group + " gets no checks from broker " +
+                    name + ": " + MQAdminMethods.failure(refusal).getErrorMessage());
+            }
+            lastFault = session.fault();
+            return workCount;
         }
 
         @Override

@@ -120,7 +120,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     {
         if (isClosed || !session.isOpen())
         {
-            return isClosed ? CLOSED : NOT_CONNECTED;
+            return isClosed ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
         }
 
         return offerDelayed(0, recall.delay(Delay.RECALL, dueTime).tagHash(position));
@@ -306,8 +306,14 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
             final int workCount = poll();
             if (!isConnected())
             {
-                final boolean isTopic = null != topic && ErrorCode.OK != topic.fault();
-                deadline.check(fault(), isTopic ? topic.name() : connection.explanation());
+                if (null != topic && ErrorCode.OK != topic.fault())
+                {
+                    deadline.check(fault(), ErrorCode.ACCESS_DENIED == fault() ? topic.explanation() : topic.name());
+                }
+                else
+                {
+                    connection.check(deadline);
+                }
                 deadline.idle(workCount);
             }
         }
@@ -365,7 +371,8 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         }
         if (!session.isOpen() || !target.isResolved())
         {
-            return ErrorCode.TOPIC_NOT_FOUND == target.fault() ? TOPIC_NOT_FOUND : NOT_CONNECTED;
+            return ErrorCode.TOPIC_NOT_FOUND == target.fault() ? TOPIC_NOT_FOUND :
+                ErrorCode.OK == target.refusal() ? NOT_CONNECTED : REFUSED;
         }
         if (toQueueId < 0 || toQueueId >= target.queueCount())
         {

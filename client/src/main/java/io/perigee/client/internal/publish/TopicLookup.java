@@ -2,9 +2,12 @@ package io.perigee.client.internal.publish;
 
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
+import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.session.Connection;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.access.Right;
 
 /**
  * A topic whose id and queues are looked up in each session, and again from time to time.
@@ -62,7 +65,25 @@ final class TopicLookup implements PublishedTopic
     @Override
     public String explanation()
     {
-        return owner.explanation();
+        return ErrorCode.ACCESS_DENIED == fault ? explanation(fault) : owner.connection().explanation();
+    }
+
+    @Override
+    public ErrorCode refusal()
+    {
+        return !isResolved() && AccessRefusals.contains(fault) ? fault : owner.connection().refusal();
+    }
+
+    @Override
+    public String explanation(final ErrorCode refusal)
+    {
+        final Connection connection = owner.connection();
+        return connection.isRefused() ? connection.refusalExplanation() : switch (refusal)
+        {
+            case ACCESS_DENIED -> connection.needs(Right.WRITE, name);
+            case QUOTA_EXCEEDED -> AccessRefusals.WAITING_QUOTA;
+            default -> "";
+        };
     }
 
     @Override

@@ -63,9 +63,9 @@ final class TopicLookups
         return topic;
     }
 
-    String explanation()
+    Connection connection()
     {
-        return connection.explanation();
+        return connection;
     }
 
     /** Look all topics up again. */

@@ -6,6 +6,7 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.NanoClock;
@@ -62,18 +63,24 @@ public final class ReplyInbox implements AutoCloseable
     /** Whether it has its place in the queue, so that it misses no later reply, also after a reconnect. */
     public boolean isStarted()
     {
-        return isStarted;
+        return isStarted && !isDenied();
     }
 
     public boolean isConnected()
     {
-        return subscriber.isConnected();
+        return subscriber.isConnected() && !isDenied();
     }
 
-    /** Whether it cannot start until an operator has created the topic. */
+    /** Whether it cannot start until an operator has created the topic, or granted access. */
     public boolean isRefused()
     {
-        return creation.isRefused();
+        return creation.isRefused() || isDenied();
+    }
+
+    /** Whether access control refuses the session or the topic. */
+    public boolean isDenied()
+    {
+        return AccessRefusals.contains(fault());
     }
 
     /** Null as long as none was found. */
@@ -90,6 +97,10 @@ public final class ReplyInbox implements AutoCloseable
     /** Why it has not started. */
     public PerigeeException failure()
     {
+        if (isDenied())
+        {
+            return new PerigeeException(fault(), subscriber.faultDetail());
+        }
         return isRefused() ? new PerigeeException(ErrorCode.TOPIC_NOT_FOUND, creation.explanation()) :
             new PerigeeException(ErrorCode.OK == fault() ? ErrorCode.BROKER_UNREACHABLE : fault(),
             "subscribing to " + Replies.TOPIC + " at " + brokerName);

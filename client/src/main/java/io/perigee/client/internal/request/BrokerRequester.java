@@ -91,6 +91,10 @@ public final class BrokerRequester implements Requester
         }
         if (null == inbox || !inbox.isStarted())
         {
+            if (ErrorCode.OK != publisher.topic().refusal() || null != inbox && inbox.isDenied())
+            {
+                return Publisher.REFUSED;
+            }
             return ErrorCode.TOPIC_NOT_FOUND == publisher.fault() ? Publisher.TOPIC_NOT_FOUND : Publisher.NOT_CONNECTED;
         }
         if (deadlinesNs.size() >= MAX_PENDING)

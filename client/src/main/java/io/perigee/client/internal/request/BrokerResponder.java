@@ -7,6 +7,7 @@ import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.Responder;
 import io.perigee.client.Subscriber;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicCreation;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.session.Deadline;
@@ -161,7 +162,9 @@ public final class BrokerResponder implements Responder
             if (!isConnected())
             {
                 final ErrorCode fault = null == publisher ? subscriber.fault() : publisher.fault();
-                deadline.check(ErrorCode.TOPIC_NOT_FOUND == fault ? ErrorCode.OK : fault, Replies.TOPIC);
+                deadline.check(ErrorCode.TOPIC_NOT_FOUND == fault ? ErrorCode.OK : fault,
+                    null != publisher && AccessRefusals.contains(fault) ?
+                    publisher.topic().explanation(fault) : Replies.TOPIC);
             }
         }
     }
@@ -186,7 +189,7 @@ public final class BrokerResponder implements Responder
     private static boolean isTemporary(final long result)
     {
         return Publisher.BACK_PRESSURED == result || Publisher.NOT_CONNECTED == result ||
-            Publisher.TOPIC_NOT_FOUND == result;
+            Publisher.TOPIC_NOT_FOUND == result || Publisher.REFUSED == result;
     }
 
     private boolean isConnected()

@@ -2,8 +2,10 @@ package io.perigee.client.internal.session;
 
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.Lane;
 import io.perigee.transport.Transitions;
 import io.perigee.transport.session.BrokerSession;
@@ -56,6 +58,8 @@ public final class Connection
     private long pollTimeNs;
     private int failures;
     private ErrorCode lastSessionEnd = ErrorCode.OK;
+    private ErrorCode refusal = ErrorCode.OK;
+    private String refusalExplanation = "";
     private ErrorCode fault = ErrorCode.OK;
     private String explanation = "";
 
@@ -98,7 +102,7 @@ public final class Connection
     public int poll(final long nowNs, final int frameLimit)
     {
         pollTimeNs = nowNs;
-        if (null != standbys && changesLeader(nowNs))
+        if (null != standbys && !isRefused() && changesLeader(nowNs))
         {
             return 1;
         }
@@ -138,6 +142,35 @@ public final class Connection
         return explanation;
     }
 
+    /** Why access control has refused the last attempt to connect; OK if it has not. Attempts continue. */
+    public ErrorCode refusal()
+    {
+        return refusal;
+    }
+
+    public String refusalExplanation()
+    {
+        return refusalExplanation;
+    }
+
+    public boolean isRefused()
+    {
+        return ErrorCode.OK != refusal;
+    }
+
+    /** The detail of a denial, for a topic or group as the application names it. */
+    public String needs(final Right right, final String name)
+    {
+        return AccessRefusals.needs(right, namespace().qualify(name));
+    }
+
+    /** As {@link Deadline#check}. A wait that ends before the next attempt reports the refusal of the last one. */
+    public void check(final Deadline deadline)
+    {
+        final boolean isStillRefused = ErrorCode.OK == fault && isRefused() && deadline.isOver();
+        deadline.check(isStillRefused ? refusal : fault, isStillRefused ? refusalExplanation : explanation);
+    }
+
     /** Report an error that does not end the session. */
     public void fault(final ErrorCode code, final String text)
     {
@@ -158,10 +191,10 @@ public final class Connection
         clearFault();
     }
 
-    /** End the pause before the next attempt to connect. */
+    /** End the pause before the next attempt to connect, unless it follows a refusal. */
     public void skipPause()
     {
-        pauseEndNs = pollTimeNs;
+        pauseEndNs = isRefused() ? pauseEndNs : pollTimeNs;
     }
 
     /**
@@ -221,6 +254,7 @@ public final class Connection
         }
         else if (!choice.isPending())
         {
+            refusal = ErrorCode.OK;
             fail(choice.fault(), choice.explanation(), nowNs);
         }
 
@@ -245,6 +279,7 @@ public final class Connection
             {
                 lastSessionEnd = session.endCode();
             }
+            noteRefusal();
             fail(session.endCode(), session.endExplanation(), nowNs);
         }
         else if (!wasOpen && session.isOpen())
@@ -255,8 +290,26 @@ public final class Connection
         return workCount;
     }
 
+    /** A session that has lost one right is no refusal: the next one may serve the others. */
+    private void noteRefusal()
+    {
+        final boolean isRefused = 0 == session.handshake().sessionId() && AccessRefusals.contains(session.endCode());
+        refusal = isRefused ? session.endCode() : ErrorCode.OK;
+        refusalExplanation = session.endExplanation();
+        if (isRefused && null != standbys)
+        {
+            // The other members would refuse too, each after a handshake.
+            standbys.close();
+        }
+    }
+
     private void onOpen()
     {
+        refusal = ErrorCode.OK;
+        if (AccessRefusals.contains(fault))
+        {
+            clearFault();
+        }
         choice.onConnected(broker);
         if (null != standbys)
         {
@@ -348,7 +401,7 @@ public final class Connection
         {
             standbys = new Standbys(context, broker.name(), session.isBulk(), nowNs);
         }
-        session.connect(broker.address(), nowNs);
+        session.connect(broker.address(), broker.name(), nowNs);
     }
 
     private void fail(final ErrorCode code, final String text, final long nowNs)

@@ -185,7 +185,7 @@ final class Standbys
         {
             if (standby.session.isIdle() && leaderId != standby.member.memberId())
             {
-                standby.session.connect(standby.member.address(), nowNs);
+                standby.session.connect(standby.member.address(), name, nowNs);
             }
         }
     }

@@ -4,8 +4,10 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
@@ -113,6 +115,21 @@ public final class BrokerSubscriber implements Subscriber
     public String faultDetail()
     {
         return hasSessionFault() ? connection.explanation() : sessions.refusals.faultDetail();
+    }
+
+    @Override
+    public PerigeeException refusal(final String topic)
+    {
+        final ErrorCode code = connection.fault();
+        // A session may have ended for the right to another topic.
+        if (AccessRefusals.contains(code) &&
+            (ErrorCode.ACCESS_DENIED != code || connection.isRefused() || connection.session().isOpen()))
+        {
+            return new PerigeeException(code, connection.explanation());
+        }
+        final TopicSubscription known = topics.topic(topic);
+        return null == known || !known.isDenied() ?
+            null : new PerigeeException(ErrorCode.ACCESS_DENIED, sessions.refusals.denial(known));
     }
 
     @Override
@@ -272,8 +289,12 @@ public final class BrokerSubscriber implements Subscriber
             poll(NO_HANDLER, 0);
             if (!isConnected())
             {
-                deadline.check(connection.fault(), connection.explanation());
+                connection.check(deadline);
                 deadline.idle(0);
+            }
+            else if (topics.areAllDenied())
+            {
+                throw new PerigeeException(ErrorCode.ACCESS_DENIED, faultDetail());
             }
         }
     }

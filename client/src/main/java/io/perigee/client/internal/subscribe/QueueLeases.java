@@ -397,7 +397,7 @@ final class QueueLeases
                 queue.lease().onGranted(reply.generation());
                 onGranted(queue, reply, !wasOwn || isLost);
             }
-            case QUEUE_TAKEN, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, LIMIT_REACHED, STORAGE_FULL ->
+            case QUEUE_TAKEN, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, LIMIT_REACHED, STORAGE_FULL, ACCESS_DENIED ->
             {
                 if (wasOwn)
                 {

@@ -124,6 +124,10 @@ final class QueueLocator
         {
             query(queue, membership.groupId(), RequestProxy.OFFSET_COMMITTED);
         }
+        else if (null != start && start.isDenied())
+        {
+            refusals.refuse(queue, ErrorCode.ACCESS_DENIED, "");
+        }
         else if (null != start && QueuePosition.UNKNOWN != start.endOffset(queue.queueId()))
         {
             onStartOffset(queue, start.endOffset(queue.queueId()));
@@ -171,7 +175,7 @@ final class QueueLocator
                 }
             }
             case SEARCH_BUSY -> pauseEndNs = nowNs + BUSY_NS;
-            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND ->
+            case INDEX_NOT_READY, CORRUPT, TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, ACCESS_DENIED ->
                 refusals.refuse(queue, status, "its start was not found");
             default -> session.end(status, "the start of " + queue);
         }

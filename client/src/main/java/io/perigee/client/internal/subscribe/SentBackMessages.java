@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
 import io.perigee.client.internal.subscribe.queue.QueueSubscription;
 import io.perigee.client.internal.subscribe.queue.SubscriberProxy;
@@ -43,8 +44,8 @@ final class SentBackMessages
         if (membership.isMember() && !queue.topic().isDescribed())
         {
             // This session gets no lease of the queue, and messages of other topics must not wait for one.
-            listener.onSentBack(
-                position, queue.topic().isMissing() ? ErrorCode.MESSAGE_NOT_FOUND : ErrorCode.TOPIC_NOT_READABLE, "");
+            listener.onSentBack(position, queue.topic().isMissing() ? ErrorCode.MESSAGE_NOT_FOUND :
+                queue.topic().isDenied() ? ErrorCode.ACCESS_DENIED : ErrorCode.TOPIC_NOT_READABLE, "");
             return true;
         }
         if (!queue.lease().isHeld() || queue.commit().isHeld())
@@ -67,7 +68,8 @@ final class SentBackMessages
         final long position = positions.remove(requestSequence);
         if (UNKNOWN != position)
         {
-            listener.onSentBack(position, status, Limit.describe(reachedLimit));
+            listener.onSentBack(position, status,
+                ErrorCode.QUOTA_EXCEEDED == status ? AccessRefusals.WAITING_QUOTA : Limit.describe(reachedLimit));
         }
 
         return UNKNOWN != position;

@@ -64,7 +64,7 @@ final class SubscriberSessions implements ConnectionHandler
             new GroupAssignment("one broker", subscription, GroupAssignment::averagely, context.random()));
         this.commits =
             new OffsetCommits(requests, membership, topics, context.get(COMMIT_INTERVAL), nextRequestPollNs);
-        this.refusals = new QueueRefusals(topics, subscription.listener());
+        this.refusals = new QueueRefusals(topics, subscription.listener(), connection.namespace());
         this.delivery = new DeliverySession(context, subscription, topics, membership, commits, refusals);
         this.starts = new SubscriberStarts(context, connection, requests, subscription, topics, membership);
         final QueueLocator locator = new QueueLocator(

@@ -15,6 +15,7 @@ import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.Transitions;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -166,6 +167,10 @@ final class SubscriptionSetup
         if (Step.DONE != step)
         {
             pauseAfter(topic.onReply(reply, connection.session().handshake().logId()), topic.name());
+            if (ErrorCode.ACCESS_DENIED.status() == reply.status() && topics.areAllHidden())
+            {
+                pauseAfter(ErrorCode.ACCESS_DENIED, connection.needs(Right.READ, topics.topics()[0].name()));
+            }
             if (0 != topic.topicId())
             {
                 topics.onDescribed(topic);
@@ -233,7 +238,9 @@ final class SubscriptionSetup
                 beginStarts();
             }
             final String limit = Limit.describe(reply.reachedLimit());
-            pauseAfter(status, subscription.group() + (limit.isEmpty() ? "" : ": " + limit));
+            pauseAfter(status, ErrorCode.ACCESS_DENIED == status ?
+                connection.needs(Right.GROUPS, subscription.group()) :
+                subscription.group() + (limit.isEmpty() ? "" : ": " + limit));
         }
     }
 
@@ -276,7 +283,7 @@ final class SubscriptionSetup
             areAllKnown &= topic.isDescribed() || topic.isAbsent();
             isAnyDescribed |= topic.isDescribed();
         }
-        if (!areAllKnown || !isAnyDescribed)
+        if (!areAllKnown || !isAnyDescribed || topics.areAllHidden())
         {
             for (final TopicSubscription topic : topics.topics())
             {

@@ -153,7 +153,7 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
             }
             if (!isConnected())
             {
-                deadline.check(fault(), "");
+                deadline.check(fault(), null == session ? "" : session.explanation());
             }
         }
     }

@@ -10,6 +10,7 @@ import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.TransactionInfoDecoder;
 import io.perigee.protocol.TransactionReplyDecoder;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
@@ -29,6 +30,7 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     private final TransactionProxy requests;
     private final PendingEnds ends;
     private final PendingChecks checks;
+    private final String denial;
     private long nowNs;
 
     public BrokerTransactionSession(
@@ -38,6 +40,7 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
         connection = new Connection(context, "", brokerName, Connection.MASTER, this);
         session = connection.session();
         requests = new TransactionProxy(session, connection.namespace(), group);
+        denial = connection.needs(Right.GROUPS, group);
         ends = new PendingEnds(listener);
         checks = new PendingChecks(listener, connection.namespace());
     }
@@ -93,6 +96,12 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     }
 
     @Override
+    public String explanation()
+    {
+        return connection.explanation();
+    }
+
+    @Override
     public void close()
     {
         connection.close();
@@ -118,6 +127,8 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
         if (TransactionInfoDecoder.TEMPLATE_ID == templateId)
         {
             checks.onChecks(info.wrapAndApplyHeader(buffer, offset, header), nowNs);
+            final boolean isDenied = ErrorCode.ACCESS_DENIED.status() == info.status();
+            connection.fault(isDenied ? ErrorCode.ACCESS_DENIED : ErrorCode.OK, isDenied ? denial : "");
         }
         else if (TransactionReplyDecoder.TEMPLATE_ID != templateId || !onReply(buffer, offset))
         {

@@ -235,7 +235,7 @@ class BrokerSessionTest extends ClientFixture implements SessionFrameHandler
 
     private void connect()
     {
-        session.connect(broker.context().transport().address(), nowNs);
+        session.connect(broker.context().transport().address(), "b0", nowNs);
     }
 
     private void pollAfterMs(final long durationMs)

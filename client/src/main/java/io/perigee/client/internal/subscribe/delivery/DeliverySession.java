@@ -127,7 +127,7 @@ public final class DeliverySession implements SessionFrameHandler
         resumeEntry = 0;
         pulls.start(new QueueSubscription[0]);
         filters.begin();
-        session.connect(broker.address(), nowNs);
+        session.connect(broker.address(), broker.name(), nowNs);
         if (null != direct)
         {
             direct.begin(context.transport().mayShareClock(broker.address()));

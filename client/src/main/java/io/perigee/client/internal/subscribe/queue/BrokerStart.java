@@ -31,6 +31,7 @@ public final class BrokerStart
     /** The round trip is the error of a converted time, so a slower reading is repeated. */
     private static final long SLOW_READING_NS = MILLISECONDS.toNanos(20);
     private static final int MAX_READINGS = 3;
+    private static final long DENIED_PAUSE_NS = MILLISECONDS.toNanos(1_000);
     private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
     /** So that differences of times do not overflow. */
     private static final long MAX_AGE_MS = DAYS.toMillis(36_500);
@@ -69,6 +70,7 @@ public final class BrokerStart
     private StartPoint stored;
     private boolean hasOffsets;
     private boolean canStore;
+    private boolean isDenied;
     private StartPoint chosen;
     private StartCorrection correction;
     /** By queue id, where the queues have ended before the start of this member. */
@@ -140,7 +142,13 @@ public final class BrokerStart
     /** Whether the queues can be located. */
     public boolean isSettled()
     {
-        return State.DONE == state || State.IDLE == state;
+        return State.DONE == state || State.IDLE == state || isDenied && State.READING == state;
+    }
+
+    /** Whether the start is not known because the policy has denied its reading, which is repeated. */
+    public boolean isDenied()
+    {
+        return isDenied;
     }
 
     /** Where a queue has ended just before the start; {@link QueuePosition#UNKNOWN} if a search must find that. */
@@ -157,7 +165,7 @@ public final class BrokerStart
 
     public void poll(final long nowNs)
     {
-        if (State.READING == state && requestSequence <= 0)
+        if (State.READING == state && requestSequence <= 0 && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS))
         {
             sentNs = context.nanoClock().nanoTime();
             requestSequence = requests.groupStart(
@@ -205,6 +213,11 @@ public final class BrokerStart
         else if (ErrorCode.OK == status)
         {
             onReading(reply);
+        }
+        else if (ErrorCode.ACCESS_DENIED == status)
+        {
+            isDenied = true;
+            onAbsent(context.nanoClock().nanoTime());
         }
         else
         {
@@ -332,5 +345,6 @@ public final class BrokerStart
         state = TRANSITIONS.check(state, next);
         requestSequence = 0;
         readings = 0;
+        isDenied &= State.DONE != next && State.IDLE != next;
     }
 }

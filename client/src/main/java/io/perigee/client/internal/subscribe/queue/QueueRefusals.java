@@ -2,7 +2,10 @@ package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.PerigeeException;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.AccessRefusals;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 
 import java.util.concurrent.TimeUnit;
 
@@ -15,6 +18,7 @@ public final class QueueRefusals
 
     private final SubscriberTopics topics;
     private final SubscriptionListener listener;
+    private final Namespace namespace;
     /** One of the refused queues; null if there is none. */
     private QueueSubscription refused;
     private QueueSubscription blocked;
@@ -23,10 +27,11 @@ public final class QueueRefusals
     private long nowNs;
     private long retryNs;
 
-    public QueueRefusals(final SubscriberTopics topics, final SubscriptionListener listener)
+    public QueueRefusals(final SubscriberTopics topics, final SubscriptionListener listener, final Namespace namespace)
     {
         this.topics = topics;
         this.listener = listener;
+        this.namespace = namespace;
     }
 
     /** Report a queue, and pause it until the next retry. */
@@ -52,8 +57,9 @@ public final class QueueRefusals
         refused = queue;
         if (code != queue.refusal())
         {
-            queue.refusal(code, explanation);
-            listener.onQueueRefused(queue.topic().name(), queue.queueId(), code, explanation);
+            final String detail = ErrorCode.ACCESS_DENIED == code ? denial(queue.topic()) : explanation;
+            queue.refusal(code, detail);
+            listener.onQueueRefused(queue.topic().name(), queue.queueId(), code, detail);
         }
     }
 
@@ -67,8 +73,18 @@ public final class QueueRefusals
         }
 
         isPausing = false;
+        retryNs = nowNs + RETRY_NS;
         for (final QueueSubscription queue : topics.queues())
         {
+            if (queue.isDenied())
+            {
+                // The broker does not answer an allowed pull until it has a message.
+                isPausing |= queue.isPaused();
+                if (!queue.isPaused() && QueueSubscription.State.PULLING == queue.state())
+                {
+                    queue.clearRefusal();
+                }
+            }
             queue.isPaused(queue.isPaused() && queue == blocked);
         }
         return true;
@@ -92,7 +108,7 @@ public final class QueueRefusals
         blocked = null;
     }
 
-    /** Why one of the queues is refused; OK if none is. */
+    /** Why one of the queues or topics is refused; OK if none is. */
     public ErrorCode fault()
     {
         if (null != refused && (ErrorCode.OK == refused.refusal() || !topics.contains(refused)))
@@ -104,11 +120,21 @@ public final class QueueRefusals
             }
         }
 
-        return null == refused ? ErrorCode.OK : refused.refusal();
+        return null != refused ? refused.refusal() : null == topics.hidden() ? ErrorCode.OK : ErrorCode.ACCESS_DENIED;
+    }
+
+    /** The detail for a topic that the policy denies. */
+    public String denial(final TopicSubscription topic)
+    {
+        return AccessRefusals.needs(Right.READ, namespace.qualify(topic.name()));
     }
 
     public String faultDetail()
     {
+        if (ErrorCode.ACCESS_DENIED == fault())
+        {
+            return denial(null == refused ? topics.hidden() : refused.topic());
+        }
         return ErrorCode.OK == fault() ? "" : "queue " + refused.queueId() + " of '" + refused.topic().name() + "'" +
             (refused.refusalDetail().isEmpty() ? "" : ": " + refused.refusalDetail());
     }

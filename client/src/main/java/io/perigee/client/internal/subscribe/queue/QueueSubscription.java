@@ -147,6 +147,11 @@ public final class QueueSubscription
         return refusal;
     }
 
+    boolean isDenied()
+    {
+        return ErrorCode.ACCESS_DENIED == refusal;
+    }
+
     String refusalDetail()
     {
         return refusalDetail;

@@ -18,6 +18,7 @@ public final class SubscriberTopics
     private final Map<String, TopicSubscription> byName = new HashMap<>();
     private final Int2ObjectHashMap<TopicSubscription> byId = new Int2ObjectHashMap<>();
     private QueueSubscription[] queues = {};
+    private TopicSubscription hidden;
 
     public SubscriberTopics(final List<TopicFilter> filters)
     {
@@ -41,6 +42,25 @@ public final class SubscriberTopics
     {
         queues = Stream.of(topics).filter(TopicSubscription::isDescribed).flatMap((topic) -> Stream.of(topic.queues()))
             .toArray(QueueSubscription[]::new);
+        hidden = named().filter(TopicSubscription::isHidden).findFirst().orElse(null);
+    }
+
+    /** A topic that the policy had hidden when all were last described; null for none. */
+    public TopicSubscription hidden()
+    {
+        return hidden;
+    }
+
+    /** Whether the policy hides each topic that the application has named. */
+    public boolean areAllHidden()
+    {
+        return named().findAny().isPresent() && named().allMatch(TopicSubscription::isHidden);
+    }
+
+    /** Whether the policy lets the subscriber read none of those topics. */
+    public boolean areAllDenied()
+    {
+        return named().findAny().isPresent() && named().allMatch(TopicSubscription::isDenied);
     }
 
     /** Whether a queue is still read: its topic may have been deleted or changed. */
@@ -64,5 +84,10 @@ public final class SubscriberTopics
     public TopicSubscription topic(final String name)
     {
         return byName.get(name);
+    }
+
+    private Stream<TopicSubscription> named()
+    {
+        return Stream.of(topics).filter((topic) -> !topic.isOptional());
     }
 }

@@ -35,6 +35,7 @@ public final class TopicSubscription
     private boolean isDescribed;
     private boolean isAbsent;
     private boolean isMissing;
+    private boolean isHidden;
     private long requestSequence;
 
     /** @param index among the topics of the subscriber. */
@@ -190,6 +191,8 @@ public final class TopicSubscription
     {
         isDescribed = false;
         isAbsent = false;
+        isHidden = false;
+        Arrays.stream(queues).filter(QueueSubscription::isDenied).forEach(QueueSubscription::clearRefusal);
         requestSequence = 0;
         sqlRefusal = ErrorCode.OK;
     }
@@ -211,10 +214,27 @@ public final class TopicSubscription
         return isMissing;
     }
 
-    /** Whether the application has named the topic, and the broker has not had it since. */
+    /** Whether the application has named the topic, and the broker has not had it since, or denies it. */
     public boolean isAwaited()
     {
-        return isMissing && 0 == topicId && !filter.isOptional();
+        return (isHidden || isMissing && 0 == topicId) && !isOptional();
+    }
+
+    boolean isOptional()
+    {
+        return filter.isOptional();
+    }
+
+    /** Whether the policy has kept the broker from describing the topic in this session. */
+    boolean isHidden()
+    {
+        return isHidden;
+    }
+
+    /** Whether the policy denies the topic, or the reading of its queues. */
+    public boolean isDenied()
+    {
+        return isHidden || Arrays.stream(queues).anyMatch(QueueSubscription::isDenied);
     }
 
     public boolean isRequestDue()
@@ -242,7 +262,8 @@ public final class TopicSubscription
     {
         final ErrorCode status = status(reply);
         isMissing = ErrorCode.TOPIC_NOT_FOUND == status;
-        if (isMissing && filter.isOptional())
+        isHidden = ErrorCode.ACCESS_DENIED == status;
+        if (isHidden || isMissing && filter.isOptional())
         {
             isAbsent = true;
             onError(status);
@@ -292,6 +313,10 @@ public final class TopicSubscription
     {
         requestSequence = 0;
         final ErrorCode status = status(reply);
+        if (isDescribed ? ErrorCode.ACCESS_DENIED == status : isHidden && ErrorCode.TOPIC_NOT_FOUND == status)
+        {
+            return ErrorCode.TOPIC_CHANGED;
+        }
         if (ErrorCode.OK != status || lacksQueues(readQueueCount(reply)))
         {
             return isDescribed ? status : ErrorCode.OK;
