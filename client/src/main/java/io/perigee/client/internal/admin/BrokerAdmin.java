@@ -447,10 +447,6 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         {
             pending.onRefused(code, explanation);
         }
-        else if (ErrorCode.ACCESS_DENIED == code)
-        {
-            connection.clearFault(); // The pending requests may need other rights than the lost one.
-        }
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
-import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.consumer.dispatch.FailedMessage;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -101,11 +100,7 @@ final class ConsumerLog
 
     void onDisconnected(final ErrorCode code, final String explanation)
     {
-        if (AccessRefusals.contains(code))
-        {
-            isDisconnected = true; // logged as a refusal
-        }
-        else if (!isDisconnected)
+        if (!isDisconnected)
         {
             isDisconnected = true;
             final boolean isMeant = ErrorCode.OFFSETS_RESET == code || ErrorCode.TOPIC_CHANGED == code ||

@@ -25,6 +25,7 @@ public final class ReplyInbox implements AutoCloseable
     private final TopicCreation creation;
     private Subscriber subscriber;
     private boolean isStarted;
+    private boolean isDenied;
 
     /**
      * @param subscribers opens one that takes messages of any length, because a longer one would block the queue.
@@ -50,6 +51,7 @@ public final class ReplyInbox implements AutoCloseable
         final int count = subscriber.poll(handler, limit);
         final boolean isConnected = subscriber.isConnected();
         final boolean isMissing = !isConnected && ErrorCode.TOPIC_NOT_FOUND == subscriber.fault();
+        isDenied = AccessRefusals.contains(fault()) && (isDenied || null != subscriber.refusal(Replies.TOPIC));
         isStarted = isConnected || isStarted && !isMissing;
         if (creation.poll(isMissing ? brokerName : null) && !isStarted)
         {
@@ -80,7 +82,7 @@ public final class ReplyInbox implements AutoCloseable
     /** Whether access control refuses the session or the topic. */
     public boolean isDenied()
     {
-        return AccessRefusals.contains(fault());
+        return isDenied;
     }
 
     /** Null as long as none was found. */

@@ -158,6 +158,15 @@ public final class Connection
         return ErrorCode.OK != refusal;
     }
 
+    /**
+     * Whether the {@link #fault()} is a lasting one of access control. The end of a running session is not: the next
+     * one may have a replaced file, or need only the remaining rights.
+     */
+    public boolean hasAccessFault()
+    {
+        return AccessRefusals.contains(fault) && (isRefused() || session.isOpen() || ErrorCode.QUOTA_EXCEEDED == fault);
+    }
+
     /** The detail of a denial, for a topic or group as the application names it. */
     public String needs(final Right right, final String name)
     {
@@ -167,8 +176,18 @@ public final class Connection
     /** As {@link Deadline#check}. A wait that ends before the next attempt reports the refusal of the last one. */
     public void check(final Deadline deadline)
     {
-        final boolean isStillRefused = ErrorCode.OK == fault && isRefused() && deadline.isOver();
-        deadline.check(isStillRefused ? refusal : fault, isStillRefused ? refusalExplanation : explanation);
+        if (!deadline.isOver())
+        {
+            deadline.check(AccessRefusals.contains(fault) && !hasAccessFault() ? ErrorCode.OK : fault, explanation);
+        }
+        else if (ErrorCode.OK == fault && isRefused())
+        {
+            deadline.check(refusal, refusalExplanation);
+        }
+        else
+        {
+            deadline.check(fault, explanation);
+        }
     }
 
     /** Report an error that does not end the session. */
@@ -290,7 +309,6 @@ public final class Connection
         return workCount;
     }
 
-    /** A session that has lost one right is no refusal: the next one may serve the others. */
     private void noteRefusal()
     {
         final boolean isRefused = 0 == session.handshake().sessionId() && AccessRefusals.contains(session.endCode());

@@ -7,7 +7,6 @@ import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
-import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.subscribe.delivery.DeliverySession;
@@ -120,12 +119,9 @@ public final class BrokerSubscriber implements Subscriber
     @Override
     public PerigeeException refusal(final String topic)
     {
-        final ErrorCode code = connection.fault();
-        // A session may have ended for the right to another topic.
-        if (AccessRefusals.contains(code) &&
-            (ErrorCode.ACCESS_DENIED != code || connection.isRefused() || connection.session().isOpen()))
+        if (connection.hasAccessFault())
         {
-            return new PerigeeException(code, connection.explanation());
+            return new PerigeeException(connection.fault(), connection.explanation());
         }
         final TopicSubscription known = topics.topic(topic);
         return null == known || !known.isDenied() ?
