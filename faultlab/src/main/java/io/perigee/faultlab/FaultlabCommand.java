@@ -5,6 +5,7 @@ import io.perigee.faultlab.cluster.ProducersCommand;
 import io.perigee.faultlab.cluster.RebalanceCommand;
 import io.perigee.faultlab.cluster.ReplicationCommand;
 import io.perigee.faultlab.experiment.SkippedException;
+import io.perigee.faultlab.group.CaptureCommand;
 import io.perigee.faultlab.group.ConnectsCommand;
 import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
@@ -43,6 +44,7 @@ import picocli.CommandLine.Spec;
     name = "scripts/faultlab",
     mixinStandardHelpOptions = true,
     subcommands = {
+        CaptureCommand.class,
         ConnectsCommand.class,
         CrashImagesCommand.class,
         DelaysDueCommand.class,

@@ -64,6 +64,7 @@ final class GroupRig implements AutoCloseable
     private GroupNetwork network;
     private ChildProcess nameServer;
     private String nameServers;
+    private String portRange;
     /** Null without TLS. */
     private RigCredentials credentials;
     private PerigeeClient client;
@@ -82,6 +83,7 @@ final class GroupRig implements AutoCloseable
         final String host = host(GroupNetwork.CLIENTS);
         final int port = FreePorts.find(host, 2 * nodes + 2);
         nameServers = host + ":" + port;
+        portRange = port + "-" + (port + 2 * nodes + 1);
         credentials = options.isSecure() ? new RigCredentials(directory.resolve("access"), NAME) : null;
         nameServer = BrokerCluster.startNameServer(host, port, file("nameserver.out"), option(Kind.NAMESERVER));
         final String list = IntStream.rangeClosed(1, nodes)
@@ -142,6 +144,12 @@ final class GroupRig implements AutoCloseable
     String nameServers()
     {
         return nameServers;
+    }
+
+    /** FIRST-LAST of the ports of all servers. */
+    String portRange()
+    {
+        return portRange;
     }
 
     PerigeeClient client()
@@ -299,7 +307,7 @@ final class GroupRig implements AutoCloseable
         }
     }
 
-    private void await(final BooleanSupplier isDone, final String complaint)
+    void await(final BooleanSupplier isDone, final String complaint)
     {
         if (!await(TIMEOUT, isDone))
         {
