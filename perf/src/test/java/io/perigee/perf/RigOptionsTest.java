@@ -1,5 +1,7 @@
 package io.perigee.perf;
 
+import io.perigee.perf.scenario.Carrier;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,6 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 class RigOptionsTest
 {
@@ -29,6 +32,21 @@ class RigOptionsTest
 
         assertEquals(rate, settings.rate());
         assertEquals(isOpenLoop, settings.isOpenLoop());
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "--secure, UDP", "--secure --api classic --replicas 3, UDP", "--secure --transport ipc, IPC" })
+    void shouldCompareASecuredLoadWithTheSamePlainOne(final String line, final Carrier carrier)
+    {
+        final Options options = new Options();
+        new CommandLine(options).parseArgs(line.split(" "));
+        final LoadSettings secured = options.rig.toSettings(Workload.ACK);
+
+        final LoadSettings plain = RigCommand.loads(options.rig, secured, secured).get(0);
+
+        assertEquals(carrier, secured.carrier());
+        assertEquals(secured.toJson().put("peer", "plain"), plain.toJson().put("secure", true));
+        assertFalse(plain.has(LoadFlag.SECURE));
     }
 
     @Command
