@@ -39,6 +39,18 @@ public interface DatagramPort extends AutoCloseable
      */
     boolean wasRefused();
 
+    /** The sender of the datagram that is being delivered; null if it has come without TLS. */
+    default DatagramPeer peer()
+    {
+        return null;
+    }
+
+    /** Why a connected port has no TLS connection now; null if it has one, or uses no TLS. */
+    default TransportException tlsFault()
+    {
+        return null;
+    }
+
     /**
      * The address this port is bound to.
      *

@@ -53,6 +53,12 @@ public final class DatagramIdleStrategy implements IdleStrategy, AutoCloseable
         lull.onEnd(selector::wakeup);
     }
 
+    /** End the current or the next sleep. Any thread. */
+    public void wakeUp()
+    {
+        selector.wakeup();
+    }
+
     @Override
     public void idle(final int workCount)
     {
