@@ -1,6 +1,7 @@
 package io.perigee.nameserver;
 
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.DatagramPeer;
 
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ final class BrokerEntry
     private final Map<String, TopicRoute> topics = new HashMap<>();
     private final IdentityCheck identityCheck = new IdentityCheck();
     private InetSocketAddress sender;
+    private DatagramPeer peer;
     private BrokerAddress address;
     private String cluster;
     private long incarnation;
@@ -68,6 +70,17 @@ final class BrokerEntry
     InetSocketAddress sender()
     {
         return sender;
+    }
+
+    /** Null if its last registration has come without TLS. */
+    DatagramPeer peer()
+    {
+        return peer;
+    }
+
+    void peer(final DatagramPeer newPeer)
+    {
+        peer = newPeer;
     }
 
     IdentityCheck identityCheck()

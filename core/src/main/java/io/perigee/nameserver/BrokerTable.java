@@ -4,11 +4,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The registered brokers, ordered by id and name, so that all NameServers send equal routes. Bounded: a registration
@@ -24,6 +27,8 @@ final class BrokerTable
         new TreeMap<>(Comparator.comparingInt(Key::brokerId).thenComparing(Key::brokerName));
     /** Of promoted brokers that have left, by name; the oldest first. */
     private final Map<String, Lineage> departed = new LinkedHashMap<>();
+    /** The names among them for which a broker without TLS has left. */
+    private final Set<String> departedPlain = new HashSet<>();
     private final int maxBrokers;
     private final int maxTopics;
     private int topicCount;
@@ -173,14 +178,36 @@ final class BrokerTable
         }
     }
 
-    int removeSilent(final long nowNs, final long timeoutNs)
+    long plainCount()
+    {
+        return brokers.values().stream().filter((entry) -> null == entry.peer()).count();
+    }
+
+    /** Whether a broker that requires TLS is registered with a name. */
+    boolean isTlsRequired(final String brokerName)
+    {
+        return brokers.values().stream().anyMatch((entry) ->
+            null != entry.peer() && entry.peer().isTlsRequired() && entry.brokerName().equals(brokerName));
+    }
+
+    /** Remove all that plain datagrams have stated about a name. */
+    void removePlain(final String brokerName)
+    {
+        removeIf((entry) -> null == entry.peer() && entry.brokerName().equals(brokerName));
+        if (departedPlain.remove(brokerName))
+        {
+            departed.remove(brokerName);
+        }
+    }
+
+    int removeIf(final Predicate<BrokerEntry> isRemoved)
     {
         int removed = 0;
         final Iterator<BrokerEntry> iterator = brokers.values().iterator();
         while (iterator.hasNext())
         {
             final BrokerEntry entry = iterator.next();
-            if (entry.isSilent(nowNs, timeoutNs))
+            if (isRemoved.test(entry))
             {
                 iterator.remove();
                 onRemoved(entry);
@@ -198,10 +225,15 @@ final class BrokerTable
         if (entry.hasAnswered() && entry.lineage().epoch() > 0)
         {
             departed.merge(entry.brokerName(), entry.lineage(), (old, last) -> old.replaces(last) ? old : last);
+            if (null == entry.peer())
+            {
+                departedPlain.add(entry.brokerName());
+            }
         }
         if (departed.size() > maxBrokers)
         {
             departed.remove(departed.keySet().iterator().next());
+            departedPlain.retainAll(departed.keySet());
         }
     }
 }

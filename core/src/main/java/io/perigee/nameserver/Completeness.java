@@ -23,19 +23,23 @@ final class Completeness
 
     /** By which a beat may be late. */
     private static final long BEAT_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** By which the first beat over TLS may be later still, because a new process has slow handshakes. */
+    private static final long HANDSHAKE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** When each topic was last created at a broker; the oldest first. */
     private final Map<String, Long> createdNs = new LinkedHashMap<>();
     private final BrokerTable table;
     private final long startNs;
     private final long brokerTimeoutNs;
+    private final long handshakeNs;
     private boolean hasNewBroker;
     private boolean hasOldBroker;
     private int awaitedCount;
     private int awaitedIntervalMs;
 
-    Completeness(final BrokerTable table, final long startNs, final long brokerTimeoutNs)
+    Completeness(final BrokerTable table, final long startNs, final long brokerTimeoutNs, final boolean hasTls)
     {
+        this.handshakeNs = hasTls ? HANDSHAKE_NS : 0;
         this.table = table;
         this.startNs = startNs;
         this.brokerTimeoutNs = brokerTimeoutNs;
@@ -74,7 +78,8 @@ final class Completeness
     boolean isPartial(final String topicName, final long nowNs)
     {
         final boolean isNewCluster = hasNewBroker && !hasOldBroker;
-        return nowNs - startNs < WARM_UP_NS && !isNewCluster || isAwaitingBrokers(nowNs) ||
+        final long warmUpNs = WARM_UP_NS + (hasNewBroker || hasOldBroker ? 0 : handshakeNs);
+        return nowNs - startNs < warmUpNs && !isNewCluster || isAwaitingBrokers(nowNs) ||
             !topicName.isEmpty() && (isLoading(topicName, nowNs) || isBeingCreated(topicName, nowNs));
     }
 
@@ -99,7 +104,7 @@ final class Completeness
     private boolean isAwaitingBrokers(final long nowNs)
     {
         return table.brokerCount() < awaitedCount && nowNs - startNs <
-            Math.min(TimeUnit.MILLISECONDS.toNanos(awaitedIntervalMs) + BEAT_DELAY_NS, brokerTimeoutNs);
+            Math.min(TimeUnit.MILLISECONDS.toNanos(awaitedIntervalMs) + BEAT_DELAY_NS + handshakeNs, brokerTimeoutNs);
     }
 
     private boolean isLoading(final String topicName, final long nowNs)

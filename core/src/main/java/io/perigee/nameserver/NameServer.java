@@ -10,9 +10,11 @@ import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.RouteQueryDecoder;
 import io.perigee.protocol.RouteScope;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -22,6 +24,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 import static io.perigee.nameserver.NameServerContext.BROKER_TIMEOUT;
@@ -46,6 +49,7 @@ public final class NameServer implements Agent
     private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     /** The default of the brokers whose frames, before version 12, do not contain their interval. */
     private static final int OLD_BEAT_INTERVAL_MS = 30_000;
+    private static final long REVOCATION_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final RouteQueryDecoder routeQuery = new RouteQueryDecoder();
@@ -56,6 +60,9 @@ public final class NameServer implements Agent
     private final ReplyEncoder reply = new ReplyEncoder();
     private final BrokerTable table;
     private final Completeness completeness;
+    private final RegistrationRules rules;
+    private final Predicate<String> revocation;
+    private final boolean hasTls;
     private final DatagramPort port;
     private final NanoClock nanoClock;
     private final NameServerCounters counters;
@@ -67,6 +74,7 @@ public final class NameServer implements Agent
     private final long brokerLimit;
     private final long topicLimit;
     private long nextScanNs;
+    private long nextRevocationNs;
     private long nextRefusalWarningNs;
     private long nextReplacementWarningNs;
     private long lastCycleNs;
@@ -86,6 +94,8 @@ public final class NameServer implements Agent
         counters = context.counters();
         errorHandler = context.errorHandler();
         warningHandler = context.warningHandler();
+        hasTls = SecurityMode.OFF != context.securityMode();
+        revocation = context.revocation();
         random = context.random();
         brokerTimeoutNs = context.get(BROKER_TIMEOUT);
         scanIntervalNs = context.get(SCAN_INTERVAL);
@@ -93,7 +103,9 @@ public final class NameServer implements Agent
         topicLimit = Limit.REGISTERED_TOPICS.field(context.get(MAX_TOPICS));
         final long startNs = nanoClock.nanoTime();
         table = new BrokerTable(context.get(MAX_BROKERS), context.get(MAX_TOPICS), startNs);
-        completeness = new Completeness(table, startNs, brokerTimeoutNs);
+        completeness = new Completeness(table, startNs, brokerTimeoutNs, hasTls);
+        rules = new RegistrationRules(context, table);
+        nextRevocationNs = startNs;
         lastCycleNs = startNs;
         nowNs = startNs;
         nextScanNs = startNs + scanIntervalNs;
@@ -112,10 +124,18 @@ public final class NameServer implements Agent
         if (nowNs - nextScanNs >= 0)
         {
             nextScanNs = nowNs + scanIntervalNs;
-            final int removed = table.removeSilent(nowNs, brokerTimeoutNs);
+            final int removed = table.removeIf((entry) -> entry.isSilent(nowNs, brokerTimeoutNs));
             counters.onExpired(removed);
-            counters.onTableChanged(table.brokerCount(), table.topicCount());
+            counters.onTableChanged(table);
             workCount += removed;
+        }
+        if (hasTls && nowNs - nextRevocationNs >= 0)
+        {
+            nextRevocationNs = nowNs + REVOCATION_INTERVAL_NS;
+            if (table.removeIf(this::isRevoked) > 0)
+            {
+                counters.onTableChanged(table);
+            }
         }
 
         return workCount;
@@ -133,6 +153,16 @@ public final class NameServer implements Agent
         return "perigee-nameserver";
     }
 
+    static String text(final InetSocketAddress sender)
+    {
+        return HostPort.text(sender.getHostString(), sender.getPort());
+    }
+
+    private boolean isRevoked(final BrokerEntry entry)
+    {
+        return null != entry.peer() && revocation.test(entry.peer().identity().serial());
+    }
+
     private void onDatagram(
         final InetSocketAddress sender, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -144,7 +174,7 @@ public final class NameServer implements Agent
                 case RouteQueryDecoder.TEMPLATE_ID -> onRouteQuery(sender, buffer, offset);
                 case BrokerRegisterDecoder.TEMPLATE_ID -> onRegister(sender, buffer, offset);
                 case BrokerUnregisterDecoder.TEMPLATE_ID -> onUnregister(sender, buffer, offset);
-                case IdentityReplyDecoder.TEMPLATE_ID -> onIdentityReply(buffer, offset);
+                case IdentityReplyDecoder.TEMPLATE_ID -> onIdentityReply(sender, buffer, offset);
                 default -> onInvalid(sender, buffer, offset, length, templateId);
             }
         }
@@ -192,6 +222,11 @@ public final class NameServer implements Agent
             return;
         }
 
+        if (!admitSender(brokerName, sender, correlationId))
+        {
+            return;
+        }
+
         if (0 == brokerRegister.brokerId() && table.isReplaced(brokerName, lineage()))
         {
             send(sender, reply.unregistered(correlationId, ErrorCode.MASTER_REPLACED));
@@ -218,7 +253,7 @@ public final class NameServer implements Agent
         brokerRegister.sbeRewind();
         topics = brokerRegister.topics();
         final ErrorCode status = register(entry, sender, address, topics);
-        counters.onTableChanged(table.brokerCount(), table.topicCount());
+        counters.onTableChanged(table);
         final long reachedLimit = ErrorCode.LIMIT_REACHED == status ? topicLimit : Limit.NONE;
         send(sender, reply.registered(correlationId, status, reachedLimit, entry.topicCount(),
             completeness.brokerCount(nowNs), completeness.beatIntervalMs(nowNs)));
@@ -226,6 +261,22 @@ public final class NameServer implements Agent
         {
             checkIdentity(entry);
         }
+    }
+
+    /** Plain datagrams must neither keep a broker that requires TLS from its name, nor report it as replaced. */
+    private boolean admitSender(final String brokerName, final InetSocketAddress sender, final long correlationId)
+    {
+        final ErrorCode status = rules.check(sender, brokerName, cluster());
+        if (ErrorCode.OK != status)
+        {
+            send(sender, reply.unregistered(correlationId, status));
+        }
+        else if (null != port.peer() && port.peer().isTlsRequired())
+        {
+            table.removePlain(brokerName);
+        }
+
+        return ErrorCode.OK == status;
     }
 
     /** The name of a Raft group passes to another log only when none of its members answers any more. */
@@ -259,8 +310,8 @@ public final class NameServer implements Agent
             if (nowNs - nextRefusalWarningNs >= 0)
             {
                 nextRefusalWarningNs = nowNs + WARNING_INTERVAL_NS;
-                warningHandler.accept(ErrorCode.BROKER_NAME_TAKEN.label() + ": a process at " + rival +
-                    " registers as broker " + entry.printableName() + ", which is alive at " + entry.sender() +
+                warningHandler.accept(ErrorCode.BROKER_NAME_TAKEN.label() + ": a process at " + text(rival) +
+                    " registers as broker " + entry.printableName() + ", which is alive at " + text(entry.sender()) +
                     " and stays");
             }
         }
@@ -268,7 +319,7 @@ public final class NameServer implements Agent
         {
             nextReplacementWarningNs = nowNs + WARNING_INTERVAL_NS;
             warningHandler.accept("broker " + entry.printableName() + " with log " + Long.toHexString(entry.logId()) +
-                " no longer answers at " + entry.sender() + " and is replaced by the process at " + rival +
+                " no longer answers at " + text(entry.sender()) + " and is replaced by the process at " + text(rival) +
                 " with log " + Long.toHexString(logId()));
         }
 
@@ -287,11 +338,11 @@ public final class NameServer implements Agent
         return verdict;
     }
 
-    private void onIdentityReply(final DirectBuffer buffer, final int offset)
+    private void onIdentityReply(final InetSocketAddress sender, final DirectBuffer buffer, final int offset)
     {
         identityReply.wrapAndApplyHeader(buffer, offset, header);
         final BrokerEntry entry = table.findQueried(identityReply.correlationId());
-        if (null != entry)
+        if (null != entry && ErrorCode.OK == rules.check(sender, entry.brokerName(), null))
         {
             entry.onIdentity(identityReply.incarnation());
             table.onChanged(entry.topicCount(), entry);
@@ -322,6 +373,7 @@ public final class NameServer implements Agent
 
         entry.beatIntervalMs(
             brokerRegister.beatIntervalMs() < 0 ? OLD_BEAT_INTERVAL_MS : brokerRegister.beatIntervalMs());
+        entry.peer(port.peer());
         entry.lineage(lineage());
         entry.onLeaderTerm(brokerRegister.leaderTerm());
         ErrorCode status = ErrorCode.OK;
@@ -381,9 +433,14 @@ public final class NameServer implements Agent
     {
         brokerUnregister.wrapAndApplyHeader(buffer, offset, header);
         final long correlationId = brokerUnregister.correlationId();
-        table.remove(brokerUnregister.brokerName(), brokerUnregister.brokerId(), brokerUnregister.incarnation());
-        counters.onTableChanged(table.brokerCount(), table.topicCount());
-        send(sender, reply.unregistered(correlationId, ErrorCode.OK));
+        final String brokerName = brokerUnregister.brokerName();
+        final ErrorCode status = rules.check(sender, brokerName, null);
+        if (ErrorCode.OK == status)
+        {
+            table.remove(brokerName, brokerUnregister.brokerId(), brokerUnregister.incarnation());
+            counters.onTableChanged(table);
+        }
+        send(sender, reply.unregistered(correlationId, status));
     }
 
     private void onInvalid(

@@ -1,14 +1,17 @@
 package io.perigee.nameserver;
 
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 import static io.perigee.settings.Setting.count;
@@ -37,6 +40,9 @@ public final class NameServerContext extends Settings<NameServerContext> impleme
     private RandomGenerator random;
     private ErrorHandler errorHandler;
     private Consumer<String> warningHandler = (line) -> {};
+    private SecurityMode securityMode = SecurityMode.OFF;
+    private Predicate<String> revocation = (serial) -> false;
+    private LinkSecurity.RefusalHandler refusalHandler = (source, code, reason) -> {};
 
     /**
      * Validate the settings. Called by the {@link NameServer}.
@@ -128,6 +134,42 @@ public final class NameServerContext extends Settings<NameServerContext> impleme
     public NameServerContext warningHandler(final Consumer<String> handler)
     {
         warningHandler = handler;
+        return this;
+    }
+
+    /** Decides whether brokers may register without TLS. */
+    public SecurityMode securityMode()
+    {
+        return securityMode;
+    }
+
+    public NameServerContext securityMode(final SecurityMode mode)
+    {
+        securityMode = mode;
+        return this;
+    }
+
+    /** Tests the serial numbers of registered brokers; those that are revoked leave the routes. */
+    public Predicate<String> revocation()
+    {
+        return revocation;
+    }
+
+    public NameServerContext revocation(final Predicate<String> isRevoked)
+    {
+        revocation = isRevoked;
+        return this;
+    }
+
+    /** Receives the frames that are refused for the identity of their sender. */
+    public LinkSecurity.RefusalHandler refusalHandler()
+    {
+        return refusalHandler;
+    }
+
+    public NameServerContext refusalHandler(final LinkSecurity.RefusalHandler handler)
+    {
+        refusalHandler = handler;
         return this;
     }
 }

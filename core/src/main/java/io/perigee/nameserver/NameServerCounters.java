@@ -21,6 +21,7 @@ public final class NameServerCounters
     private final AtomicLong unsentReplies = new AtomicLong();
     private final AtomicLong expiredBrokers = new AtomicLong();
     private final AtomicLong brokers = new AtomicLong();
+    private final AtomicLong plainBrokers = new AtomicLong();
     private final AtomicLong topics = new AtomicLong();
     private final AtomicCounter visibleQueries;
     private final AtomicCounter visibleInvalidDatagrams;
@@ -115,6 +116,12 @@ public final class NameServerCounters
         return topics.get();
     }
 
+    /** Brokers that are registered without TLS now. */
+    public long plainBrokers()
+    {
+        return plainBrokers.get();
+    }
+
     void onQuery()
     {
         increment(queries);
@@ -142,10 +149,11 @@ public final class NameServerCounters
         expiredBrokers.lazySet(expiredBrokers.get() + count);
     }
 
-    void onTableChanged(final int brokerCount, final int topicCount)
+    void onTableChanged(final BrokerTable table)
     {
-        brokers.lazySet(brokerCount);
-        topics.lazySet(topicCount);
+        plainBrokers.lazySet(table.plainCount());
+        brokers.lazySet(table.brokerCount());
+        topics.lazySet(table.topicCount());
     }
 
     private static void increment(final AtomicLong counter)

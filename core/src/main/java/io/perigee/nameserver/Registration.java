@@ -14,6 +14,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.HostPort;
+import io.perigee.transport.TransportException;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -131,10 +132,8 @@ final class Registration implements AutoCloseable
             port.send(nameServer, buffer, 0, frameLength);
             sendAtNs = nowNs + context.get(RESEND_INTERVAL);
             workCount++;
-            if (SILENT_COUNT == ++unansweredCount)
-            {
-                context.warningHandler().accept(sentence(ErrorCode.NAMESERVER_UNREACHABLE, "does not answer"));
-            }
+            unansweredCount++;
+            reportSilence();
         }
 
         return workCount;
@@ -179,6 +178,21 @@ final class Registration implements AutoCloseable
             port.send(nameServer, buffer, 0, length);
         }
         port.close();
+    }
+
+    private void reportSilence()
+    {
+        final TransportException fault = port.tlsFault();
+        if (null != fault && ErrorCode.NAMESERVER_UNREACHABLE != fault.code())
+        {
+            isRegistered = false;
+            report(fault.code(), "cannot be used: " + fault.getMessage());
+        }
+        else if (SILENT_COUNT == unansweredCount)
+        {
+            context.warningHandler().accept(sentence(ErrorCode.NAMESERVER_UNREACHABLE, null == fault ?
+                "does not answer" : "does not answer TLS on that TCP port, for which it needs --credentials"));
+        }
     }
 
     private void beginRound(final long version, final long term, final long nowNs)
@@ -266,6 +280,10 @@ final class Registration implements AutoCloseable
         else if (RegisterReplyDecoder.TEMPLATE_ID == templateId)
         {
             reply.wrapAndApplyHeader(datagram, offset, headerDecoder);
+            if (ErrorCode.CREDENTIALS_REQUIRED.status() == reply.status() && null != port.tlsFault())
+            {
+                return; // The NameServer has restarted with TLS, which the port is about to use.
+            }
             unansweredCount = 0;
             if (isAwaitingReply && correlationId == reply.correlationId())
             {
@@ -342,18 +360,26 @@ final class Registration implements AutoCloseable
         {
             context.replacedHandler().run();
         }
-        else if (status != lastRefusal)
+        else
+        {
+            final String limit = Limit.describe(reply.reachedLimit());
+            report(status, "rejects the broker: " + (limit.isEmpty() ? status.sentence() : limit));
+        }
+    }
+
+    private void report(final ErrorCode status, final String predicate)
+    {
+        if (status != lastRefusal)
         {
             lastRefusal = status;
-            final String limit = Limit.describe(reply.reachedLimit());
-            errorHandler.onError(new IllegalStateException(
-                sentence(status, "rejects the broker: " + (limit.isEmpty() ? status.sentence() : limit))));
+            errorHandler.onError(new IllegalStateException(sentence(status, predicate)));
         }
     }
 
     private String sentence(final ErrorCode code, final String predicate)
     {
         return code.label() + ": NameServer " + HostPort.text(nameServer.getHostString(), nameServer.getPort()) + ' ' +
-            predicate + ". " + code.hint();
+            predicate + ". " + (ErrorCode.CREDENTIALS_REQUIRED == code ?
+            "Start the broker with --credentials and a file from 'access issue broker'." : code.hint());
     }
 }
