@@ -4,10 +4,10 @@ import io.perigee.nameserver.NameServer;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.NameServerCounters;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
 import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.BuildVersion;
-import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.TransportException;
@@ -24,6 +24,8 @@ import java.io.Writer;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.function.Consumer;
 
 import static io.perigee.server.PerigeeServerContext.PORT;
@@ -34,18 +36,13 @@ import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
  */
 public final class NameServerProcess implements AutoCloseable
 {
+    private final Deque<AutoCloseable> launched = new ArrayDeque<>();
     private final String address;
-    private final AutoCloseable agents;
-    private final AutoCloseable log;
-    private final HttpEndpoint http;
+    private HttpEndpoint http;
 
-    private NameServerProcess(
-        final String address, final AutoCloseable agents, final AutoCloseable log, final HttpEndpoint http)
+    private NameServerProcess(final String address)
     {
         this.address = address;
-        this.http = http;
-        this.agents = agents;
-        this.log = log;
     }
 
     /**
@@ -57,64 +54,50 @@ public final class NameServerProcess implements AutoCloseable
     public static NameServerProcess launch(final PerigeeServerContext context, final Writer logWriter)
     {
         context.conclude();
-        final DatagramIdleStrategy idleStrategy = new DatagramIdleStrategy();
+        final NameServerProcess process =
+            new NameServerProcess(HostPort.text(context.get(BIND_HOST), context.get(PORT)));
         try
         {
-            return launch(context, logWriter, idleStrategy);
+            process.serve(context, logWriter);
+            return process;
         }
         catch (final RuntimeException ex)
         {
-            idleStrategy.close();
+            process.close();
             throw ex;
         }
     }
 
-    private static NameServerProcess launch(
-        final PerigeeServerContext context, final Writer logWriter, final DatagramIdleStrategy idleStrategy)
+    private void serve(final PerigeeServerContext context, final Writer logWriter)
     {
-        final DatagramPort port = bind(idleStrategy.transport(), context);
         final ServerLog log = new ServerLog(SystemEpochClock.INSTANCE);
-        final HttpEndpoint http;
-        try
-        {
-            http = startHttp(context, context.get(PORT), log, (warning) -> log.line("warning " + warning));
-        }
-        catch (final CommandException ex)
-        {
-            port.close();
-            throw ex;
-        }
-        final AutoCloseable openLog = log.open(logWriter, "perigee " + BuildVersion.current() + " nameserver pid " +
-            ProcessHandle.current().pid());
+        final Consumer<String> warnings = (warning) -> log.line("warning " + warning);
+        final ServerSecurity security = own(new ServerSecurity(
+            context, Principal.Kind.NAMESERVER, log::line, warnings, (line) -> log.line("audit " + line)));
+        final DatagramIdleStrategy idleStrategy = own(new DatagramIdleStrategy());
+        final TcpPorts tcp = own(new TcpPorts(context, security, context.get(PORT)));
+        final DatagramPort port = tcp.secure(own(bind(idleStrategy.transport(), context)), idleStrategy::wakeUp);
+        http = tcp.startHttp(log, warnings);
         final NameServerCounters counters = new NameServerCounters();
-        final AutoCloseable agents =
-            start(log, idleStrategy, new CompositeAgent(newNameServer(context, port, counters, log), log.agent()));
+        final NameServer nameServer = newNameServer(context, port, counters, log, security);
+        launched.addLast(log.open(logWriter, "perigee " + BuildVersion.current() + " nameserver pid " +
+            ProcessHandle.current().pid()));
+        own(start(log, idleStrategy, new CompositeAgent(nameServer, log.agent())));
         if (null != http)
         {
-            http.serve(() -> null, (out) -> ProcessMetrics.write(out, counters));
+            own(http).serve(() -> null, (out) ->
+            {
+                ProcessMetrics.write(out, counters);
+                security.writeMetrics(out);
+            });
         }
-
-        return new NameServerProcess(HostPort.text(context.get(BIND_HOST), context.get(PORT)), agents, openLog, http);
     }
 
-    /** Returns null without an endpoint. A default port that another program uses must not prevent the start. */
-    static HttpEndpoint startHttp(
-        final PerigeeServerContext context, final int udpPort, final ServerLog log, final Consumer<String> warnings)
+    /** The part is closed before the earlier ones. */
+    private <T extends AutoCloseable> T own(final T part)
     {
-        final InetSocketAddress address = context.httpAddress(udpPort);
-        try
-        {
-            return null == address ? null : HttpEndpoint.start(address, log);
-        }
-        catch (final CommandException ex)
-        {
-            if (!context.get(PerigeeServerContext.HTTP_ADDRESS).isEmpty())
-            {
-                throw ex;
-            }
-            warnings.accept(ex.getMessage() + ". " + ex.hint());
-            return null;
-        }
+        launched.push(part);
+        return part;
     }
 
     static DatagramPort bind(final UdpDatagramTransport datagrams, final PerigeeServerContext context)
@@ -138,11 +121,15 @@ public final class NameServerProcess implements AutoCloseable
         final PerigeeServerContext context,
         final DatagramPort port,
         final NameServerCounters counters,
-        final ServerLog log)
+        final ServerLog log,
+        final ServerSecurity security)
     {
         return new NameServer(new NameServerContext()
             .setAll(context)
             .port(port)
+            .securityMode(security.mode())
+            .revocation(security::isRevoked)
+            .refusalHandler(security.refusalsOf("register"))
             .counters(counters)
             .random(new SecureRandom())
             .warningHandler((text) -> log.line("warning " + text))
@@ -172,6 +159,7 @@ public final class NameServerProcess implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.quietCloseAll(http, agents, log);
+        CloseHelper.quietCloseAll(launched);
+        launched.clear();
     }
 }

@@ -10,6 +10,7 @@ import io.perigee.nameserver.NameServerCounters;
 import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
 import io.perigee.server.metrics.BrokerMetrics;
 import io.perigee.server.metrics.CounterMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
@@ -20,6 +21,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.DatagramTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.RestingIdleStrategy;
@@ -32,6 +34,7 @@ import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.DriverThreading;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.mux.MuxServerTransport;
+import io.perigee.transport.tcp.NameServerLinks;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.udp.DatagramIdleStrategy;
 import io.perigee.transport.udp.UdpDatagramTransport;
@@ -42,6 +45,7 @@ import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +54,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
+import java.util.function.UnaryOperator;
 
 import static io.perigee.server.PerigeeServerContext.BROKER_PORT;
 import static io.perigee.server.PerigeeServerContext.NAMESERVERS;
@@ -71,6 +76,7 @@ public final class PerigeeServer implements AutoCloseable
     private final List<AutoCloseable> launched = new ArrayList<>();
     private final PerigeeServerContext context;
     private final ServerLog log;
+    private final ServerLog auditFile = new ServerLog(SystemEpochClock.INSTANCE, AuditLog.FILE_NAME);
     private AeronServerTransport transport;
     private ServerSecurity security;
     private Broker broker;
@@ -222,7 +228,8 @@ public final class PerigeeServer implements AutoCloseable
 
     private void start()
     {
-        security = new ServerSecurity(context, this::warn);
+        security = new ServerSecurity(context, Principal.Kind.BROKER, log::line, this::warn, auditFile::line);
+        launched.add(security);
         FileBudget.ofProcess().apply(context, this::warn);
         final BrokerPlacement placement =
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
@@ -231,13 +238,15 @@ public final class PerigeeServer implements AutoCloseable
         final DatagramIdleStrategy datagramIdle = new DatagramIdleStrategy();
         launched.add(datagramIdle);
         final UdpDatagramTransport datagrams = datagramIdle.transport();
-        final DatagramPort port = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
-        launched.add(port);
+        final DatagramPort udp = context.hasNameServer() ? NameServerProcess.bind(datagrams, context) : null;
+        launched.add(udp);
+        final TcpPorts tcp = new TcpPorts(context, security, context.get(BROKER_PORT));
+        launched.add(tcp);
+        final DatagramPort port = null == udp ? null : tcp.secure(udp, datagramIdle::wakeUp);
         transport = AeronServerTransport.launch(transportContext());
         launched.add(transport);
         datagramIdle.follow(transport.lull());
-        http = NameServerProcess.startHttp(context, context.get(BROKER_PORT), log, this::warn);
-        launched.add(http);
+        http = tcp.startHttp(log, this::warn);
         final CounterMetrics counters = new CounterMetrics(transport.counters());
         final BrokerContext brokerContext = brokerContext().counterFactory(counters).noticeHandler(this::onNotice);
         if (null != placement)
@@ -246,21 +255,19 @@ public final class PerigeeServer implements AutoCloseable
             layout = placement.layout();
         }
         final List<InetSocketAddress> nameServers = nameServers();
+        final UnaryOperator<DatagramTransport> secured = connectNameServers(nameServers, datagramIdle);
         if (!context.hasNameServer())
         {
-            brokerContext.masterAccess(new MasterAccess(masterLinks(), new UdpDatagramTransport(), nameServers,
-                new SplittableRandom(new SecureRandom().nextLong())));
+            brokerContext.masterAccess(new MasterAccess(masterLinks(), secured.apply(new UdpDatagramTransport()),
+                nameServers, new SplittableRandom(new SecureRandom().nextLong())));
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
 
-        // Only now does the broker hold the lock of the directory. The log is closed last.
-        launched.add(0, log.open(context.get(JournalContext.DIRECTORY), "perigee " + BuildVersion.current() + " pid " +
-            ProcessHandle.current().pid() + " java " + Runtime.version() + " term " + broker.term() + " " + context));
-        broker.warnings().forEach((warning) -> log.line("warning " + warning));
+        openLogs();
         registration = new RegistrationAgent(broker.registration()
             .setAll(context)
-            .transport(datagrams)
+            .transport(secured.apply(datagrams))
             .nameServers(nameServers)
             // Clients can derive the broker's own incarnation from their session ids.
             .incarnation(new SecureRandom().nextLong())
@@ -269,13 +276,41 @@ public final class PerigeeServer implements AutoCloseable
         final NameServerCounters nameServer = null == port ? null : new NameServerCounters(transport.counters());
         launched.add(NameServerProcess.start(log, datagramIdle, null == port ?
             new CompositeAgent(registration, log.agent()) : new CompositeAgent(
-                NameServerProcess.newNameServer(context, port, nameServer, log), registration, log.agent())));
+                NameServerProcess.newNameServer(context, port, nameServer, log, security), registration, log.agent())));
         if (null != http)
         {
             serveMetrics(brokerContext, counters, nameServer);
         }
         launched.add(this::handOver);
         launched.add(() -> log.line("stopping"));
+    }
+
+    /** Only now does the broker hold the lock of the directory. The logs are closed last. */
+    private void openLogs()
+    {
+        final Path directory = context.get(JournalContext.DIRECTORY);
+        final String process = "perigee " + BuildVersion.current() + " pid " + ProcessHandle.current().pid();
+        launched.add(
+            0, log.open(directory, process + " java " + Runtime.version() + " term " + broker.term() + " " + context));
+        broker.warnings().forEach((warning) -> log.line("warning " + warning));
+        if (!security.isOff())
+        {
+            launched.add(0, auditFile.open(directory, process + " " + security));
+        }
+    }
+
+    /** Returns what adds TLS to a transport, if the broker has credentials. */
+    private UnaryOperator<DatagramTransport> connectNameServers(
+        final List<InetSocketAddress> nameServers, final DatagramIdleStrategy datagramIdle)
+    {
+        if (security.isOff())
+        {
+            return UnaryOperator.identity();
+        }
+        final NameServerLinks links = new NameServerLinks(security.links(), security::isRevoked, datagramIdle::wakeUp);
+        launched.add(links);
+        links.open(nameServers);
+        return links::secure;
     }
 
     private void serveMetrics(
@@ -286,6 +321,7 @@ public final class PerigeeServer implements AutoCloseable
         http.serve(() -> problem(brokerContext), (out) ->
         {
             ProcessMetrics.write(out, nameServer);
+            security.writeMetrics(out);
             metrics.write(out);
         });
         // Once more, so that it is closed before the broker that it reads.
@@ -388,6 +424,9 @@ public final class PerigeeServer implements AutoCloseable
                 .set(JournalContext.NEW_LOG_ID, 0 != logId ? logId : new SecureRandom().nextLong(1, Long.MAX_VALUE)))
             .transport(new MuxServerTransport(transport, SystemNanoClock.INSTANCE, log))
             .errorHandler(log)
+            .securityMode(security.mode())
+            .identity(security::identity)
+            .auditHandler(security::audit)
             .terminationHook((code) -> onFault(code, code.sentence()));
         context.topics().forEach(brokerContext::initialTopic);
 

@@ -68,7 +68,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         "Use of TLS: off; optional, during a migration; or required. By default required with credentials, else off.");
     public static final Setting<String> REVOKED = list(
         "perigee.nameserver.revoked", "",
-        "Serial numbers of the certificates that a NameServer refuses, separated by commas. A change in the " +
+        "Serial numbers of the certificates that a NameServer refuses, separated by commas. An addition to its " +
         "--config file needs no restart.");
 
     private static final int PORT_COUNT = 3;
@@ -82,6 +82,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     private BooleanSupplier cancellation = () -> false;
     private Runnable faultHandler = () -> {};
     private Consumer<String> warningHandler = (warning) -> {};
+    private Path configFile;
     private boolean areNamesAdopted;
 
     public PerigeeServerContext()
@@ -225,6 +226,18 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     public PerigeeServerContext noticeHandler(final Consumer<String> handler)
     {
         noticeHandler = handler;
+        return this;
+    }
+
+    /** The file in which a NameServer watches {@link #REVOKED}; null for none. */
+    public Path configFile()
+    {
+        return configFile;
+    }
+
+    public PerigeeServerContext configFile(final Path file)
+    {
+        configFile = file;
         return this;
     }
 

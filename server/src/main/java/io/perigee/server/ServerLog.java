@@ -48,6 +48,7 @@ final class ServerLog implements ErrorHandler
 
     private final UnsafeBuffer errorBuffer = new UnsafeBuffer(ByteBuffer.allocateDirect(ERROR_BUFFER_LENGTH));
     private final Map<Long, Written> written = new HashMap<>();
+    private final String fileName;
     private final EpochClock epochClock;
     private final DistinctErrorLog errors;
     /** Lines from before the file is open. */
@@ -61,6 +62,13 @@ final class ServerLog implements ErrorHandler
 
     ServerLog(final EpochClock epochClock)
     {
+        this(epochClock, FILE_NAME);
+    }
+
+    /** Another file of the same directory. */
+    ServerLog(final EpochClock epochClock, final String fileName)
+    {
+        this.fileName = fileName;
         this.epochClock = epochClock;
         this.errors = new DistinctErrorLog(errorBuffer, epochClock);
     }
@@ -179,7 +187,7 @@ final class ServerLog implements ErrorHandler
         final Path file = file();
         if (isFull())
         {
-            Files.move(file, file.resolveSibling(FILE_NAME + OLD_SUFFIX), StandardCopyOption.REPLACE_EXISTING);
+            Files.move(file, file.resolveSibling(fileName + OLD_SUFFIX), StandardCopyOption.REPLACE_EXISTING);
         }
         DataDirectory.createLog(dataDirectory, file);
         return Files.newBufferedWriter(file, StandardOpenOption.APPEND);
@@ -192,7 +200,7 @@ final class ServerLog implements ErrorHandler
 
     private Path file()
     {
-        return DataDirectory.logs(dataDirectory).resolve(FILE_NAME);
+        return DataDirectory.logs(dataDirectory).resolve(fileName);
     }
 
     private int scan(final long nowMs)

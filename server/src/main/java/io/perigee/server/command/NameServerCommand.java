@@ -58,7 +58,7 @@ final class NameServerCommand implements Callable<Integer>
     public Integer call()
     {
         ConfigFile.apply(configFile);
-        final PerigeeServerContext context = security.applyTo(new PerigeeServerContext());
+        final PerigeeServerContext context = security.applyTo(new PerigeeServerContext().configFile(configFile));
         ServerOptions.apply(context, PORT, port);
         ServerOptions.apply(context, AeronServerContext.BIND_HOST, bindHost);
         ServerOptions.apply(context, PerigeeServerContext.HTTP_ADDRESS, httpAddress);

@@ -1,16 +1,11 @@
 package io.perigee.server.metrics;
 
-import org.agrona.CloseHelper;
+import io.perigee.transport.tcp.TcpConnection;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
 
 /**
  * One request and its answer, on a blocking socket. One thread serves it; any thread may close it.
@@ -19,19 +14,16 @@ final class HttpConnection implements AutoCloseable
 {
     static final int MAX_HEAD_LENGTH = 32 * 1024;
 
-    private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int BUFFER_LENGTH = 64 * 1024;
     private static final String END_OF_LINE = "\r\n";
 
-    private final Socket socket;
-    private final long deadlineNs = System.nanoTime() + REQUEST_TIMEOUT_NS;
+    private final TcpConnection socket;
     private HttpRequest request;
-    private InputStream in;
     private OutputStream out;
     private volatile long writeStartNs;
     private volatile boolean isWriting;
 
-    HttpConnection(final Socket socket)
+    HttpConnection(final TcpConnection socket)
     {
         this.socket = socket;
     }
@@ -44,12 +36,11 @@ final class HttpConnection implements AutoCloseable
      */
     HttpRequest read() throws IOException
     {
-        in = new BufferedInputStream(socket.getInputStream());
         final StringBuilder head = new StringBuilder();
         int lineEnds = 0;
         while (lineEnds < 2)
         {
-            final int next = readByte();
+            final int next = socket.in().read();
             if (next < 0 || head.length() >= MAX_HEAD_LENGTH)
             {
                 throw new IOException("the request has no end");
@@ -58,8 +49,8 @@ final class HttpConnection implements AutoCloseable
             lineEnds = '\n' == next ? lineEnds + 1 : '\r' == next ? lineEnds : 0;
         }
 
-        socket.setTcpNoDelay(true);
-        out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_LENGTH);
+        socket.endDeadline();
+        out = new BufferedOutputStream(socket.out(), BUFFER_LENGTH);
         request = HttpRequest.parse(head.toString());
         return request;
     }
@@ -101,31 +92,10 @@ final class HttpConnection implements AutoCloseable
         return isWriting ? System.nanoTime() - writeStartNs : 0;
     }
 
-    /** Wait until the client closes: a close with an unread body would reset the connection, and lose the answer. */
-    void linger() throws IOException
-    {
-        socket.shutdownOutput();
-        while (readByte() >= 0)
-        {
-            in.skip(in.available());
-        }
-    }
-
     @Override
     public void close()
     {
-        CloseHelper.quietClose(socket);
-    }
-
-    private int readByte() throws IOException
-    {
-        final long restMs = TimeUnit.NANOSECONDS.toMillis(deadlineNs - System.nanoTime());
-        if (restMs <= 0)
-        {
-            throw new SocketTimeoutException();
-        }
-        socket.setSoTimeout((int)restMs);
-        return in.read();
+        socket.close();
     }
 
     private void chunk(final byte[] bytes, final int offset, final int length) throws IOException

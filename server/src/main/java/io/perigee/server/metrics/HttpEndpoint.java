@@ -1,7 +1,11 @@
 package io.perigee.server.metrics;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.HostPort;
+import io.perigee.transport.tcp.TcpConnection;
+import io.perigee.transport.tcp.TcpListener;
+import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.ErrorHandler;
 
 import java.io.IOException;
@@ -20,6 +24,7 @@ import java.util.function.Supplier;
 public final class HttpEndpoint implements AutoCloseable
 {
     private static final String OK = "200 OK";
+    private static final String FORBIDDEN = "403 Forbidden";
     private static final String UNAVAILABLE = "503 Service Unavailable";
     private static final String STARTING = "the server is starting";
     private static final int MAX_WAITING_SCRAPES = 4;
@@ -30,37 +35,57 @@ public final class HttpEndpoint implements AutoCloseable
     /** After each chunk of a scrape, so that it takes a shared core only for moments. */
     private static final long CHUNK_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
-    private final HttpConnections connections;
+    private final TcpListener listener;
+    private final InetSocketAddress address;
+    private final MetricsAccess access;
     private final ErrorHandler errorHandler;
     private final ReentrantLock scrapeLock = new ReentrantLock(true);
     private volatile Supplier<String> problem = () -> STARTING;
     private volatile Consumer<MetricsWriter> metrics;
     private volatile HttpConnection scraping;
 
-    private HttpEndpoint(final HttpConnections connections, final ErrorHandler errorHandler)
+    private HttpEndpoint(
+        final TcpListener listener,
+        final InetSocketAddress address,
+        final MetricsAccess access,
+        final ErrorHandler errorHandler)
     {
-        this.connections = connections;
+        this.listener = listener;
+        this.address = address;
+        this.access = access;
         this.errorHandler = errorHandler;
     }
 
     /**
-     * Listen, and answer that the server is starting.
+     * @param security null for no HTTPS.
+     * @throws CommandException if the address cannot be used.
+     */
+    public static TcpListener listen(final InetSocketAddress address, final LinkSecurity security)
+    {
+        return HttpListener.listen(address, security, "/metrics and /health cannot be served on TCP",
+            "Choose another address with --http HOST:PORT, or none with --http off.");
+    }
+
+    /**
+     * Serve all clients without HTTPS, and answer that the server is starting.
      *
      * @throws CommandException if the address cannot be used.
      */
     public static HttpEndpoint start(final InetSocketAddress address, final ErrorHandler errorHandler)
     {
-        try
-        {
-            final HttpEndpoint endpoint = new HttpEndpoint(new HttpConnections(address), errorHandler);
-            endpoint.connections.start(endpoint::onConnection, (connection) -> connection == endpoint.scraping);
-            return endpoint;
-        }
-        catch (final IOException ex)
-        {
-            throw HttpListener.bindFailure(address, "/metrics and /health cannot be served on TCP",
-                "Choose another address with --http HOST:PORT, or none with --http off.", ex);
-        }
+        return start(listen(address, null), address, (client, source) -> ErrorCode.OK, errorHandler);
+    }
+
+    /** Serve an address of a listener, which is closed with the endpoint, and answer that the server is starting. */
+    public static HttpEndpoint start(
+        final TcpListener listener,
+        final InetSocketAddress address,
+        final MetricsAccess access,
+        final ErrorHandler errorHandler)
+    {
+        final HttpEndpoint endpoint = new HttpEndpoint(listener, address, access, errorHandler);
+        listener.serve(TcpListener.DEFAULT_PROTOCOL, address.getAddress(), endpoint::onConnection);
+        return endpoint;
     }
 
     /**
@@ -78,7 +103,7 @@ public final class HttpEndpoint implements AutoCloseable
     /** HOST:PORT. */
     public String address()
     {
-        return HostPort.text(connections.address().getHostString(), connections.address().getPort());
+        return HostPort.text(address.getHostString(), listener.port());
     }
 
     /** Returns when no scrape reads the broker any more. Idempotent. */
@@ -86,13 +111,14 @@ public final class HttpEndpoint implements AutoCloseable
     public void close()
     {
         metrics = null;
-        connections.close();
+        listener.close();
         scrapeLock.lock();
         scrapeLock.unlock();
     }
 
-    private void onConnection(final HttpConnection connection) throws IOException
+    private void onConnection(final TcpConnection socket) throws IOException
     {
+        final HttpConnection connection = new HttpConnection(socket);
         final HttpRequest request = connection.read();
         if (null == request)
         {
@@ -104,30 +130,49 @@ public final class HttpEndpoint implements AutoCloseable
         }
         else if (isRebound(HttpListener.hostName(request.host())))
         {
-            connection.answer("403 Forbidden", "on loopback this server answers only to localhost and IP addresses");
-        }
-        else if ("/health".equals(request.path()))
-        {
-            final String sentence = problem.get();
-            connection.answer(null == sentence ? OK : UNAVAILABLE, null == sentence ? "ok" : sentence);
-        }
-        else if ("/metrics".equals(request.path()))
-        {
-            scrape(connection, request);
+            connection.answer(FORBIDDEN, "on loopback this server answers only to localhost and IP addresses");
         }
         else
         {
+            route(socket, connection, request);
+        }
+    }
+
+    private void route(final TcpConnection socket, final HttpConnection connection, final HttpRequest request)
+        throws IOException
+    {
+        final HttpRoute route = HttpRoute.of(request.path());
+        if (null == route)
+        {
             connection.answer("404 Not Found", "this server has /metrics and /health");
+            return;
+        }
+
+        final ErrorCode refusal = route.isOpen ? ErrorCode.OK : access.check(socket.identity(), socket.source());
+        if (ErrorCode.OK != refusal)
+        {
+            connection.answer(FORBIDDEN, refusal.label() + ": " + refusal.sentence() +
+                ". Use HTTPS with the client certificate of an admin, or of a user with monitor = true.");
+        }
+        else if (HttpRoute.METRICS == route)
+        {
+            scrape(socket, connection, request);
+        }
+        else
+        {
+            final String sentence = problem.get();
+            connection.answer(null == sentence ? OK : UNAVAILABLE, null == sentence ? "ok" : sentence);
         }
     }
 
     private boolean isRebound(final String hostName)
     {
-        return connections.address().getAddress().isLoopbackAddress() && !hostName.isEmpty() &&
+        return address.getAddress().isLoopbackAddress() && !hostName.isEmpty() &&
             !HttpListener.isDirect(hostName);
     }
 
-    private void scrape(final HttpConnection connection, final HttpRequest request) throws IOException
+    private void scrape(final TcpConnection socket, final HttpConnection connection, final HttpRequest request)
+        throws IOException
     {
         if (!isScrapeLocked())
         {
@@ -137,6 +182,7 @@ public final class HttpEndpoint implements AutoCloseable
         try
         {
             scraping = connection;
+            socket.keep();
             final Consumer<MetricsWriter> source = metrics;
             if (null == source || request.isHead())
             {

@@ -5,6 +5,8 @@ import com.sun.net.httpserver.HttpServer;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.HostPort;
+import io.perigee.transport.tcp.TcpListener;
+import io.perigee.transport.tls.LinkSecurity;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,8 +18,6 @@ import java.util.regex.Pattern;
  */
 public final class HttpListener
 {
-    static final int MAX_CONNECTIONS = 128;
-
     private static final Pattern DIRECT_NAME = Pattern.compile("localhost|\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.]+]");
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
@@ -37,7 +37,7 @@ public final class HttpListener
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
         System.getProperties().putIfAbsent("sun.net.httpserver.maxRspTime", "30");
         // Without these bounds, clients can use up the files and the heap of a broker.
-        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
+        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "" + TcpListener.MAX_CONNECTIONS);
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "32768");
         try
         {
@@ -49,7 +49,21 @@ public final class HttpListener
         }
     }
 
-    static CommandException bindFailure(
+    /** The same for a listener of this project; the security is null for no TLS. */
+    public static TcpListener listen(
+        final InetSocketAddress address, final LinkSecurity security, final String failure, final String hint)
+    {
+        try
+        {
+            return new TcpListener(address, security);
+        }
+        catch (final IOException ex)
+        {
+            throw bindFailure(address, failure, hint, ex);
+        }
+    }
+
+    private static CommandException bindFailure(
         final InetSocketAddress address, final String failure, final String hint, final IOException ex)
     {
         final boolean isInUse = String.valueOf(ex.getMessage()).contains("in use");

@@ -1,11 +1,14 @@
 package io.perigee.server.metrics;
 
 import io.perigee.nameserver.NameServerCounters;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.terminal.BuildVersion;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.Locale;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -44,9 +47,26 @@ public final class ProcessMetrics
         }
     }
 
+    /** @param own null without credentials. */
+    public static void writeSecurity(
+        final MetricsWriter out, final SecurityMode mode, final Identity own, final long refusals)
+    {
+        out.metric("perigee_security_mode", "1, with the mode as a label.").series()
+            .label("mode", mode.name().toLowerCase(Locale.ROOT)).value(1);
+        out.metric("perigee_credentials_expiry_time_seconds", "End of the server's credentials, since 1970.");
+        if (null != own)
+        {
+            out.series().count(MILLISECONDS.toSeconds(own.expiryMs()));
+        }
+        out.metric("perigee_connections_refused_total", "Links, scrapes and registrations refused for their identity.")
+            .series().value(refusals);
+    }
+
     private static void writeNameServer(final MetricsWriter out, final NameServerCounters counters)
     {
         out.metric("perigee_nameserver_brokers", "Registered brokers.").series().value(counters.brokers());
+        out.metric("perigee_nameserver_plain_brokers", "Brokers that are registered without TLS.").series()
+            .value(counters.plainBrokers());
         out.metric("perigee_nameserver_topics", "Topics with a route.").series().value(counters.topics());
         out.metric("perigee_nameserver_queries_total", "Route queries.").series().value(counters.queries());
         out.metric("perigee_nameserver_registrations_total", "Registrations and heartbeats of brokers.").series()

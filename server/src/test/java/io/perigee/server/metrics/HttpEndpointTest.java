@@ -2,6 +2,7 @@ package io.perigee.server.metrics;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.transport.tcp.TcpListener;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -136,7 +137,7 @@ class HttpEndpointTest
         final List<Socket> sockets = new ArrayList<>();
         try
         {
-            while (sockets.size() < HttpListener.MAX_CONNECTIONS)
+            while (sockets.size() < TcpListener.MAX_CONNECTIONS)
             {
                 sockets.add(new Socket(socketAddress.getAddress(), socketAddress.getPort()));
             }
