@@ -36,7 +36,6 @@ public final class Authority
     public static final String CERTIFICATE_FILE = "authority.crt";
     public static final String ADMIN_FILE = "admin.pem";
     public static final String POLICY_FILE = "policy.conf";
-    /** A line for each certificate: serial, kind, name, time of issue and expiry. */
     public static final String ISSUED_FILE = "issued.txt";
     public static final int DEFAULT_DAYS = 365;
     /** Also the validity of an authority. */
@@ -105,7 +104,7 @@ public final class Authority
             }
             SecretFile.create(directory.resolve(KEY_FILE), Pem.encode(signer.key()));
             createPublic(directory.resolve(CERTIFICATE_FILE), Pem.encode(signer.certificate()));
-            authority.list(admin.identity());
+            new IssuedList(directory).add(admin.identity());
             SecretFile.create(directory.resolve(ADMIN_FILE), admin.text());
             if (!Files.exists(directory.resolve(POLICY_FILE), LinkOption.NOFOLLOW_LINKS))
             {
@@ -169,11 +168,6 @@ public final class Authority
         }
     }
 
-    public String cluster()
-    {
-        return cluster;
-    }
-
     /** Issue credentials for a year. It takes about a second. */
     public Issued issue(final Principal.Kind kind, final String name)
     {
@@ -201,7 +195,8 @@ public final class Authority
             throw new CommandException(ErrorCode.COMMAND_INVALID, "--days is 1 to " + MAX_DAYS + ", not " + days);
         }
         final Issued issued = sign(kind, name, days, hosts, trusted);
-        list(issued.identity());
+        // Listed before they are handed out, so that all can be revoked.
+        new IssuedList(directory).add(issued.identity());
         return issued;
     }
 
@@ -214,7 +209,7 @@ public final class Authority
     {
         final String uri = new Principal(cluster, kind, name).uri();
         final Keytool.Entry entry = Keytool.generate(signer, subject(kind + " " + name, cluster), days,
-            "SubjectAlternativeName=uri:" + uri + HostNames.alternativeNames(kind, hosts),
+            "SubjectAlternativeName=uri:" + uri + HostNames.alternativeNames(hosts),
             "KeyUsage:critical=digitalSignature", "ExtendedKeyUsage=serverAuth,clientAuth");
         final String text = Pem.encode(entry.key()) +
             Stream.concat(Stream.of(entry.certificate(), signer.certificate()), trusted.stream())
@@ -222,29 +217,13 @@ public final class Authority
         try
         {
             final Identity identity = new Credentials(pem(text), SystemEpochClock.INSTANCE).identity();
-            return new Issued(identity,
-                "# " + uri + ", serial " + identity.serial() + ", expires " + expiry(identity) + "\n" + text);
+            return new Issued(identity, "# " + uri + ", serial " + identity.serial() + ", expires " +
+                Instant.ofEpochMilli(identity.expiryMs()) + "\n" + text);
         }
         catch (final TransportException ex)
         {
             throw unusable(directory.resolve(KEY_FILE), ErrorCode.CREDENTIALS_EXPIRED == ex.code() ?
                 ex.getMessage() : "it does not belong to " + CERTIFICATE_FILE, RESTORE_HINT);
-        }
-    }
-
-    /** Credentials are listed before they are handed out, so that all can be revoked. */
-    private void list(final Identity identity)
-    {
-        final Path file = directory.resolve(ISSUED_FILE);
-        try
-        {
-            Files.writeString(file, "%-16s  %s  issued %s  expires %s\n".formatted(identity.serial(),
-                identity.principal(), Instant.now().truncatedTo(ChronoUnit.SECONDS), expiry(identity)),
-                StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
-        }
-        catch (final IOException ex)
-        {
-            throw SecretFile.notWritten(file, ex);
         }
     }
 
@@ -266,11 +245,6 @@ public final class Authority
     private static String subject(final String commonName, final String cluster)
     {
         return "CN=" + commonName + ",OU=" + cluster + ",O=Perigee";
-    }
-
-    private static Instant expiry(final Identity identity)
-    {
-        return Instant.ofEpochMilli(identity.expiryMs());
     }
 
     private static Pem read(final Path file)

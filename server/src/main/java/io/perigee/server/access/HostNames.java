@@ -1,7 +1,6 @@
 package io.perigee.server.access;
 
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Principal;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.TypedText;
 
@@ -28,16 +27,15 @@ final class HostNames
     {
     }
 
-    /** The hosts as alternative names for keytool, each after a comma. A server also gets those of loopback. */
-    static String alternativeNames(final Principal.Kind kind, final List<String> hosts)
+    /** The hosts and loopback as alternative names for keytool, each after a comma. */
+    static String alternativeNames(final List<String> hosts)
     {
         if (hosts.size() > MAX_COUNT)
         {
             throw new CommandException(
                 ErrorCode.COMMAND_INVALID, "a certificate has up to " + MAX_COUNT + " hosts, not " + hosts.size());
         }
-        final boolean isServer = Principal.Kind.USER != kind && Principal.Kind.ADMIN != kind;
-        return Stream.concat(hosts.stream(), isServer ? Stream.of("localhost", "127.0.0.1") : Stream.empty())
+        return Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1"))
             .map(TypedText::strip).distinct().map(HostNames::alternativeName).collect(Collectors.joining());
     }
 

@@ -2,6 +2,10 @@ package io.perigee.server.access;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.transport.TransportException;
+import io.perigee.transport.tls.Credentials;
+import io.perigee.transport.tls.CredentialsFile;
+import org.agrona.concurrent.SystemEpochClock;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -19,7 +23,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Writes files that contain a private key.
+ * Reads and writes files that contain a private key.
  */
 public final class SecretFile
 {
@@ -27,6 +31,12 @@ public final class SecretFile
 
     private SecretFile()
     {
+    }
+
+    /** @throws TransportException if the file cannot be used. */
+    public static Credentials read(final Path file)
+    {
+        return new CredentialsFile(file, SystemEpochClock.INSTANCE, (warning) -> {}).current();
     }
 
     /**
@@ -78,7 +88,7 @@ public final class SecretFile
         {
             throw new CommandException(ErrorCode.OUTPUT_FAILED,
                 "all users can read the output, and this user cannot change that",
-                "Name the file with --file, or run 'umask 077' first.", ex);
+                "Name the file with --out, or run 'umask 077' first.", ex);
         }
     }
 

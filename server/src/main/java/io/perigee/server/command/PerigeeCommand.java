@@ -65,6 +65,7 @@ public final class PerigeeCommand implements Runnable
         final StandardOutput out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         final Terminal terminal = new Terminal(
             System.in, stream(out, false), stream(new FileOutputStream(FileDescriptor.err), true), shutdownSignal);
+        terminal.outFile(Path.of("/proc/self/fd/1"));
         final int exitCode = out.exitCode(terminal, execute(terminal, args));
         hook.ended(exitCode);
         System.exit(exitCode);
@@ -120,7 +121,7 @@ public final class PerigeeCommand implements Runnable
             new BrokerCommand(terminal), new PubCommand(terminal), new SubCommand(terminal),
             new RecallCommand(terminal), new RequestCommand(terminal), new ReplyCommand(terminal),
             new ReplayCommand(terminal), new TopicsCommand(terminal), new GroupsCommand(terminal),
-            new TransactionsCommand(terminal),
+            new TransactionsCommand(terminal), new AccessCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),
             new ConsoleCommand(terminal), new DoctorCommand(terminal), new JournalCommand(terminal),
             new SupportBundleCommand(terminal)))
@@ -128,6 +129,7 @@ public final class PerigeeCommand implements Runnable
             commandLine.addSubcommand(verb);
         }
         commandLine.getSubcommands().get("journal").addSubcommand(new JournalIndexCommand(terminal));
+        commandLine.getSubcommands().get("access").addSubcommand(new AccessIssueCommand(terminal));
         commandLine.getCommandSpec().addMethodSubcommands();
         commandLine.addSubcommand(new CommandLine.HelpCommand());
         final String name = Terminal.COMMAND;

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class LiteralHocon
 {
     /** The parser's time grows with the square of the number of keys. */
-    private static final int MAX_KEYS = 20_000;
+    private static final int MAX_KEYS = 10_000;
     private static final Pattern TOKEN = Pattern.compile(HoconText.QUOTED + "|" + HoconText.COMMENT +
         "|(?<indirect>\\$\\{|\\+=|(?<![\\w.-])include(?![\\w.-]))|(?<key>[=:]\\s*+\\{?|\\{)");
 

@@ -67,6 +67,13 @@ public final class Failures
             ErrorCode.INTERNAL.sentence() + ": " + firstLine(failure.toString()), failure);
     }
 
+    /** Whether access control has refused a client, or a client a server. */
+    public static boolean isRefusal(final ErrorCode code)
+    {
+        return code.status() >= ErrorCode.CREDENTIALS_INVALID.status() &&
+            code.status() <= ErrorCode.SERVER_NOT_SECURED.status();
+    }
+
     /** Removes the details of Aeron's messages; the log has them. */
     private static String sentence(final String message)
     {

@@ -2,6 +2,7 @@ package io.perigee.server.terminal;
 
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
 
 /**
  * Input and output of a command, and the signal that ends it.
@@ -15,6 +16,7 @@ public final class Terminal
     private final PrintStream out;
     private final PrintStream err;
     private final ShutdownSignal shutdownSignal;
+    private Path outFile;
 
     public Terminal(
         final InputStream in, final PrintStream out, final PrintStream err, final ShutdownSignal shutdownSignal)
@@ -33,6 +35,17 @@ public final class Terminal
     public PrintStream out()
     {
         return out;
+    }
+
+    /** A path that leads to the target of {@link #out()}; null if there is none. */
+    public Path outFile()
+    {
+        return outFile;
+    }
+
+    public void outFile(final Path path)
+    {
+        outFile = path;
     }
 
     public PrintStream err()

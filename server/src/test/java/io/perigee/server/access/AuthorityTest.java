@@ -3,7 +3,6 @@ package io.perigee.server.access;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.tls.Credentials;
-import io.perigee.transport.tls.CredentialsFile;
 import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 
+import static io.perigee.server.access.SecretFile.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -43,7 +43,7 @@ class AuthorityTest
     @Test
     void shouldCreateAnAdminForAYear() throws IOException
     {
-        final Credentials admin = load(directory.resolve(Authority.ADMIN_FILE));
+        final Credentials admin = read(directory.resolve(Authority.ADMIN_FILE));
 
         assertEquals("perigee://1_prod-/admin/admin", admin.identity().principal().uri());
         assertEquals(364, Duration.ofMillis(admin.identity().expiryMs() - System.currentTimeMillis()).toDays());
@@ -54,19 +54,18 @@ class AuthorityTest
     @Test
     void shouldIssueAndListCredentialsWithHostsAndASecondAuthority() throws Exception
     {
-        final TestAuthority former = new TestAuthority(authority.cluster());
+        final TestAuthority former = new TestAuthority("1_prod-");
         final Path formerUser = former.issue(other, Principal.Kind.USER, "old");
         final Authority.Issued issued = authority.issue(Principal.Kind.BROKER, "b.0", 2,
             List.of("b0.example", " 192.0.2.1", "::1"), Authority.readAuthorities(formerUser));
         SecretFile.write(other.resolve("b0.pem"), issued.text());
 
-        final Credentials broker = load(other.resolve("b0.pem"));
-        assertEquals(issued.identity(), load(directory.resolve(Authority.ADMIN_FILE)).verify(broker.certificate()));
-        assertEquals("old", broker.verify(load(formerUser).certificate()).principal().name());
+        final Credentials broker = read(other.resolve("b0.pem"));
+        assertEquals(issued.identity(), read(directory.resolve(Authority.ADMIN_FILE)).verify(broker.certificate()));
+        assertEquals("old", broker.verify(read(formerUser).certificate()).principal().name());
         assertEquals(List.of("b0.example", "192.0.2.1", "0:0:0:0:0:0:0:1", "localhost", "127.0.0.1"),
             broker.certificate().getSubjectAlternativeNames().stream().skip(1).map((name) -> name.get(1)).toList());
-        assertTrue(Files.readAllLines(directory.resolve(Authority.ISSUED_FILE)).stream()
-            .anyMatch((line) -> line.matches(issued.identity().serial() + " +broker b.0 .*")));
+        assertTrue(new IssuedList(directory).read("1_prod-").contains(issued.identity()));
     }
 
     @Test
@@ -115,11 +114,6 @@ class AuthorityTest
         assertEquals("new", Files.readString(file));
         assertEquals(after, mode(file));
         assertEquals(Set.of("file", "link"), Set.of(other.toFile().list()));
-    }
-
-    private static Credentials load(final Path file)
-    {
-        return new CredentialsFile(file, System::currentTimeMillis, (warning) -> {}).current();
     }
 
     private static String mode(final Path file) throws IOException

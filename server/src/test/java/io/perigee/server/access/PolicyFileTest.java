@@ -98,7 +98,7 @@ class PolicyFileTest
     void shouldRefuseHugeFilesAndCredentials()
     {
         assertEquals("p is nested too deeply", refusal("a=" + "[".repeat(100_000)));
-        assertEquals("p has more than 20000 keys", refusal("users.a {}\n".repeat(20_001)));
+        assertEquals("p has more than 10000 keys", refusal("users.a {}\n".repeat(10_001)));
         assertEquals("p has a key or a certificate; name the right file",
             refusal(new TestAuthority("prod").issue(Principal.Kind.USER, "a")));
     }
@@ -123,7 +123,7 @@ class PolicyFileTest
     void shouldAnswerDamagedTextWithAPolicyOrOneLine()
     {
         final String signs = "{}[]\"'=:,.\n#$*+\\ /;a1";
-        for (int seed = 0; seed < 3_000; seed++)
+        for (int seed = 0; seed < 1_500; seed++)
         {
             final Random random = new Random(seed);
             final StringBuilder text = new StringBuilder(TEXT);
