@@ -54,7 +54,7 @@ public final class FreePorts
         return isFree(host, 0);
     }
 
-    private static boolean isFree(final String host, final int port)
+    public static boolean isFree(final String host, final int port)
     {
         try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(InetAddress.getByName(host), port)))
         {

@@ -7,12 +7,14 @@ import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.transport.aeron.AeronServerContext;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -109,16 +111,16 @@ final class BrokerCommand implements Callable<Integer>
     {
         final PerigeeServerContext context = security.applyTo(options.newContext()).adoptNames();
         ServerOptions.apply(context, PerigeeServerContext.NAMESERVERS, nameServers);
-        if (context.get(PerigeeServerContext.NAMESERVERS).isEmpty())
-        {
-            context.set(PerigeeServerContext.NAMESERVERS, NAMESERVERS.defaultText());
-        }
         ServerOptions.apply(context, BrokerContext.NAME, name);
         ServerOptions.apply(context, RegistrationContext.CLUSTER, cluster);
         ServerOptions.apply(context, PerigeeServerContext.BROKER_PORT, port);
         ServerOptions.apply(context, JournalContext.ACCEPT_LOSS_FROM, acceptLossFrom);
         applyRole(context);
         applyMember(context);
+        if (context.get(PerigeeServerContext.NAMESERVERS).isEmpty())
+        {
+            chooseNameServer(context);
+        }
         final ReplicaRole configured = context.get(BrokerContext.ROLE);
         ServerOptions.applyDirectory(context, dataDirectory, context.get(BrokerContext.NAME) +
             (0 == context.get(BrokerContext.MEMBER_ID) ? "" : "-" + context.get(BrokerContext.MEMBER_ID)) +
@@ -165,6 +167,25 @@ final class BrokerCommand implements Callable<Integer>
                 .field("broker", brokerName).field("requiredSlaves", count).endObject().toString() :
                 "required slaves of " + brokerName + ": " + count + ", until its master is restarted";
         });
+    }
+
+    /** A lone broker that is given only its credentials needs no second process with credentials of its own. */
+    private void chooseNameServer(final PerigeeServerContext context)
+    {
+        final boolean isAlone = !context.get(PerigeeServerContext.CREDENTIALS).isEmpty() &&
+            context.get(PerigeeServerContext.SECURITY_MODE).isEmpty() &&
+            null == port && !PerigeeServerContext.BROKER_PORT.isConfigured() &&
+            ReplicaRole.MASTER == context.get(BrokerContext.ROLE) && context.get(BrokerContext.MEMBERS).isEmpty();
+        if (isAlone &&
+            FreePorts.isFree(AeronServerContext.BIND_HOST.defaultText(), context.get(PerigeeServerContext.PORT)))
+        {
+            terminal.err().println("no NameServer is named or runs on this host, so this broker runs its own; " +
+                "several brokers need --nameserver");
+        }
+        else
+        {
+            context.set(PerigeeServerContext.NAMESERVERS, NAMESERVERS.defaultText());
+        }
     }
 
     private void applyMember(final PerigeeServerContext context)
