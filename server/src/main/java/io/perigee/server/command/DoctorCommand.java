@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.command.machine.CredentialsChecks;
 import io.perigee.server.command.machine.DiskChecks;
 import io.perigee.server.command.machine.Finding;
 import io.perigee.server.command.machine.LogoutCheck;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /**
  * {@code perigee doctor}: checks whether this machine fits a broker, and which servers it reaches.
@@ -51,8 +53,11 @@ final class DoctorCommand implements Callable<Integer>
     @Override
     public Integer call()
     {
+        client.loadSettings();
+        final Finding own = null == client.credentials() ? null : CredentialsChecks.file(client.credentials());
+        final boolean canConnect = null == own || Finding.Result.FAILED != own.result();
         final List<Finding> findings = new ArrayList<>();
-        try (PerigeeClient perigee = client.connect())
+        try (PerigeeClient perigee = canConnect ? PerigeeClient.connect(client.context()) : null)
         {
             final PerigeeServerContext context = new PerigeeServerContext();
             ServerOptions.applyDirectory(context, dataDirectory, DefaultDirectories.DEV, terminal);
@@ -60,8 +65,15 @@ final class DoctorCommand implements Callable<Integer>
             findings.addAll(new MachineChecks(context).run());
             findings.add(LogoutCheck.run());
             findings.addAll(new DiskChecks(context).run());
-            findings.addAll(new NetworkChecks(perigee, client.areNameServersGiven()).run());
+            if (!context.get(PerigeeServerContext.CREDENTIALS).isEmpty())
+            {
+                findings.add(CredentialsChecks.file(Path.of(context.get(PerigeeServerContext.CREDENTIALS))));
+                findings.add(CredentialsChecks.library());
+            }
+            Stream.ofNullable(own).forEach(findings::add);
+            findings.addAll(canConnect ? new NetworkChecks(perigee, client.areNameServersGiven()).run() : List.of());
         }
+
         print(findings);
 
         return findings.stream().anyMatch((finding) -> Finding.Result.FAILED == finding.result()) ?

@@ -6,6 +6,8 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.Failures;
+import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronClientTransport;
 
 import java.net.InetSocketAddress;
@@ -27,6 +29,8 @@ public final class NetworkChecks
     private final PerigeeClient client;
     private final boolean areRequired;
     private final Map<String, BrokerInfo> brokers = new TreeMap<>();
+    /** By name and address. */
+    private final Map<String, BrokerInfo> replicas = new TreeMap<>();
 
     /**
      * Create the checks.
@@ -45,6 +49,7 @@ public final class NetworkChecks
         final List<Finding> findings = new ArrayList<>();
         client.context().nameServerAddresses().forEach((address) -> findings.add(nameServer(address)));
         brokers.values().forEach((broker) -> findings.add(broker(broker)));
+        replicas.forEach((name, replica) -> findings.addAll(access(name, replica)));
         return findings;
     }
 
@@ -65,6 +70,7 @@ public final class NetworkChecks
         {
             final List<BrokerInfo> known = admin.brokers();
             known.forEach((broker) -> brokers.put(broker.name(), broker));
+            admin.replicas("").forEach((replica) -> replicas.put(name(replica), replica));
             return Finding.ok("nameserver", address + " knows " +
                 (1 == known.size() ? "1 broker" : known.size() + " brokers"));
         }
@@ -82,16 +88,38 @@ public final class NetworkChecks
     private Finding broker(final BrokerInfo broker)
     {
         final int port = broker.address().requestPort();
-        final String name = broker.name() + " at " + broker.address().host() + ":" + port;
+        final String name = name(broker);
         try (Admin admin = client.admin(broker.name()).timeout(ANSWER_TIMEOUT))
         {
             admin.listTopics();
-            return Finding.ok("broker", name + " answers through " + wayTo(broker));
+            final boolean isTls = null != client.context().credentials() && !AeronClientContext.CHANNEL.isConfigured();
+            return Finding.ok("broker", name + " answers through " + (isTls ? "UDP with TLS" : wayTo(broker)));
         }
         catch (final PerigeeException ex)
         {
+            replicas.remove(name);
             return Finding.failed("broker", name + ": " + ex.getMessage(),
+                Failures.isRefusal(ex.code()) ? ex.code().hint() :
                 "start it, or let UDP pass to its ports " + port + " and " + broker.address().controlPort());
         }
+    }
+
+    private List<Finding> access(final String name, final BrokerInfo replica)
+    {
+        try (Admin admin = client.admin(replica).timeout(ANSWER_TIMEOUT))
+        {
+            return CredentialsChecks.broker(name, admin.accessStatus());
+        }
+        catch (final PerigeeException ex)
+        {
+            // The replica may be away or of an old version, and a user may lack the right to monitor.
+            return Failures.isRefusal(ex.code()) && ErrorCode.ACCESS_DENIED != ex.code() ?
+                List.of(Finding.failed("broker", name + ": " + ex.getMessage(), ex.code().hint())) : List.of();
+        }
+    }
+
+    private static String name(final BrokerInfo broker)
+    {
+        return broker.name() + " at " + broker.address().host() + ":" + broker.address().requestPort();
     }
 }
