@@ -5,6 +5,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.bundle.HttpPages;
 import io.perigee.server.command.bundle.ServerFiles;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -119,7 +121,7 @@ final class SupportBundleCommand implements Callable<Integer>
         final String ofBroker = context.get(PerigeeServerContext.NAMESERVERS);
         final String nameServers = client.areNameServersGiven() ? client.nameServers() :
             ofBroker.isEmpty() ? "127.0.0.1:" + context.get(PerigeeServerContext.PORT) : ofBroker;
-        addVerb(bundle, "doctor.txt", "doctor", "--data", context.get(DIRECTORY).toString(), "-n", nameServers);
+        addClientVerb(bundle, "doctor.txt", nameServers, "doctor", "--data", context.get(DIRECTORY).toString());
 
         final List<BrokerInfo> brokers = brokers(bundle, nameServers);
         final List<Integer> ports = brokers.stream().map(BrokerInfo::address)
@@ -132,7 +134,8 @@ final class SupportBundleCommand implements Callable<Integer>
         try
         {
             (ports.isEmpty() && isPortKnown ? List.of(configuredPort) : ports).stream().map(context::httpAddress)
-                .filter(Objects::nonNull).distinct().forEach((address) -> HttpPages.collect(bundle, address));
+                .filter(Objects::nonNull).distinct()
+                .forEach((address) -> HttpPages.collect(bundle, address, metricsCredentials(context)));
         }
         catch (final IllegalArgumentException ex)
         {
@@ -143,10 +146,18 @@ final class SupportBundleCommand implements Callable<Integer>
         {
             for (final String verb : List.of("cluster", "topics", "groups", "stat"))
             {
-                addVerb(bundle, verb + ".txt", verb, "-n", nameServers);
+                addClientVerb(bundle, verb + ".txt", nameServers, verb);
             }
-            addVerb(bundle, "stat-latency.txt", "stat", "latency", "-n", nameServers);
+            addClientVerb(bundle, "stat-latency.txt", nameServers, "stat", "latency");
+            addClientVerb(bundle, "access-status.txt", nameServers, "access", "status");
         }
+    }
+
+    /** A broker also shows its metrics to its own credentials. Null if there are none. */
+    private Path metricsCredentials(final PerigeeServerContext context)
+    {
+        return null == client.givenCredentials() && SecurityMode.OFF != context.securityMode() ?
+            Path.of(context.get(PerigeeServerContext.CREDENTIALS)) : client.credentials();
     }
 
     private static List<BrokerInfo> brokers(final SupportBundle bundle, final String nameServers)
@@ -161,6 +172,15 @@ final class SupportBundleCommand implements Callable<Integer>
             bundle.omit("cluster, topics, groups and stat", Failures.translate(ex).getMessage());
             return List.of();
         }
+    }
+
+    private void addClientVerb(
+        final SupportBundle bundle, final String name, final String nameServers, final String... args)
+    {
+        final List<String> all = new ArrayList<>(List.of(args));
+        all.addAll(List.of("-n", nameServers));
+        Stream.ofNullable(client.givenCredentials()).forEach((path) -> all.add("--credentials=" + path));
+        addVerb(bundle, name, all.toArray(String[]::new));
     }
 
     private void addVerb(final SupportBundle bundle, final String name, final String... args)

@@ -1,5 +1,7 @@
 package io.perigee.server.command.bundle;
 
+import io.perigee.server.access.SecretFile;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -8,7 +10,8 @@ import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.nio.file.Path;
+import javax.net.ssl.HttpsURLConnection;
 
 /**
  * Collects the pages of a server's HTTP endpoint.
@@ -22,19 +25,24 @@ public final class HttpPages
     {
     }
 
-    public static void collect(final SupportBundle bundle, final InetSocketAddress address)
+    /** @param credentials for the metrics of a secured server; null for none. */
+    public static void collect(final SupportBundle bundle, final InetSocketAddress address, final Path credentials)
     {
-        for (final String page : List.of("health", "metrics"))
-        {
-            bundle.add(page + "-" + address.getPort() + ".txt", () -> read(address, page));
-        }
+        bundle.add("health-" + address.getPort() + ".txt", () -> read(address, "/health", null));
+        bundle.add("metrics-" + address.getPort() + ".txt", () -> read(address, "/metrics", credentials));
     }
 
-    private static String read(final InetSocketAddress address, final String page)
+    private static String read(final InetSocketAddress address, final String page, final Path credentials)
         throws IOException, URISyntaxException
     {
-        final URI uri = new URI("http", null, address.getHostString(), address.getPort(), "/" + page, null, null);
+        final URI uri = new URI(
+            null == credentials ? "http" : "https", null, address.getHostString(), address.getPort(), page, null, null);
         final HttpURLConnection connection = (HttpURLConnection)uri.toURL().openConnection(Proxy.NO_PROXY);
+        if (connection instanceof HttpsURLConnection secure)
+        {
+            // It checks the server's authority and cluster, in the place of a host name.
+            secure.setSSLSocketFactory(SecretFile.read(credentials).sslContext().getSocketFactory());
+        }
         connection.setConnectTimeout(TIMEOUT_MS);
         connection.setReadTimeout(TIMEOUT_MS);
         connection.setInstanceFollowRedirects(false);

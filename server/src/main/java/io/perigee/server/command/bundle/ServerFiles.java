@@ -60,7 +60,7 @@ public final class ServerFiles
         try
         {
             // In the order of their names, which is the newest first.
-            for (final Path log : list(directory, "server.log*"))
+            for (final Path log : list(directory, "{server,audit}.log*"))
             {
                 bundle.add("logs/" + log.getFileName(), () -> readLog(log));
             }
@@ -83,7 +83,7 @@ public final class ServerFiles
         {
             in.skipNBytes(Math.max(0, Files.size(log) - MAX_LOG_LENGTH));
             final String text = new String(in.readNBytes(MAX_LOG_LENGTH), StandardCharsets.UTF_8);
-            final boolean isPidKnown = null != pid;
+            final boolean isPidKnown = null != pid || !log.getFileName().toString().startsWith("server");
             final Matcher start = START_LINE.matcher(text);
             while (!isPidKnown && start.find())
             {

@@ -30,6 +30,8 @@ public final class SupportBundle implements AutoCloseable
     /** Finds secrets that this process has not been given. */
     private static final Pattern SECRET_SETTING =
         Pattern.compile("(?i)(\\.(?:token|secret|password)\"? *(?:=|:|is ) *)(\"[^\"\\n]*\"|\\S+)");
+    /** A key that was pasted into a setting in the place of its file's name appears in errors. */
+    private static final Pattern PRIVATE_KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*");
 
     private final List<String> contents = new ArrayList<>();
     private final List<String> missing = new ArrayList<>();
@@ -129,7 +131,7 @@ public final class SupportBundle implements AutoCloseable
 
     private String hide(final String text)
     {
-        String result = text;
+        String result = PRIVATE_KEY.matcher(text).replaceAll(HIDDEN);
         for (final String secret : secrets)
         {
             result = result.replace(secret, HIDDEN);
