@@ -10,6 +10,7 @@ import io.perigee.protocol.MemberState;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.raft.Member;
 import io.perigee.raft.Members;
+import io.perigee.server.access.Authority;
 import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.cluster.LocalCluster;
@@ -19,6 +20,7 @@ import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.DurationConverter;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.OutputOptions;
 import io.perigee.server.terminal.Table;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Parameters;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -187,7 +190,9 @@ final class ClusterCommand implements Callable<Integer>
             description = "Number of brokers of a new cluster. Default: " + DEFAULT_BROKERS + ", or 1 with --replicas.")
         final Integer brokers,
         @Option(names = "--replicas", paramLabel = "N", description = "Make each broker a Raft group of N members.")
-        final Integer replicas)
+        final Integer replicas,
+        @Option(names = "--secure", description = "Give a new cluster an authority, and its servers credentials.")
+        final boolean isSecure)
     {
         checkCount("--nameservers", nameServers);
         checkCount("--brokers", brokers);
@@ -199,6 +204,10 @@ final class ClusterCommand implements Callable<Integer>
         new FileStorageIo().createDirectories(directory.path(terminal), false);
         try (LocalCluster cluster = open(directory, true))
         {
+            if (isSecure)
+            {
+                cluster.secure();
+            }
             if (cluster.servers().isEmpty())
             {
                 cluster.create(null == nameServers ? DEFAULT_NAMESERVERS : nameServers,
@@ -271,6 +280,8 @@ final class ClusterCommand implements Callable<Integer>
                 .ifPresent((state) -> registered.put(name, state.getKey()));
         }
 
+        replicas.checkAdmitted();
+        replicas.refusals().forEach(terminal.err()::println);
         final ClusterTable table = new ClusterTable();
         final List<String> served = registered.keySet().stream()
             .filter((name) -> !groups.containsKey(name) || null != groups.get(name).leader()).toList();
@@ -311,6 +322,10 @@ final class ClusterCommand implements Callable<Integer>
         }
         catch (final PerigeeException ex)
         {
+            if (Failures.isRefusal(ex.code()))
+            {
+                throw ex;
+            }
             return List.of(ex.getMessage());
         }
     }
@@ -363,12 +378,16 @@ final class ClusterCommand implements Callable<Integer>
         final String first = cluster.servers().stream()
             .map(LocalServer::name).filter((name) -> name.startsWith("b")).findFirst().orElse("b1");
         terminal.out().println("Try:  export NAMESRV_ADDR=" + cluster.nameServers());
-        for (final String next : new String[]{
-            "topics create orders", "pub orders hello", "cluster", "cluster kill " + first + " --dir " + directory,
-            "cluster stop --dir " + directory})
+        final List<String> commands = new ArrayList<>(List.of("topics create orders", "pub orders hello", "cluster"));
+        if (cluster.isSecure())
         {
-            terminal.out().println("      " + Terminal.COMMAND + " " + next);
+            final Path access = cluster.accessDirectory();
+            commands.addAll(List.of("access apply " + access.resolve(Authority.POLICY_FILE),
+                "access issue user risk --dir " + access + " > risk.pem",
+                "sub orders --until end --credentials risk.pem"));
         }
+        commands.addAll(List.of("cluster kill " + first + " --dir " + directory, "cluster stop --dir " + directory));
+        commands.forEach((command) -> terminal.out().println("      " + Terminal.COMMAND + " " + command));
     }
 
     private LocalCluster open(final DirectoryOption directory, final boolean isChanged)

@@ -14,6 +14,7 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.cluster.RaftGroup;
 import io.perigee.server.command.print.ClusterTable;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Terminal;
 
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +47,11 @@ final class Replicas
 
     private final PerigeeClient perigee;
     private final List<BrokerInfo> registered;
-    /** Of replicas that count as silent, because they have no session left for a query. */
+    /** Of replicas that count as silent, because they refuse a query. */
     private final Set<String> refusals = new TreeSet<>();
+    /** The errors of access control among those. */
+    private final Map<BrokerInfo, PerigeeException> refusing = new LinkedHashMap<>();
+    private boolean hasAnswer;
 
     Replicas(final PerigeeClient perigee)
     {
@@ -68,14 +73,17 @@ final class Replicas
                 states.put(replica, describe(replica));
             }
         }
+        hasAnswer |= states.values().stream().anyMatch(Objects::nonNull);
         return states;
     }
 
     /** Query the Raft groups with some names. */
     Map<String, RaftGroup> groups(final Predicate<String> names)
     {
-        return RaftGroup.query(
+        final Map<String, RaftGroup> groups = RaftGroup.query(
             perigee, registered.stream().filter((replica) -> names.test(replica.name())).toList(), this::noteRefusal);
+        hasAnswer |= groups.values().stream().anyMatch(RaftGroup::hasAnswered);
+        return groups;
     }
 
     /** Query a Raft group that must have a leader. */
@@ -89,6 +97,7 @@ final class Replicas
         }
         if (null == group.leader())
         {
+            checkNoneRefused();
             throw new CommandException(ErrorCode.NOT_LEADER, name + " has no leader");
         }
 
@@ -113,9 +122,25 @@ final class Replicas
                 faults.add(name + ": " + Obstacle.DRAINED.sentence());
             }
         }
+        checkAdmitted();
         faults.addAll(refusals);
 
         return faults;
+    }
+
+    /** Throw the error of access control if no replica has answered the queries so far. */
+    void checkAdmitted()
+    {
+        if (!hasAnswer)
+        {
+            checkNoneRefused();
+        }
+    }
+
+    /** A line for each replica that has refused a query. */
+    Set<String> refusals()
+    {
+        return refusals;
     }
 
     /** Hand a group over to a voter, or with null to any, and wait until that leads. */
@@ -158,6 +183,7 @@ final class Replicas
                 "Use 'cluster transfer-leader' or 'cluster promote-member'.");
         }
         final Map<BrokerInfo, Admin.Replica> states = describe(name);
+        checkNoneRefused();
         final BrokerInfo slave = choose(name, brokerId, states);
         final Admin.Replica state = request(slave);
         final Admin.Replica master;
@@ -207,9 +233,22 @@ final class Replicas
 
     private void noteRefusal(final BrokerInfo replica, final PerigeeException ex)
     {
-        if (ErrorCode.TOO_MANY_SESSIONS == ex.code())
+        if (Failures.isRefusal(ex.code()))
+        {
+            refusing.put(replica, ex);
+        }
+        if (ErrorCode.TOO_MANY_SESSIONS == ex.code() || refusing.containsKey(replica))
         {
             refusals.add(replica.name() + " at " + address(replica) + ": " + ex.getMessage());
+        }
+    }
+
+    /** A replica that refuses this client runs, and must not be taken for dead. */
+    private void checkNoneRefused()
+    {
+        if (!refusing.isEmpty())
+        {
+            throw refusing.values().iterator().next();
         }
     }
 

@@ -2,9 +2,13 @@ package io.perigee.server.command.cluster;
 
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.StorageLock;
+import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.access.Authority;
+import io.perigee.server.access.SecretFile;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ShutdownSignal;
 import io.perigee.server.terminal.Terminal;
@@ -87,6 +91,33 @@ public final class LocalCluster implements AutoCloseable
     public Path log(final LocalServer server)
     {
         return directory.resolve(server.name() + ".log");
+    }
+
+    /** Holds the authority of a secure cluster, and the credentials of its servers. */
+    public Path accessDirectory()
+    {
+        return directory.resolve("access");
+    }
+
+    public boolean isSecure()
+    {
+        return Files.exists(accessDirectory());
+    }
+
+    /** Create the authority of a cluster that has no servers yet. */
+    public void secure()
+    {
+        if (isSecure())
+        {
+            return;
+        }
+        if (!servers.isEmpty())
+        {
+            throw new CommandException(
+                ErrorCode.COMMAND_INVALID, "the cluster in " + directory + " was created without --secure",
+                "Omit it to start this cluster, or name a new directory with --dir.");
+        }
+        Authority.init(accessDirectory(), ClusterName.DEFAULT);
     }
 
     /** Choose names and ports of new servers. They keep them for ever, so that clients find them after a restart. */
@@ -184,6 +215,7 @@ public final class LocalCluster implements AutoCloseable
             List.of(Terminal.COMMAND, "broker", "--name", server.brokerName(), "--nameserver", nameServers(),
             "--data", directory.resolve(server.name()).toString()));
         command.addAll(List.of("--bind", LocalServer.HOST, "--port", Integer.toString(server.port())));
+        command.addAll(isSecure() ? List.of("--credentials", credentials(server).toString()) : List.of());
         if (!server.memberId().isEmpty())
         {
             command.addAll(List.of("--id", server.memberId(), "--members", servers.stream()
@@ -208,6 +240,18 @@ public final class LocalCluster implements AutoCloseable
             throw new CommandException(ErrorCode.COMMAND_INVALID, "'cluster start' needs its launcher",
                 "Run it with scripts/perigee of a checkout, or bin/perigee of a distribution.", ex);
         }
+    }
+
+    /** Issues them if their file is missing. */
+    private Path credentials(final LocalServer server)
+    {
+        final Path file = accessDirectory().resolve(server.name() + ".pem");
+        if (!Files.exists(file))
+        {
+            final Principal.Kind kind = server.isNameServer() ? Principal.Kind.NAMESERVER : Principal.Kind.BROKER;
+            SecretFile.write(file, Authority.open(accessDirectory()).issue(kind, server.brokerName()).text());
+        }
+        return file;
     }
 
     private boolean isReady(final Start start)

@@ -73,6 +73,11 @@ public final class RaftGroup
         return members;
     }
 
+    public boolean hasAnswered()
+    {
+        return null != best;
+    }
+
     /** Null if the member is silent. */
     public MemberState state(final int memberId)
     {
