@@ -11,6 +11,7 @@ import io.perigee.server.command.admin.BrokerAdmins;
 import io.perigee.server.command.message.PublishRun;
 import io.perigee.server.command.message.TargetQueues;
 import io.perigee.server.terminal.CommandException;
+import io.perigee.server.terminal.Failures;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 
@@ -80,12 +81,14 @@ final class PubTarget
         final long startNs = System.nanoTime();
         while (null == queues.connected())
         {
-            if (System.nanoTime() - startNs > PublishRun.CONNECT_TIMEOUT_NS)
+            if (System.nanoTime() - startNs > PublishRun.CONNECT_TIMEOUT_NS ||
+                publishers.stream().map(Publisher::fault).allMatch(Failures::isRefusal))
             {
                 final ErrorCode fault = publishers.get(0).fault();
+                final String detail = Failures.isRefusal(fault) ? publishers.get(0).topic().explanation(fault) : topic;
                 queues.close();
                 throw TopicErrors.explain(
-                    new PerigeeException(ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault, topic),
+                    new PerigeeException(ErrorCode.OK == fault ? ErrorCode.BROKER_UNREACHABLE : fault, detail),
                     perigee, topic);
             }
             idleStrategy.idle(queues.poll());

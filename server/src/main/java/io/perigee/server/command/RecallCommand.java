@@ -90,7 +90,7 @@ final class RecallCommand implements Callable<Integer>, AckHandler
         }
         else
         {
-            result =
+            result = Publisher.REFUSED == sequence ? publisher.topic().refusal() :
                 Publisher.DELAY_UNSUPPORTED == sequence ? ErrorCode.DELAY_UNSUPPORTED : ErrorCode.BROKER_UNREACHABLE;
         }
     }

@@ -9,6 +9,7 @@ import io.perigee.client.internal.reply.Replies;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.command.admin.BrokerAdmins;
+import io.perigee.server.command.message.TopicReader;
 import io.perigee.server.command.print.MessagePrinter;
 import io.perigee.server.command.print.MessageText;
 import io.perigee.server.terminal.CommandException;
@@ -109,6 +110,7 @@ final class ReplyCommand implements Callable<Integer>
             for (final Responder responder : responders)
             {
                 workCount += responder.poll((request) -> answer(responder, request), printer.count() < count ? 1 : 0);
+                TopicReader.checkAllowed(responder.subscriber(), topic);
             }
             if (terminal.shutdownSignal().isRequested())
             {

@@ -107,6 +107,11 @@ final class RequestCommand implements Callable<Integer>, ReplyHandler
         while (id <= 0 || requester.pending() > 0)
         {
             id = id > 0 ? id : requester.request(message());
+            if (Publisher.REFUSED == id)
+            {
+                // Throws the reason.
+                requester.awaitConnected(timeout);
+            }
             if (Publisher.MESSAGE_TOO_LARGE == id || id < 0 && System.nanoTime() - startNs >= timeout.toNanos())
             {
                 throw new PerigeeException(

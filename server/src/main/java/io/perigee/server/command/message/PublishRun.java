@@ -2,6 +2,7 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.producer.RecallHandle;
 import io.perigee.protocol.Delay;
@@ -9,6 +10,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.server.terminal.Terminal;
@@ -48,6 +50,7 @@ public final class PublishRun
     private final boolean isJson;
     /** All messages of a run are delayed, or none. */
     private boolean areDelayed;
+    private boolean isDenied;
     private long offered;
     private long stored;
     private long failed;
@@ -78,7 +81,7 @@ public final class PublishRun
     /** Returns the exit code. */
     public int run(final MessageSource source)
     {
-        while (!source.isAtEnd() && !terminal.shutdownSignal().isRequested())
+        while (!source.isAtEnd() && !isDenied && !terminal.shutdownSignal().isRequested())
         {
             final OutgoingMessage message = source.poll();
             if (null == message)
@@ -192,7 +195,11 @@ public final class PublishRun
 
     private void onRejected(final Publisher publisher, final long result, final int bodyLength)
     {
-        if (Publisher.MESSAGE_TOO_LARGE == result)
+        if (Publisher.REFUSED == result)
+        {
+            refuse(publisher, publisher.topic().refusal(), 1);
+        }
+        else if (Publisher.MESSAGE_TOO_LARGE == result)
         {
             final int maxBodyLength = Math.min(maxMessageLengthBytes, publisher.maxMessageLengthBytes());
             final boolean isBody = bodyLength > maxBodyLength;
@@ -239,6 +246,18 @@ public final class PublishRun
             queues.brokers().stream().mapToInt((broker) -> broker.publisher().inFlight()).sum() + " have no result");
     }
 
+    /** Ends the run, because further messages would be refused, too. */
+    private void refuse(final Publisher publisher, final ErrorCode code, final int count)
+    {
+        if (!isDenied)
+        {
+            terminal.report(
+                Failures.translate(new PerigeeException(code, publisher.topic().explanation(code))), isJson);
+        }
+        isDenied = true;
+        failed += count;
+    }
+
     private void fail(final ErrorCode code, final String sentence, final int count)
     {
         if (failed < MAX_ERRORS)
@@ -275,6 +294,10 @@ public final class PublishRun
             if (ErrorCode.OK == code)
             {
                 stored += count;
+            }
+            else if (Failures.isRefusal(code))
+            {
+                refuse(broker.publisher(), code, count);
             }
             else
             {

@@ -2,6 +2,7 @@ package io.perigee.server.command.message;
 
 import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.server.terminal.Failures;
 
 import java.io.PrintStream;
 
@@ -64,8 +65,8 @@ public final class SubscriptionReporter implements SubscriptionListener
     @Override
     public void onQueueRefused(final String name, final int queueId, final ErrorCode code, final String explanation)
     {
-        // The poll throws this one.
-        if (ErrorCode.MESSAGE_TOO_LARGE != code)
+        // The poll throws these.
+        if (ErrorCode.MESSAGE_TOO_LARGE != code && !Failures.isRefusal(code))
         {
             report(name + "/" + queueId + " is not read for now: " + code.label() + " " + code.sentence() +
                 (explanation.isEmpty() ? "" : ": " + explanation));

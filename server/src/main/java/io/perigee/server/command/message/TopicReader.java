@@ -1,5 +1,6 @@
 package io.perigee.server.command.message;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscriber;
 import io.perigee.client.internal.TagFilter;
 import io.perigee.journal.record.RecordView;
@@ -52,6 +53,16 @@ public final class TopicReader implements AutoCloseable
         this.tags = new TagFilter(tags);
     }
 
+    /** Throw if access control refuses a subscriber, which by itself would wait for a change of the policy. */
+    public static void checkAllowed(final Subscriber subscriber, final String topic)
+    {
+        final PerigeeException refusal = subscriber.refusal(topic);
+        if (null != refusal)
+        {
+            throw refusal;
+        }
+    }
+
     /** End before these offsets. */
     public void endAt(final Map<Queue, Long> offsets)
     {
@@ -102,6 +113,7 @@ public final class TopicReader implements AutoCloseable
         {
             count += entry.getValue().poll(
                 (message) -> onMessage(entry.getKey(), message, handler), limit.getAsInt());
+            checkAllowed(entry.getValue(), topic);
         }
         return count;
     }
