@@ -63,7 +63,7 @@ cd /tmp
 install -m 644 /root/perigee.deb .
 
 expect "command 1 installs" 'Perigee is running.*exit 0$' apt-get install -y --no-install-recommends ./perigee.deb
-expect "command 2 sends as another user" 'stored demo/.*exit 0$' as alice perigee pub demo first
+expect "command 2 sends" 'stored demo/.*exit 0$' as perigee perigee pub demo first
 expect "both services run" $'^active\nactive\nexit 0$' systemctl is-active "${units[@]}"
 expect "both start at boot" $'^enabled\nenabled\nexit 0$' systemctl is-enabled "${units[@]}"
 expect "the units are valid" $'^\nexit 0$' systemd-analyze verify "${units[@]/%/.service}"
@@ -74,15 +74,25 @@ expect "the broker has no privileges" $'Umask:\t0007.*CapBnd:\t0{16}.*NoNewPrivs
 expect "the broker cannot write elsewhere" 'Read-only file system' in_sandbox touch /var/lib/other
 expect "the sandbox is tight" 'exit 0$' systemd-analyze security --threshold=20 "${units[@]/%/.service}"
 
-expect "users outside the group use UDP" 'through UDP: .*open to the group perigee only' as alice perigee doctor
+expect "users outside the group need credentials" 'PG-7002.*exit 1$' as alice perigee pub demo refused
+echo 'users.alice { read = ["demo"] }' >> /etc/perigee/access/policy.conf
+expect "root applies a policy" 'exit 0$' perigee access apply /etc/perigee/access/policy.conf
+perigee access issue user alice --dir /etc/perigee/access --out alice.pem
+chown alice alice.pem
+expect "users have its rights" 'first.*exit 0$' as alice perigee sub demo --until end --credentials alice.pem
+expect "they have no others" 'PG-7006.*exit 1$' as alice perigee pub demo refused --credentials alice.pem
 expect "they cannot read the token" 'Permission denied' as alice cat /etc/perigee/broker.conf
 adduser --quiet alice perigee
 expect "members of the group share memory" 'answers through shared memory' as alice perigee doctor
 expect "they send" '^stored demo/.*exit 0$' as alice perigee pub demo second
 expect "they see the counters" 'durable.*exit 0$' as alice perigee stat
 expect "they cannot read the token either" 'Permission denied' as alice cat /etc/perigee/broker.conf
+for secret in broker.pem nameserver.pem access/authority.key access/admin.pem
+do
+    expect "they cannot read $secret" 'Permission denied' as alice cat "/etc/perigee/$secret"
+done
 expect "they cannot read the data directory" 'Permission denied' as alice ls /var/lib/perigee
-expect "root does not trust the service account" 'through UDP: .*trusted only' perigee doctor
+expect "root does not trust the service account" 'PG-7002' perigee topics
 
 kill -KILL "$(property MainPID)"
 expect "a killed broker is restarted" 'exit 0$' await_restart
@@ -109,12 +119,18 @@ expect "it restarts the broker" 'exit 0$' test "$(property MainPID)" -ne "$befor
 expect "it keeps the settings" 'retention.time=96h' \
     sh -c 'grep " pid " /var/lib/perigee/broker/logs/server.log | tail -n 1'
 expect "it keeps the messages" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
+expect "it keeps access control" 'PG-7002' perigee topics
+rm /etc/perigee/*-access.conf
+apt-get install -y --reinstall ./newer.deb > /dev/null
+expect "an upgrade without credentials locks out no client" 'demo.*exit 0$' perigee topics
 systemctl disable --quiet --now perigee-nameserver
 apt-get install -y --reinstall ./newer.deb > /dev/null
 expect "a disabled service stays off" '^inactive' systemctl is-active perigee-nameserver
 
 expect "a purge keeps the messages" 'messages in /var/lib/perigee.*exit 0$' apt-get purge -y perigee
 expect "it stops the services" $'^inactive\ninactive' systemctl is-active "${units[@]}"
+expect "it keeps the authority" $'^access\nexit 0$' ls -A /etc/perigee
+rm -r /etc/perigee
 expect "it leaves no other files" $'^/var/lib/perigee\nexit 0$' find /etc /usr /var/lib -name '*perigee*' -prune
 
 tar -C /opt -xf /root/perigee.tar.gz

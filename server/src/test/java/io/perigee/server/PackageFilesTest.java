@@ -24,8 +24,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 class PackageFilesTest
 {
     private static final Path SOURCES = Path.of("..", "dist", "src");
-    private static final Set<String> EXAMPLES =
-        Set.of("perigee.http.address", "perigee.broker.admin.token", "perigee.raft.members", "perigee.raft.id");
+    private static final Set<String> EXAMPLES = Set.of("perigee.http.address", "perigee.broker.admin.token",
+        "perigee.raft.members", "perigee.raft.id", "perigee.security.credentials", "perigee.security.mode");
 
     @ParameterizedTest
     @ValueSource(strings = {"broker.conf", "nameserver.conf"})
