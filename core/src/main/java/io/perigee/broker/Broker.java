@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.access.AuditReporter;
 import io.perigee.broker.ack.AckStage;
 import io.perigee.broker.append.AppendBudget;
 import io.perigee.broker.append.FlushGate;
@@ -57,6 +58,7 @@ import io.perigee.pipeline.RingStage;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
+import io.perigee.protocol.access.Policy;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.CloseHelper;
@@ -90,6 +92,7 @@ public final class Broker implements AutoCloseable
     private final AgentScheduler scheduler;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private final SnapshotStore snapshots;
+    private final AuditReporter audit;
     private BrokerRole role;
     private RecordWriter writer;
     private Dispatcher dispatcher;
@@ -105,6 +108,7 @@ public final class Broker implements AutoCloseable
     Broker(final BrokerContext ctx)
     {
         this.ctx = ctx;
+        audit = new AuditReporter(ctx);
         final JournalContext journal = ctx.journal();
         scheduler = new AgentScheduler(
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
@@ -129,6 +133,7 @@ public final class Broker implements AutoCloseable
             }
             snapshots.deleteAbove(startPosition);
             trimQueues();
+            tables.policy.enforce(ctx, commitLog, recovery.startPosition());
             requestAcceptor = ctx.transport().listen(Lane.REQUEST);
             deliveryAcceptor = ctx.transport().listen(Lane.DELIVERY);
             start(recovery, checkpointed);
@@ -235,6 +240,12 @@ public final class Broker implements AutoCloseable
         return new BrokerTopics(tables.topics);
     }
 
+    /** The policy in force; {@link Policy#EMPTY} without one. */
+    public Policy policy()
+    {
+        return ctx.access().policy().policy();
+    }
+
     public BrokerMonitor monitor()
     {
         return monitor;
@@ -302,7 +313,7 @@ public final class Broker implements AutoCloseable
             // An interrupted thread would not wait for the agents, and would close each file that it writes to.
             final boolean wasInterrupted = Thread.interrupted();
             CloseHelper.closeAll(ctx.errorHandler(), scheduler, requestAcceptor, deliveryAcceptor, role,
-                (AutoCloseable)this::makeLastCheckpoint, keyIndex, consumeQueues, commitLog);
+                audit::finish, (AutoCloseable)this::makeLastCheckpoint, keyIndex, consumeQueues, commitLog);
             if (wasInterrupted)
             {
                 Thread.currentThread().interrupt();
@@ -446,7 +457,7 @@ public final class Broker implements AutoCloseable
         consumeQueues.repairs(role.repairs());
         final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
-            ctx, deliveryAcceptor, topics, commitLog, consumeQueues, dispatcher, damaged, shipper);
+            ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
         final DeferredReporter<String> slowClients = new DeferredReporter<>(ctx.counters().slowClients());
         final Duty ack = new AckStage(
             ctx, stages[1], ring, role.ackPolicy(), new SessionPublisher(ctx, logId()), slowClients);
@@ -467,7 +478,7 @@ public final class Broker implements AutoCloseable
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
             checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
         role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader,
-            features.timerLoader, features.transactions.loader(), features.transactions.reporter());
+            features.timerLoader, features.transactions.loader(), features.transactions.reporter(), audit);
         threads.startBackground(delivery.prefetcher(), shipper.loader());
         threads.startBackground(preparer);
         threads.startEvaluator(evaluator);

@@ -1,5 +1,8 @@
 package io.perigee.broker;
 
+import io.perigee.broker.access.AccessQueryRequest;
+import io.perigee.broker.access.PolicyApplyRequest;
+import io.perigee.broker.access.PolicyReadRequest;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
@@ -74,6 +77,9 @@ final class Features
         requests.add(() -> new LatencyQueryRequest(ctx));
         requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));
 
+        requests.add(() -> new AccessQueryRequest(ctx));
+        requests.add(() -> new PolicyReadRequest(ctx.access()));
+        requests.add(() -> new PolicyApplyRequest(ctx, writer, uncommitted));
         return requests;
     }
 }

@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.access.PolicyTable;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueKeys;
@@ -17,6 +18,7 @@ import io.perigee.journal.queue.ConsumeQueueStore;
 final class Tables
 {
     final MembersTable members = new MembersTable();
+    final PolicyTable policy = new PolicyTable();
     final ProducerTable producers = new ProducerTable();
     final TopicTable topics;
     final GroupTable groups;
@@ -42,7 +44,7 @@ final class Tables
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
         all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions,
-            isServed ? lastValues : new LastValueTable());
+            isServed ? lastValues : new LastValueTable(), policy);
     }
 
     /** Delayed messages and retries that wait for a topic. Any thread. */

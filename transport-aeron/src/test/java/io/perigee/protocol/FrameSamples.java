@@ -208,6 +208,11 @@ final class FrameSamples
         final LatencyReplyEncoder latency = begin(new LatencyReplyEncoder());
         latency.bucketsCount(1).next();
         add(latency.stageName("sent"), new LatencyReplyDecoder());
+        add(begin(new PolicyApplyEncoder()).putPart(new byte[9], 0, 9), new PolicyApplyDecoder());
+        add(begin(new AccessQueryEncoder()), new AccessQueryDecoder());
+        add(begin(new AccessReplyEncoder()).nextExpiryPrincipal("user a").explanation("no"), new AccessReplyDecoder());
+        add(begin(new PolicyReadEncoder()), new PolicyReadDecoder());
+        add(begin(new PolicyPartEncoder()).putPart(new byte[9], 0, 9), new PolicyPartDecoder());
     }
 
     private void addNameServerFrames()

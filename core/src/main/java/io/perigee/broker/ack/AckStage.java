@@ -311,6 +311,10 @@ public final class AckStage implements Duty, Clients
         if (null != event.request)
         {
             event.request.status = event.status;
+            if (null != event.request.change)
+            {
+                session.onChange(event.request.kind.action(), event.request.change, ErrorCode.of(event.status));
+            }
             event.request.complete(this);
             event.request = null;
         }

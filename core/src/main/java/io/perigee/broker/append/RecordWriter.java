@@ -225,7 +225,8 @@ public final class RecordWriter
     }
 
     /**
-     * Append a record that is not a message. On a full disk the reserved space takes offsets, leases and terms only.
+     * Append a record that is not a message. On a full disk the reserved space takes offsets, leases, terms and
+     * policies only.
      *
      * @param type    of the record.
      * @param topicId that it is about, or 0.
@@ -241,7 +242,8 @@ public final class RecordWriter
         }
 
         final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
-            RecordType.TERM == type || RecordType.MEMBERS == type || RecordType.TIMER_MARK == type;
+            RecordType.TERM == type || RecordType.MEMBERS == type || RecordType.TIMER_MARK == type ||
+            RecordType.POLICY == type;
         if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
         {
             return STORAGE_FULL;

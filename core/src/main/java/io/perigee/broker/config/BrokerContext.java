@@ -3,6 +3,8 @@ package io.perigee.broker.config;
 import io.perigee.broker.Broker;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.state.AccessState;
+import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
@@ -225,6 +227,7 @@ public class BrokerContext extends Settings<BrokerContext>
     private LatencyTracer tracer;
     private ReplicaState replica;
     private RecordVersions versions;
+    private AccessState access;
     private RoleFile roleFile;
     private MasterAccess masterAccess;
     private SecurityMode securityMode = SecurityMode.OFF;
@@ -271,6 +274,7 @@ public class BrokerContext extends Settings<BrokerContext>
         counters = new BrokerCounters(counterFactory);
         positions = new BrokerPositions(counterFactory);
         tracer = new LatencyTracer(nanoClock);
+        access = new AccessState(counters, new AuditQueue(counters, epochClock, SecurityMode.OFF != securityMode));
         versions = new RecordVersions(journal.get(JournalContext.RECORD_FORMAT));
 
         return this;
@@ -485,6 +489,11 @@ public class BrokerContext extends Settings<BrokerContext>
     public List<Obstacle> obstacles()
     {
         return Obstacle.of(replica.obstacles);
+    }
+
+    public AccessState access()
+    {
+        return access;
     }
 
     public RoleFile roleFile()

@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueFeed;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.replication.LogShipper;
@@ -8,7 +9,6 @@ import io.perigee.broker.session.SessionPublisher;
 import io.perigee.broker.session.SessionReceiver;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Term;
-import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.pipeline.Duty;
@@ -39,6 +39,8 @@ import static io.perigee.broker.config.BrokerContext.MAX_PULLS;
 public final class Delivery extends SessionReceiver<DeliverySession> implements Duty
 {
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** All sessions of a user together may have as many pulls as this many sessions. */
+    private static final int FULL_SESSIONS_PER_USER = 16;
 
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final CreditDecoder creditDecoder = new CreditDecoder();
@@ -66,7 +68,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     public Delivery(
         final BrokerContext ctx,
         final LinkAcceptor acceptor,
-        final TopicTable topics,
+        final GroupTable groups,
         final CommitLog log,
         final ConsumeQueueStore consumeQueues,
         final Dispatcher dispatcher,
@@ -87,7 +89,7 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
             new CatchUpReader(new VerifiedRecordReader(hotTail, log.newReader(), damaged), records, lastValues),
             records, direct, dispatcher.wakeQueue(), consumeQueues, scans);
         this.publisher = new SessionPublisher(ctx, log.logId());
-        this.pullAdapter = new PullAdapter(ctx, topics, log);
+        this.pullAdapter = new PullAdapter(ctx, groups, log);
         this.prefetcher = new Prefetcher(ctx, pulls.singlePrefetches(), pulls.prefetches(), log.newReader(), hotTail);
         this.shipper = shipper;
         this.tracer = ctx.tracer();
@@ -284,7 +286,8 @@ public final class Delivery extends SessionReceiver<DeliverySession> implements 
     private void openPull(final DeliverySession session)
     {
         // Pulls that are ending count too; with twice the limit the client does not listen.
-        final int count = session.pulls.size();
+        final int count =
+            Math.max(session.pulls.size(), null == session.user ? 0 : session.user.pullCount / FULL_SESSIONS_PER_USER);
         if (count >= 2 * maxPulls || session.pulls.containsKey(pullDecoder.pullId()))
         {
             end(session, ErrorCode.REQUEST_INVALID);

@@ -18,6 +18,8 @@ final class DeliverySession extends Session
     long blockedCycle = -1;
     /** When catch-up readers may try again after that. */
     long retryNs;
+    /** Of the frames of all its pulls. */
+    long claimedBytes;
     /** Whether the client has asked for the tail window, and there was no room for the reply yet. */
     boolean isWindowReplyDue;
     /** Whether the client has mapped the tail window. */

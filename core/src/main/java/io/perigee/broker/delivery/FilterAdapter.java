@@ -51,13 +51,14 @@ final class FilterAdapter
         SessionFilter filter = session.filters.get(part.filterId());
         if (null == filter)
         {
-            if (countedLength(length) > freeLength)
+            // A user takes no more than it leaves free.
+            if (countedLength(length) > freeLength - (null == session.user ? 0 : session.user.filtersLength))
             {
                 return ErrorCode.TOO_MANY_FILTERS;
             }
             filter = new SessionFilter(session, part.filterId(), length);
             session.filters.put(filter.id, filter);
-            freeLength -= countedLength(length);
+            use(session, countedLength(length));
             filterCount.incrementRelease();
         }
         return append(filter);
@@ -131,8 +132,17 @@ final class FilterAdapter
 
     private void free(final SessionFilter filter)
     {
-        freeLength += countedLength(filter.text.length);
+        use(filter.session, -countedLength(filter.text.length));
         filterCount.decrementRelease();
+    }
+
+    private void use(final DeliverySession session, final int lengthBytes)
+    {
+        freeLength -= lengthBytes;
+        if (null != session.user)
+        {
+            session.user.filtersLength += lengthBytes;
+        }
     }
 
     private static int countedLength(final int lengthBytes)

@@ -1,6 +1,7 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.Term;
 import io.perigee.broker.topic.Topic;
@@ -9,6 +10,7 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PullDecoder;
+import org.agrona.concurrent.status.AtomicCounter;
 
 import java.util.concurrent.TimeUnit;
 
@@ -27,13 +29,17 @@ final class PullAdapter
     private static final long SAME_LOG = Long.MAX_VALUE;
 
     private final TopicTable topics;
+    private final GroupTable groups;
+    private final AtomicCounter quotaHits;
     private final CommitLog log;
     private final BrokerPositions positions;
     private final long maxLongPollNs;
 
-    PullAdapter(final BrokerContext ctx, final TopicTable topics, final CommitLog log)
+    PullAdapter(final BrokerContext ctx, final GroupTable groups, final CommitLog log)
     {
-        this.topics = topics;
+        this.topics = groups.topics();
+        this.groups = groups;
+        this.quotaHits = ctx.counters().quotaHits();
         this.log = log;
         this.positions = ctx.positions();
         this.maxLongPollNs = ctx.get(MAX_LONG_POLL);
@@ -74,7 +80,17 @@ final class PullAdapter
         pull.creditLimit = creditLimit;
         pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
-        if (hasTooManyTags || isFull)
+        if (null != session.user && null != topic)
+        {
+            pull.access = new PullAccess(
+                session, topic.name(), groups.sharedNameOf(groupId), 1 == tags.count() && filterId <= 0, quotaHits);
+        }
+
+        if (pull.isDenied())
+        {
+            pull.end(ErrorCode.ACCESS_DENIED);
+        }
+        else if (hasTooManyTags || isFull)
         {
             pull.end(isFull ? ErrorCode.LIMIT_REACHED : ErrorCode.REQUEST_INVALID);
         }

@@ -46,6 +46,8 @@ final class PullScheduler
     private final ArrayDeque<PullSession> tail = new ArrayDeque<>();
     private final ArrayDeque<PullSession> catchUp = new ArrayDeque<>();
     private final ArrayDeque<PullSession> ending = new ArrayDeque<>();
+    /** Ready pulls that wait for the rate of their users. */
+    private final ArrayDeque<PullSession> paused = new ArrayDeque<>();
     private final ArrayList<PullSession> unreadable = new ArrayList<>();
     /** All pulls; those that have ended leave it at the next check of timeouts. */
     private final ArrayList<PullSession> pulls = new ArrayList<>();
@@ -100,6 +102,7 @@ final class PullScheduler
     {
         int workCount = wake() + resume(singlePrefetches, nowNs) + resume(prefetches, nowNs) + resume(scans, nowNs) +
             retryUnreadable();
+        resumePaused(nowNs);
         publisher.beginCycle(nowNs);
         final long lastPosition = dispatchPosition;
         dispatchPosition = dispatch.get();
@@ -137,7 +140,7 @@ final class PullScheduler
     {
         pull.lastActivityNs = nowNs;
         pulls.add(pull);
-        pullCount.incrementRelease();
+        count(pull, 1);
         enlist(pull);
     }
 
@@ -186,7 +189,7 @@ final class PullScheduler
     {
         leaveLongPolls(pull);
         pull.transition(PullSession.State.ENDED, "its session is over");
-        pullCount.decrementRelease();
+        count(pull, -1);
     }
 
     /** Release the files that were read last. */
@@ -239,11 +242,17 @@ final class PullScheduler
             end(pull, readStatus);
             return 0;
         }
+        if (pull.isPaused(nowNs))
+        {
+            paused.addLast(pull);
+            return 0;
+        }
+
         final boolean wasCatchingUp = pull.isCatchingUp;
         int sent = 0;
         final int limit = 0 == frames ?
             0 : frames + GROWTH_FACTOR * growthLength / pull.session().link().maxFrameLengthBytes();
-        while (sent < limit && !direct.tryHandOver(pull, nowNs) && reader.send(pull, nowNs))
+        while (sent < limit && !direct.tryHandOver(pull, nowNs) && send(pull, reader, nowNs))
         {
             sent++;
         }
@@ -257,6 +266,43 @@ final class PullScheduler
         // To pass messages that the client does not want takes the time of a turn.
         final boolean hasMore = PullSession.State.READY == pull.state() && wasCatchingUp == pull.isCatchingUp;
         return hasMore && !publisher.isBlocked(pull.session()) ? limit : sent;
+    }
+
+    private static boolean send(final PullSession pull, final PullReader reader, final long nowNs)
+    {
+        final long claimedBytes = pull.session().claimedBytes;
+        final boolean isSent = !pull.isPaused(nowNs) && reader.send(pull, nowNs);
+        if (isSent && null != pull.access)
+        {
+            pull.access.throttle.onBytes(pull.session().claimedBytes - claimedBytes, nowNs);
+        }
+
+        return isSent;
+    }
+
+    private void resumePaused(final long nowNs)
+    {
+        for (int turns = Math.min(paused.size(), FRAMES_PER_CYCLE); turns > 0; turns--)
+        {
+            final PullSession pull = paused.pollFirst();
+            if (PullSession.State.READY == pull.state() && pull.isPaused(nowNs))
+            {
+                paused.addLast(pull);
+            }
+            else if (PullSession.State.READY == pull.state())
+            {
+                ready(pull);
+            }
+        }
+    }
+
+    private void count(final PullSession pull, final int added)
+    {
+        pullCount.getAndAddRelease(added);
+        if (null != pull.session().user)
+        {
+            pull.session().user.pullCount += added;
+        }
     }
 
     private int sendEnd(final PullSession pull, final long nowNs)

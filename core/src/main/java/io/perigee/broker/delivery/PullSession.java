@@ -70,6 +70,8 @@ final class PullSession
     boolean isCatchingUp = true;
     /** Finds where it starts; null once that is known. */
     StartSearch startSearch;
+    /** Null unless a user reads a topic that exists. */
+    PullAccess access;
     /** Null if it reads the log. */
     LastValuePull lastValues;
     /** Null without a SQL filter. With one the pull never stops catching up, and the evaluator prefetches for it. */
@@ -121,7 +123,23 @@ final class PullSession
     /** Why its client may not read the queue; OK if it may. */
     ErrorCode readStatus()
     {
+        if (isDenied())
+        {
+            return ErrorCode.ACCESS_DENIED;
+        }
+
         return ErrorCode.OK == queue.readStatus() && !hasLease() ? ErrorCode.QUEUE_TAKEN : queue.readStatus();
+    }
+
+    boolean isDenied()
+    {
+        return null != access && access.isDenied();
+    }
+
+    /** Whether it waits for the rate of its user. */
+    boolean isPaused(final long nowNs)
+    {
+        return null != access && access.throttle.isPaused(nowNs);
     }
 
     private boolean hasLease()

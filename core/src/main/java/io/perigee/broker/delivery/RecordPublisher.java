@@ -272,7 +272,7 @@ final class RecordPublisher
         {
             return false;
         }
-        final TopicQueue queue = ended.queue();
+        final TopicQueue queue = ended.isDenied() ? null : ended.queue();
         final long minOffset = null == queue ? 0 : queue.consumeQueue().minOffset();
         // More may have been removed while there was no room.
         final long nextOffset = ErrorCode.OFFSET_TOO_SMALL == ended.endStatus() ?
@@ -486,6 +486,7 @@ final class RecordPublisher
     {
         if (session.tryClaim(length))
         {
+            session.claimedBytes += length;
             return true;
         }
         session.blockedCycle = cycle;

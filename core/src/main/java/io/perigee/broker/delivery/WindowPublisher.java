@@ -66,7 +66,7 @@ final class WindowPublisher
     void onWindowRequest(final DeliverySession session, final long mappedEpoch)
     {
         session.isWindowReplyDue = 0 == mappedEpoch;
-        session.hasWindow = 0 != mappedEpoch && epoch == mappedEpoch;
+        session.hasWindow = 0 != mappedEpoch && epoch == mappedEpoch && null == session.identity;
         sendWindowReply(session);
     }
 
@@ -78,7 +78,7 @@ final class WindowPublisher
             return;
         }
         final Link link = session.link();
-        final boolean isLocal = link.isLocal();
+        final boolean isLocal = session.isLocal();
         epoch = isLocal && 0 == epoch ? log.shareWindow() : epoch;
         final byte[] shownPath = isLocal ? path : NO_PATH;
         if (session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + WindowReplyEncoder.BLOCK_LENGTH +

@@ -2,6 +2,7 @@ package io.perigee.broker.group;
 
 import io.perigee.broker.topic.Topic;
 import io.perigee.journal.queue.ConsumeQueue;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.function.IntToLongFunction;
 
@@ -10,8 +11,8 @@ import java.util.function.IntToLongFunction;
  */
 public final class FailedMessages
 {
-    public static final String RETRY_TOPIC_PREFIX = "%RETRY%";
-    public static final String DEAD_LETTER_TOPIC_PREFIX = "%DLQ%";
+    public static final String RETRY_TOPIC_PREFIX = SystemTopics.RETRY_PREFIX;
+    public static final String DEAD_LETTER_TOPIC_PREFIX = SystemTopics.DEAD_LETTER_PREFIX;
 
     private FailedMessages()
     {

@@ -34,6 +34,12 @@ final class GroupDeleteRequest extends GroupRequest
     }
 
     @Override
+    public String groupName()
+    {
+        return name;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         final String retryTopic = FailedMessages.RETRY_TOPIC_PREFIX + name;

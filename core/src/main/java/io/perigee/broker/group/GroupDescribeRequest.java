@@ -29,6 +29,12 @@ final class GroupDescribeRequest extends GroupRequest
     }
 
     @Override
+    public String groupName()
+    {
+        return name;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         return find(name) || Names.isGroup(name) || finish(ErrorCode.GROUP_NAME_INVALID);

@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupJoinDecoder;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
+import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntHashSet;
 
@@ -44,6 +45,12 @@ final class GroupJoinRequest extends GroupRequest
         name = frame.groupName();
 
         return RequestKind.GROUP_JOIN;
+    }
+
+    @Override
+    public String groupName()
+    {
+        return name;
     }
 
     @Override
@@ -94,6 +101,7 @@ final class GroupJoinRequest extends GroupRequest
 
         final int countBefore = members.of(groupId).length;
         generation = members.join(session, groupId, memberId, subscriptionHash, tagsHash);
+        session.hold(Right.GROUPS, name);
         notice = new MembersNotice(groupId, members.of(groupId), null);
         final long leaseStartMs =
             coordinator.writer.storeTimestampMs() - TimeUnit.NANOSECONDS.toMillis(session.timeoutNs());
@@ -113,9 +121,10 @@ final class GroupJoinRequest extends GroupRequest
         {
             return ErrorCode.REQUEST_INVALID;
         }
+        final long ownedId = session.ownedId(memberId);
         for (final GroupMembers.Member member : members.of(groupId))
         {
-            final boolean isOther = session != member.session() && (0 == memberId || memberId != member.memberId());
+            final boolean isOther = session != member.session() && (0 == memberId || ownedId != member.ownedId());
             if (isOther && (0 == memberId || 0 == member.memberId()))
             {
                 return ErrorCode.GROUP_TAKEN;

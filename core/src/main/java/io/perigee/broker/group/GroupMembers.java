@@ -86,13 +86,14 @@ final class GroupMembers
         final long tagsHash)
     {
         final Member[] before = of(groupId);
+        final long ownedId = session.ownedId(memberId);
         int index = 0;
-        while (index < before.length && !before[index].isReplacedBy(session, memberId))
+        while (index < before.length && !before[index].isReplacedBy(session, ownedId))
         {
             index++;
         }
         final Member[] after = Arrays.copyOf(before, Math.max(before.length, index + 1));
-        after[index] = new Member(session, memberId, subscriptionHash, tagsHash, nextGeneration());
+        after[index] = new Member(session, memberId, ownedId, subscriptionHash, tagsHash, nextGeneration());
         members.put(groupId, after);
         session.groupIds.add(groupId);
 
@@ -181,11 +182,13 @@ final class GroupMembers
      *
      * @param session          of the member.
      * @param memberId         that the client has chosen; 0 for an only member, which owns all queues.
+     * @param ownedId          that id among those of its principal, as leases store it.
      * @param subscriptionHash that all members share.
      * @param tagsHash         of the names of the tags; 0 if the client does not say.
      * @param generation       of the membership.
      */
-    record Member(ClientSession session, long memberId, long subscriptionHash, long tagsHash, long generation)
+    record Member(
+        ClientSession session, long memberId, long ownedId, long subscriptionHash, long tagsHash, long generation)
     {
         boolean subscribesAs(final long otherSubscriptionHash, final long otherTagsHash)
         {
@@ -193,9 +196,9 @@ final class GroupMembers
                 (tagsHash == otherTagsHash || 0 == tagsHash || 0 == otherTagsHash);
         }
 
-        private boolean isReplacedBy(final ClientSession newSession, final long newMemberId)
+        private boolean isReplacedBy(final ClientSession newSession, final long newOwnedId)
         {
-            return session == newSession || 0 != memberId && memberId == newMemberId;
+            return session == newSession || 0 != memberId && ownedId == newOwnedId;
         }
     }
 }

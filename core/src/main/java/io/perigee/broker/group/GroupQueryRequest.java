@@ -60,11 +60,18 @@ final class GroupQueryRequest extends GroupRequest
     }
 
     @Override
+    public String groupName()
+    {
+        return requestedName.isEmpty() ? null : requestedName;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         final Group group = requestedName.isEmpty() ? groups.byId(groupId) : groups.byName(requestedName);
         groupCount = groups.lastId();
-        if (null == group)
+        // In a listing, a group that the user may not see looks like a deleted one.
+        if (null == group || null != session.user && !session.user.rights().maySeeGroup(group.name()))
         {
             return finish(ErrorCode.GROUP_NOT_FOUND);
         }

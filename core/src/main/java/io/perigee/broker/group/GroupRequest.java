@@ -31,6 +31,18 @@ abstract class GroupRequest extends Request
     }
 
     @Override
+    public String topicName()
+    {
+        return null;
+    }
+
+    @Override
+    public String groupName()
+    {
+        return groups.nameOf(groupId);
+    }
+
+    @Override
     public void complete(final Clients clients)
     {
         clients.answer(this);

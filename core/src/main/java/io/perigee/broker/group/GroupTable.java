@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -29,6 +30,7 @@ public final class GroupTable implements ReplicatedTable
     private final Map<String, Group> byName = new HashMap<>();
     private final List<Group> byId = new ArrayList<>();
     private final Collection<Group> shared = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, String> sharedNames = new ConcurrentHashMap<>();
     private final MutableInteger offsetCount = new MutableInteger();
     private final CreatedNames created = new CreatedNames();
     private final TopicTable topics;
@@ -66,6 +68,19 @@ public final class GroupTable implements ReplicatedTable
     public Group byId(final int groupId)
     {
         return groupId > 0 && groupId <= byId.size() ? byId.get(groupId - 1) : null;
+    }
+
+    /** Null if there is no such group. */
+    public String nameOf(final int groupId)
+    {
+        final Group group = byId(groupId);
+        return null == group ? null : group.name();
+    }
+
+    /** The same for other threads; may allocate. */
+    public String sharedNameOf(final int groupId)
+    {
+        return sharedNames.get(groupId);
     }
 
     /** The highest id of a group, also of a deleted one; 0 if there was never a group. */
@@ -111,6 +126,7 @@ public final class GroupTable implements ReplicatedTable
         byId.add(group);
         byName.put(name, group);
         shared.add(group);
+        sharedNames.put(groupId, name);
 
         return group;
     }
@@ -136,6 +152,7 @@ public final class GroupTable implements ReplicatedTable
         final Group group = byId.set(groupId - 1, null);
         byName.remove(group.name());
         shared.remove(group);
+        sharedNames.remove(groupId);
         offsetCount.set(offsetCount.get() - group.offsets().size());
         topics.removeLeases(groupId);
     }

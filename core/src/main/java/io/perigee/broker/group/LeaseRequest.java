@@ -9,6 +9,7 @@ import io.perigee.protocol.LeaseReplyEncoder;
 import io.perigee.protocol.LeaseRequestDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -73,7 +74,7 @@ final class LeaseRequest extends QueueRequest
                 new QueueOwner(stored, null, coordinator.termStartNs + (stored.isOwned() ? stored.timeoutNs() : 0));
         }
 
-        return ACQUIRE == action ? acquire(member.memberId(), offset, nowNs) : release(offset, nowNs);
+        return ACQUIRE == action ? acquire(member.ownedId(), offset, nowNs) : release(offset, nowNs);
     }
 
     @Override
@@ -115,6 +116,7 @@ final class LeaseRequest extends QueueRequest
         }
         offset.owner = new QueueOwner(lease, session, nowNs);
         wasTaken = null != owner && newOwnerId != owner.lease().memberId() && owner.lease().generation() > generation;
+        session.hold(Right.READ, topicName());
         generation = lease.generation();
         queueOffset = offset.currentOffset();
         resetEpoch = offset.resetEpoch();

@@ -31,6 +31,12 @@ final class OffsetResetRequest extends QueueRequest
     }
 
     @Override
+    public String changeDetail()
+    {
+        return "queue " + queueId + " offset " + queueOffset;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         isDurable = true;

@@ -31,6 +31,12 @@ abstract class QueueRequest extends GroupRequest
     }
 
     @Override
+    public String topicName()
+    {
+        return coordinator.topics.nameOf(topicId);
+    }
+
+    @Override
     public void complete(final Clients clients)
     {
         super.complete(clients);

@@ -10,6 +10,8 @@ import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.session.Authorization;
 import io.perigee.broker.session.SessionReceiver;
+import io.perigee.broker.session.Throttle;
+import io.perigee.broker.state.AuditQueue;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.EventRing;
 import io.perigee.protocol.AuthorizeDecoder;
@@ -47,6 +49,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private final RunAdapter runs;
     private final RequestTable requests;
     private final Authorization authorization;
+    private final AuditQueue audit;
+    private final AtomicCounter quotaHits;
     private final AtomicCounter ringFull;
     private final AtomicCounter sessionCount;
     private final int maxInFlight;
@@ -60,6 +64,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     /** Time without the pauses of this process, which are no fault of the senders of large messages. */
     private long servedNs;
     private long nextTickNs;
+    /** Of the frame at hand. */
+    private int frameLength;
     /** Whether the next message is a latency sample. Only the first one of a run can be. */
     private boolean isSampleDue;
 
@@ -76,6 +82,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         this.runs = sendAdapter.runs();
         this.requests = requests;
         this.authorization = new Authorization(ctx.get(BrokerContext.ADMIN_TOKEN));
+        this.audit = ctx.access().audit();
+        this.quotaHits = ctx.counters().quotaHits();
         this.ringFull = ctx.counters().ringFull();
         this.sessionCount = ctx.counters().sessions();
         this.maxInFlight = ctx.get(MAX_IN_FLIGHT);
@@ -148,14 +156,16 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     {
         final ClientSession session = runs.session();
         if (null != session && link == session.link() && session.inFlight() < session.maxInFlight && !isNextSampled() &&
-            runs.join(buffer, offset, length))
+            !isPaused(session) && runs.join(buffer, offset, length))
         {
+            charge(session, length);
             session.nextReceiveSequence++;
             session.claimed++;
             return FrameAction.CONTINUE;
         }
 
         endRun();
+        frameLength = length;
         return super.onFrame(link, buffer, offset, length);
     }
 
@@ -167,6 +177,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             return false;
         }
         session.maxInFlight = Math.max(1, Math.min(connect.maxInFlight(), maxInFlight));
+        session.throttle = null == session.user ? null : new Throttle(session.user, quotaHits);
         session.clientId = connect.clientId();
         session.isStandby = connect.standby() > 0;
         final BrokerEvent event = claim(session);
@@ -180,7 +191,8 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     public FrameAction onRequest(
         final ClientSession session, final int templateId, final DirectBuffer buffer, final int offset)
     {
-        if (session.inFlight() >= session.maxInFlight || isRingFull())
+        final boolean isSend = SendAdapter.isSend(templateId);
+        if (session.inFlight() >= session.maxInFlight || isSend && isPaused(session) || isRingFull())
         {
             return FrameAction.ABORT;
         }
@@ -196,7 +208,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
 
         final BrokerEvent event = claim(session);
         event.requestSequence = session.nextReceiveSequence;
-        final ErrorCode status = SendAdapter.isSend(templateId) ?
+        final ErrorCode status = isSend ?
             sendAdapter.read(event, templateId, buffer, offset, servedNs) :
             readRequest(event, templateId, buffer, offset);
         if (null == status)
@@ -208,6 +220,11 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             }
             return FrameAction.ABORT;
         }
+        if (isSend)
+        {
+            charge(session, frameLength);
+        }
+
         if (ErrorCode.OK != status)
         {
             end(session, status);
@@ -223,6 +240,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
             session.claimed++;
             if (null == runs.session())
             {
+                event.ownProducerId();
                 ring.publish();
             }
         }
@@ -238,7 +256,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         closing.add(session);
     }
 
-    /** Returns OK, or why the session must end. The event has no kind afterwards if there is nothing to answer. */
+    /** Returns OK, null to wait, or why the session must end. The event gets no kind if there is nothing to answer. */
     private ErrorCode readRequest(
         final BrokerEvent event, final int templateId, final DirectBuffer buffer, final int offset)
     {
@@ -257,7 +275,13 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         request.session = event.session;
         request.sequence = event.requestSequence;
         request.kind = request.decode(buffer, offset, header);
-        if (RequestKind.Right.OPERATOR == request.kind.right() && !authorization.isGranted(event.session))
+        final boolean isAdministrative = request.kind.right().isAdministrative();
+        if (isAdministrative && !audit.hasRoomForChange())
+        {
+            return null;
+        }
+
+        if (isAdministrative && null == event.session.identity && !authorization.isGranted(event.session))
         {
             request.finish(ErrorCode.NOT_AUTHORIZED);
         }
@@ -265,6 +289,20 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         event.request = request;
 
         return ErrorCode.OK;
+    }
+
+    /** The parts of a large message never pause, because it holds a shared buffer. The next send waits for them. */
+    private boolean isPaused(final ClientSession session)
+    {
+        return null != session.throttle && null == session.largePayload && session.throttle.isPaused(nowNs());
+    }
+
+    private void charge(final ClientSession session, final int length)
+    {
+        if (null != session.throttle)
+        {
+            session.throttle.onBytes(length, nowNs());
+        }
     }
 
     private boolean isNextSampled()

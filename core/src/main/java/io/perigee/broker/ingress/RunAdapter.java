@@ -177,6 +177,7 @@ final class RunAdapter
             event.doneLength = 0;
             event.resultCount = 0;
         }
+        event.ownProducerId();
         event = null;
     }
 

@@ -7,6 +7,7 @@ import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.session.User;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
@@ -46,6 +47,7 @@ public final class SendAdapter
     private final AtomicCounter slabFull;
     private final LargePayloadPool largePayloads;
     private final ArrayList<ClientSession> unfinished;
+    private final int maxUnfinishedOfUser;
     private final int maxAttributesLength;
     private final int maxMessageLength;
     private final int maxPayloadLength;
@@ -59,6 +61,7 @@ public final class SendAdapter
         this.slabFull = ctx.counters().slabFull();
         this.largePayloads = largePayloads;
         this.unfinished = new ArrayList<>(ctx.get(LARGE_MESSAGES));
+        this.maxUnfinishedOfUser = Math.max(1, ctx.get(LARGE_MESSAGES) / 2);
         this.maxAttributesLength = ctx.get(MAX_ATTRIBUTES_LENGTH);
         this.maxMessageLength = ctx.get(MAX_MESSAGE_LENGTH);
         this.maxPayloadLength = ctx.maxPayloadLength();
@@ -226,6 +229,11 @@ public final class SendAdapter
     private ErrorCode beginLarge(
         final BrokerEvent event, final DirectBuffer buffer, final int sliceOffset, final int slice, final long nowNs)
     {
+        if (null != event.session.user && unfinishedCount(event.session.user) >= maxUnfinishedOfUser)
+        {
+            return null;
+        }
+
         final LargePayload payload = largePayloads.take();
         isBufferWanted = null == payload;
         if (isBufferWanted)
@@ -238,6 +246,17 @@ public final class SendAdapter
         unfinished.add(event.session);
         event.kind = null;
         return ErrorCode.OK;
+    }
+
+    private int unfinishedCount(final User user)
+    {
+        int count = 0;
+        for (int i = 0; i < unfinished.size(); i++)
+        {
+            count += user == unfinished.get(i).user ? 1 : 0;
+        }
+
+        return count;
     }
 
     private ErrorCode readPart(

@@ -68,6 +68,18 @@ public final class LastValuesRequest extends Request
     }
 
     @Override
+    public String topicName()
+    {
+        return name;
+    }
+
+    @Override
+    public String changeDetail()
+    {
+        return "keys " + maxKeys + " length " + maxLengthBytes;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         if (uncommitted.isChanging())

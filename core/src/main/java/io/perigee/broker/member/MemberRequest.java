@@ -60,6 +60,19 @@ public final class MemberRequest extends Request
     }
 
     @Override
+    public String changeDetail()
+    {
+        return switch (action)
+        {
+            case ReplicaAction.ADD_MEMBER -> "add member " + id + " at " + address;
+            case ReplicaAction.REMOVE_MEMBER -> "remove member " + id;
+            case ReplicaAction.PROMOTE -> "promote member " + id;
+            case ReplicaAction.TRANSFER_LEADER -> "transfer to member " + id;
+            default -> "action " + action;
+        };
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         if (ReplicaAction.TRANSFER_LEADER == action)

@@ -208,8 +208,10 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
             return ErrorCode.OK;
         }
         // With a token, other users of this host cannot pose as members either.
-        if (!session.hasToken && !(ctx.get(BrokerContext.ADMIN_TOKEN).isEmpty() && authorization.isGranted(session)))
+        if (!session.isPeer() && !session.hasToken &&
+            !(ctx.get(BrokerContext.ADMIN_TOKEN).isEmpty() && authorization.isGranted(session)))
         {
+            session.onRefusal("replicate", null, null, ErrorCode.NOT_AUTHORIZED);
             return ErrorCode.NOT_AUTHORIZED;
         }
 

@@ -22,6 +22,8 @@ public final class RowType
     public static final int OUTCOME = 19;
     public static final int LAST_VALUES = 20;
     public static final int LAST_VALUE = 21;
+    public static final int POLICY = 22;
+    public static final int TIMER_USAGE = 23;
 
     private RowType()
     {

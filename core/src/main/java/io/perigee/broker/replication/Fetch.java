@@ -245,6 +245,10 @@ public final class Fetch implements AutoCloseable
                 case LIMIT_REACHED -> "it serves " + LogShipper.MAX_FETCHES + " copies of its log at once, and no " +
                     "setting raises that; stop a slave or mirror";
                 case TOO_MANY_SESSIONS -> "it has as many sessions as its " + BrokerContext.MAX_SESSIONS + " allows";
+                case CREDENTIALS_REQUIRED -> "it requires TLS; start this broker with --credentials";
+                case CREDENTIALS_INVALID, CREDENTIALS_FOREIGN, CREDENTIALS_EXPIRED, CREDENTIALS_REVOKED, ACCESS_DENIED,
+                    SERVER_NOT_SECURED ->
+                    session.endExplanation().isEmpty() ? code.sentence() : session.endExplanation();
                 default -> code.sentence();
             } + " (" + code.label() + ")");
         }

@@ -228,13 +228,17 @@ public final class LogShipper
     {
         fetch.formatVersion = Math.max(RecordFormat.FIRST_VERSION, formatVersion);
         final ErrorCode status = !quorum.ships() ? ErrorCode.NOT_MASTER :
-            !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
+            !fetch.session.isPeer() && !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
             null != find(fetch.session) ? ErrorCode.REQUEST_INVALID :
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;
         if (ErrorCode.OK == status)
         {
             fetch.status = quorum.decide(fetch);
             fetches(ArrayUtil.add(fetches, fetch));
+        }
+        else if (ErrorCode.NOT_AUTHORIZED == status)
+        {
+            fetch.session.onRefusal("replicate", null, null, status);
         }
         return status;
     }

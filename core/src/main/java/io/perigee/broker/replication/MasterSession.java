@@ -1,6 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.StoredPolicy;
 import io.perigee.protocol.AuthorizeEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -53,6 +54,9 @@ public final class MasterSession implements AutoCloseable
     /** Null while the master is looked up. */
     private BrokerSession session;
     private ErrorCode endCode = ErrorCode.OK;
+    private String endExplanation = "";
+    /** The last policy that was found not to revoke the other broker. */
+    private StoredPolicy checkedPolicy;
     private boolean isUnreachable;
     private boolean isMaster;
     private long logId;
@@ -97,10 +101,12 @@ public final class MasterSession implements AutoCloseable
     public int poll(final long newNowNs)
     {
         nowNs = newNowNs;
+        checkRevocation();
         final int frames = session.poll(nowNs, FRAME_LIMIT);
         if (State.CONNECTING == state && !session.handshake().brokerName().isEmpty())
         {
             onAnswer(session.handshake());
+            checkRevocation();
         }
         noticeEnd();
         return frames;
@@ -137,6 +143,12 @@ public final class MasterSession implements AutoCloseable
         return endCode;
     }
 
+    /** What the link or the other broker has said about that end; may be empty. */
+    String endExplanation()
+    {
+        return endExplanation;
+    }
+
     /** Of the master that has answered last. */
     public long logId()
     {
@@ -168,6 +180,7 @@ public final class MasterSession implements AutoCloseable
         {
             isUnreachable = !isOpen();
             endCode = code;
+            endExplanation = null == session ? "" : session.endExplanation();
             transition(State.ENDED);
             endSession();
             pauseEndNs = nowNs + (ErrorCode.CORRUPT == code ? timeoutNs : keepAliveNs);
@@ -208,7 +221,8 @@ public final class MasterSession implements AutoCloseable
 
         session = new BrokerSession(new SessionOptions(ctx.masterAccess().links(), ctx.nanoClock(), () -> nowNs,
             "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true), lane, this::onFrame);
-        session.connect(master, nowNs);
+        session.connect(master, ctx.get(BrokerContext.NAME), nowNs);
+        checkedPolicy = null;
         transition(State.CONNECTING);
     }
 
@@ -245,6 +259,19 @@ public final class MasterSession implements AutoCloseable
             handler.onFrame(templateId, buffer, offset);
         }
         return FrameAction.CONTINUE;
+    }
+
+    private void checkRevocation()
+    {
+        final StoredPolicy stored = ctx.access().policy();
+        if (stored != checkedPolicy && null != session.identity())
+        {
+            checkedPolicy = stored;
+            if (stored.policy().isRevoked(session.identity()))
+            {
+                session.end(ErrorCode.CREDENTIALS_REVOKED, "the policy revokes its credentials");
+            }
+        }
     }
 
     private void noticeEnd()

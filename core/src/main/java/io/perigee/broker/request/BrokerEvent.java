@@ -92,6 +92,15 @@ public final class BrokerEvent
             EventKind.SEND_DELAYED == kind;
     }
 
+    /** Replace the client's producer id by that of its principal. Ingress, when the event is complete. */
+    public void ownProducerId()
+    {
+        if (null != session.identity && isSend())
+        {
+            producerId = session.ownedProducerId(producerId);
+        }
+    }
+
     /** Copy the fields that the first frame of a message or batch has. */
     public void copyMessage(final BrokerEvent other)
     {

@@ -1,12 +1,18 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.session.Session;
+import io.perigee.broker.session.Throttle;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
 import io.perigee.transport.Link;
 import org.agrona.collections.IntHashSet;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A client's session on the request lane. Ingress receives on it, the ack stage answers; the only word between them
@@ -40,9 +46,18 @@ public final class ClientSession extends Session
     public long leaseEndNs;
     /** Ingress: the large message of which parts are missing, else null. */
     public LargePayload largePayload;
+    /** Ingress: paces the sends of a user; otherwise null. */
+    public Throttle throttle;
+    /** Ingress: the last producer id of the client, and the id that is stored for it. */
+    private long producerId;
+    private long ownedProducerId;
 
     /** Sequencer: the groups that the session has joined; others may have joined them since. */
     public final IntHashSet groupIds = new IntHashSet(INITIAL_GROUPS);
+    /** Sequencer: the parts of a policy that have come; null without any. */
+    public ByteBuffer policyParts;
+    /** Sequencer: the rights that its memberships and leases rest on. Ingress reads them after a new policy. */
+    private final Set<Map.Entry<Right, String>> heldRights = ConcurrentHashMap.newKeySet();
 
     /** Ack stage: answers that were not sent yet; made when the session connects. */
     public ReplyRing replies;
@@ -92,5 +107,32 @@ public final class ClientSession extends Session
     public void onAnswered(final int count)
     {
         ANSWERED.setRelease(this, (long)ANSWERED.get(this) + count);
+    }
+
+    /** As {@link #ownedId}, without allocation while the producer stays the same. Ingress only. */
+    public long ownedProducerId(final long clientsId)
+    {
+        if (clientsId != producerId)
+        {
+            producerId = clientsId;
+            ownedProducerId = ownedId(clientsId);
+        }
+
+        return ownedProducerId;
+    }
+
+    /** Let the session end when its user loses a right, so that other members get its queues. The sequencer only. */
+    public void hold(final Right right, final String name)
+    {
+        if (null != user)
+        {
+            heldRights.add(Map.entry(right, name));
+        }
+    }
+
+    @Override
+    protected boolean hasLostRight()
+    {
+        return heldRights.stream().anyMatch((held) -> !user.rights().allows(held.getKey(), held.getValue()));
     }
 }

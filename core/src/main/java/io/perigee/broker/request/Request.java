@@ -1,6 +1,8 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.session.Rights;
+import io.perigee.broker.state.AuditQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -31,6 +33,8 @@ public abstract class Request
     public boolean isDurable;
     /** Round of heartbeats that a quorum must have answered before the answer; 0 for none. */
     public long round;
+    /** For the audit log, once an administrative change is served; otherwise null. */
+    public AuditQueue.Entry change;
     /** The {@link Limit} that has caused the status, as in a reply. */
     protected long limit;
     /** Takes it back when it is answered; null if it is not reused. */
@@ -60,6 +64,41 @@ public abstract class Request
      * @return its length without the header.
      */
     public abstract int encode(MutableDirectBuffer buffer, MessageHeaderEncoder header);
+
+    /**
+     * The topic that its right applies to. For the sequencer.
+     *
+     * @return null if there is none, so that {@link #serve} reveals and changes none. The default is a name that only
+     *         the pattern {@code *} allows.
+     */
+    public String topicName()
+    {
+        return "";
+    }
+
+    /** The same for its group. */
+    public String groupName()
+    {
+        return "";
+    }
+
+    /** Whether a user has the right that its kind declares. For the sequencer. */
+    public boolean isAllowed(final Rights rights)
+    {
+        return kind.right().isGiven(rights, topicName(), groupName());
+    }
+
+    /** Whether the audit log gets it, after {@link #serve}. */
+    public boolean isChange()
+    {
+        return kind.right().isAdministrative();
+    }
+
+    /** The values of such a change; empty if its names say all. */
+    public String changeDetail()
+    {
+        return "";
+    }
 
     /** Whether it stores a message, which does not count as stored without the required slaves. */
     public boolean storesMessage()

@@ -2,6 +2,7 @@ package io.perigee.broker.request;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 
 import static io.perigee.broker.request.Server.FOLLOWER;
@@ -16,54 +17,49 @@ import static io.perigee.broker.request.Server.STAND_IN;
 public enum RequestKind
 {
     /** Ends the memberships of a session that is over. */
-    CLOSE(ServedBy.NOT_FOLLOWERS, Right.CLIENT, Quorum.NONE),
+    CLOSE(ServedBy.NOT_FOLLOWERS, RequestRight.SESSION, Quorum.NONE),
 
-    TOPIC_DESCRIBE(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
+    TOPIC_DESCRIBE(ServedBy.ALL, RequestRight.SEE_TOPIC, Quorum.CONFIRMS),
     /** Creates a topic at its first use, if the broker allows that. */
-    TOPIC_USE(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
-    TOPIC_CREATE(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
-    TOPIC_ALTER(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
-    TOPIC_DELETE(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
-    LAST_VALUES_DESCRIBE(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    LAST_VALUES_ALTER(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
-    BROKER_DESCRIBE(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    BROKER_ALTER(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
+    TOPIC_USE(ServedBy.WRITERS, RequestRight.USE_TOPIC, Quorum.CONFIRMS),
+    TOPIC_CREATE(ServedBy.WRITERS, RequestRight.MANAGE_TOPIC, Quorum.CONFIRMS),
+    TOPIC_ALTER(ServedBy.WRITERS, RequestRight.MANAGE_TOPIC, Quorum.CONFIRMS),
+    TOPIC_DELETE(ServedBy.WRITERS, RequestRight.MANAGE_TOPIC, Quorum.CONFIRMS),
+    LAST_VALUES_DESCRIBE(ServedBy.ALL, RequestRight.SEE_TOPIC, Quorum.CONFIRMS),
+    LAST_VALUES_ALTER(ServedBy.WRITERS, RequestRight.MANAGE_TOPIC, Quorum.CONFIRMS),
+    BROKER_DESCRIBE(ServedBy.ALL, RequestRight.SESSION, Quorum.CONFIRMS),
+    BROKER_ALTER(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.CONFIRMS),
 
-    GROUP_DESCRIBE(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    GROUP_QUERY(ServedBy.NOT_FOLLOWERS, Right.CLIENT, Quorum.CONFIRMS),
-    GROUP_JOIN(ServedBy.COORDINATORS, Right.CLIENT, Quorum.CONFIRMS),
-    GROUP_POLL(ServedBy.COORDINATORS, Right.CLIENT, Quorum.CONFIRMS),
-    GROUP_DELETE(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
-    GROUP_START_READ(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    GROUP_START_STORE(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
-    LEASE(ServedBy.COORDINATORS, Right.CLIENT, Quorum.CONFIRMS),
-    OFFSET_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    OFFSET_COMMIT(ServedBy.COORDINATORS, Right.CLIENT, Quorum.NONE),
-    OFFSET_COMMIT_DURABLE(ServedBy.WRITERS, Right.CLIENT, Quorum.NONE),
-    OFFSET_RESET(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
+    GROUP_DESCRIBE(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    GROUP_QUERY(ServedBy.NOT_FOLLOWERS, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    GROUP_JOIN(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    GROUP_POLL(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    GROUP_DELETE(ServedBy.WRITERS, RequestRight.MANAGE_GROUP, Quorum.CONFIRMS),
+    GROUP_START_READ(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    GROUP_START_STORE(ServedBy.WRITERS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    LEASE(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    OFFSET_QUERY(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    OFFSET_COMMIT(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.NONE),
+    OFFSET_COMMIT_DURABLE(ServedBy.WRITERS, RequestRight.CONSUME, Quorum.NONE),
+    OFFSET_RESET(ServedBy.WRITERS, RequestRight.MANAGE_GROUP, Quorum.CONFIRMS),
 
-    SEND_BACK(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
-    TRANSACTION_END(ServedBy.WRITERS, Right.CLIENT, Quorum.CONFIRMS),
+    SEND_BACK(ServedBy.WRITERS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    TRANSACTION_END(ServedBy.WRITERS, RequestRight.TRANSACT, Quorum.CONFIRMS),
     /** Ends a transaction of any producer group. */
-    TRANSACTION_FORCE(ServedBy.WRITERS, Right.OPERATOR, Quorum.CONFIRMS),
+    TRANSACTION_FORCE(ServedBy.WRITERS, RequestRight.MANAGE_GROUP, Quorum.CONFIRMS),
     /** Takes checks, or reads a half message. */
-    TRANSACTION_CHECK(ServedBy.WRITERS, Right.CLIENT, Quorum.NONE),
-    TRANSACTION_LIST(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    MESSAGE_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.CONFIRMS),
-    LATENCY_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.NONE),
-    REPLICA_QUERY(ServedBy.ALL, Right.CLIENT, Quorum.NONE),
-    REPLICA_CHANGE(ServedBy.NOT_FOLLOWERS, Right.OPERATOR, Quorum.NONE),
-    MEMBER_QUERY(ServedBy.NOT_SLAVES, Right.CLIENT, Quorum.NONE),
-    MEMBER_CHANGE(ServedBy.WRITERS, Right.OPERATOR, Quorum.NONE);
+    TRANSACTION_CHECK(ServedBy.WRITERS, RequestRight.TRANSACT, Quorum.NONE),
+    TRANSACTION_LIST(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
+    MESSAGE_QUERY(ServedBy.ALL, RequestRight.SEARCH, Quorum.CONFIRMS),
+    LATENCY_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
+    REPLICA_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
+    REPLICA_CHANGE(ServedBy.NOT_FOLLOWERS, RequestRight.ADMIN, Quorum.NONE),
+    MEMBER_QUERY(ServedBy.NOT_SLAVES, RequestRight.MONITOR, Quorum.NONE),
+    MEMBER_CHANGE(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.NONE),
 
-    /** The right that a session needs. */
-    public enum Right
-    {
-        /** Any session has it. */
-        CLIENT,
-        /** A session of the broker's host has it, and one that has shown the operator's token. */
-        OPERATOR
-    }
+    ACCESS_QUERY(ServedBy.ALL, RequestRight.MONITOR, Quorum.NONE),
+    POLICY_READ(ServedBy.ALL, RequestRight.ADMIN, Quorum.NONE),
+    POLICY_APPLY(ServedBy.WRITERS, RequestRight.ADMIN, Quorum.CONFIRMS);
 
     private enum ServedBy
     {
@@ -90,10 +86,11 @@ public enum RequestKind
     }
 
     private final ServedBy servedBy;
-    private final Right right;
+    private final RequestRight right;
     private final Quorum quorum;
+    private final String action = name().toLowerCase(Locale.ROOT).replace('_', '-');
 
-    RequestKind(final ServedBy servedBy, final Right right, final Quorum quorum)
+    RequestKind(final ServedBy servedBy, final RequestRight right, final Quorum quorum)
     {
         this.servedBy = servedBy;
         this.right = right;
@@ -105,7 +102,7 @@ public enum RequestKind
         return servedBy.servers.contains(server);
     }
 
-    public Right right()
+    public RequestRight right()
     {
         return right;
     }
@@ -113,5 +110,11 @@ public enum RequestKind
     public boolean waitsForQuorum()
     {
         return Quorum.CONFIRMS == quorum;
+    }
+
+    /** Its name in the audit log. */
+    public String action()
+    {
+        return action;
     }
 }

@@ -8,8 +8,10 @@ import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.delay.SteadyClock;
 import io.perigee.broker.group.Group;
 import io.perigee.broker.group.GroupCoordinator;
+import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.session.User;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicCoordinator;
@@ -124,6 +126,11 @@ public final class RetryCoordinator implements Feature.Timed
         nextNs = nowNs;
     }
 
+    GroupTable groupTable()
+    {
+        return groups.table();
+    }
+
     /** Take a message back from a member of a group. */
     boolean sendBack(final SendBackRequest request)
     {
@@ -202,6 +209,12 @@ public final class RetryCoordinator implements Feature.Timed
         final boolean isTimer = 0 == admitted;
         final int retries = message.reconsumeCount();
         final boolean isDead = request.delayLevel < 0 || retries >= request.maxReconsumeCount;
+        final User user = isTimer && !isDead ? request.session.user : null;
+        if (!timers.isWithinQuota(user, false))
+        {
+            return request.finish(ErrorCode.QUOTA_EXCEEDED);
+        }
+
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
         final boolean isNew = null == topics.byName(name);
         final int topicId = topicCoordinator.findOrCreate(request, name);
@@ -225,6 +238,7 @@ public final class RetryCoordinator implements Feature.Timed
         {
             return request.refuseAppend(end);
         }
+        timers.charge(user, false, dueMs);
         request.endPosition = end;
         request.isTopicNew = isNew;
 

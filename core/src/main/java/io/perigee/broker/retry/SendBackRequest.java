@@ -49,6 +49,18 @@ final class SendBackRequest extends Request
     }
 
     @Override
+    public String topicName()
+    {
+        return retries.groupTable().topics().nameOf(topicId);
+    }
+
+    @Override
+    public String groupName()
+    {
+        return retries.groupTable().nameOf(groupId);
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         return retries.sendBack(this);

@@ -37,7 +37,7 @@ final class MessageQueryRequest extends Request
     public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
     {
         frame.wrapAndApplyHeader(buffer, offset, header);
-        search = searches.claim();
+        search = searches.claim(session);
         if (null == search)
         {
             finish(ErrorCode.SEARCH_BUSY);

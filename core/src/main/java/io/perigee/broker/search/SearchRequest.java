@@ -1,5 +1,6 @@
 package io.perigee.broker.search;
 
+import io.perigee.broker.session.Session;
 import io.perigee.journal.index.KeyLookup;
 import io.perigee.journal.index.MessageKeys;
 import io.perigee.transport.Transitions;
@@ -41,6 +42,7 @@ public final class SearchRequest
 
     /** The text that is searched for. */
     public final UnsafeBuffer key = new UnsafeBuffer(new byte[MessageKeys.MAX_KEY_LENGTH]);
+    Session session;
     public int keyLength;
     public int kind;
     public int topicId;

@@ -2,6 +2,9 @@ package io.perigee.broker.search;
 
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.session.Session;
+
+import java.util.stream.Stream;
 
 /**
  * Searches that wait for housekeeping, which alone reads the files that they need. Their number is bounded, and further
@@ -28,16 +31,24 @@ public final class SearchRequestPool implements Feature
     }
 
     /**
-     * Take a search that is free. Ingress only.
+     * Take a search that is free; a user gets at most half of them. Ingress only.
      *
      * @return null if there is none.
      */
-    SearchRequest claim()
+    SearchRequest claim(final Session session)
     {
+        if (null != session.user && 2 * Stream.of(searches).filter((search) ->
+            SearchRequest.State.FREE != search.state() && session.user == search.session.user).count() >=
+            searches.length)
+        {
+            return null;
+        }
+
         for (final SearchRequest search : searches)
         {
             if (SearchRequest.State.FREE == search.state())
             {
+                search.session = session;
                 search.transition(SearchRequest.State.CLAIMED);
                 return search;
             }

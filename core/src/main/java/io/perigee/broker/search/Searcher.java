@@ -1,6 +1,8 @@
 package io.perigee.broker.search;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.session.Rights;
 import io.perigee.broker.state.PlainMessages;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
@@ -220,6 +222,11 @@ public final class Searcher implements Duty
 
     private boolean isDone(final long nowNs)
     {
+        if (SearchRequest.KIND_POSITION != search.kind && isDenied(search.topicId))
+        {
+            return true;
+        }
+
         return switch (search.kind)
         {
             case SearchRequest.KIND_KEY, SearchRequest.KIND_UNIQUE_ID -> isFoundByKey(nowNs);
@@ -227,6 +234,31 @@ public final class Searcher implements Duty
             case SearchRequest.KIND_TIME, SearchRequest.KIND_BACKLOG -> isFoundIn(queue(), nowNs);
             default -> answer(ErrorCode.REQUEST_INVALID);
         };
+    }
+
+    /** Answers a user without the right to a topic. Searches by time or offset show only places in a queue. */
+    private boolean isDenied(final int topicId)
+    {
+        if (null == search.session.user)
+        {
+            return false;
+        }
+
+        final String topic = topics.nameOf(topicId);
+        if (null == topic)
+        {
+            return answer(ErrorCode.TOPIC_NOT_FOUND);
+        }
+
+        final Rights rights = search.session.user.rights();
+        final boolean isPlace = SearchRequest.KIND_TIME == search.kind || SearchRequest.KIND_BACKLOG == search.kind;
+        if (isPlace ? rights.maySeeTopic(topic) : rights.mayReadAll(topic))
+        {
+            return false;
+        }
+
+        search.session.onRefusal(RequestKind.MESSAGE_QUERY.action(), topic, null, ErrorCode.ACCESS_DENIED);
+        return answer(ErrorCode.ACCESS_DENIED);
     }
 
     private boolean isFoundByKey(final long nowNs)
@@ -272,6 +304,11 @@ public final class Searcher implements Duty
             !reader.message().isAtMessage() || null == topics.byId(reader.message().topicId()))
         {
             return answer(ErrorCode.MESSAGE_NOT_FOUND);
+        }
+
+        if (isDenied(reader.message().topicId()))
+        {
+            return true;
         }
         addRow();
         return answer(ErrorCode.OK);

@@ -8,6 +8,7 @@ import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.session.User;
 import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
@@ -151,7 +152,8 @@ public final class MessageAppender
     /** The queue of the first message of a run; null if that message would not be appended. */
     TopicQueue targetIfNew(final BrokerEvent run)
     {
-        return 0 != run.producerId && isDecided(run) || !findTarget(run) ? null : target;
+        return 0 != run.producerId && isDecided(run) || isDenied(run, topics.byId(run.topicId)) || !findTarget(run) ?
+            null : target;
     }
 
     TopicTable topics()
@@ -184,9 +186,23 @@ public final class MessageAppender
         return slab;
     }
 
+    /** Whether the topic exists, and the sender may not write to it. */
+    static boolean isDenied(final BrokerEvent send, final Topic topic)
+    {
+        final User user = send.session.user;
+        return null != user && null != topic && !user.rights().mayWrite(topic.id(), topic.name());
+    }
+
     private boolean findTarget(final BrokerEvent event)
     {
         final Topic topic = topics.byId(event.topicId);
+        if (isDenied(event, topic))
+        {
+            event.status = ErrorCode.ACCESS_DENIED.status();
+            event.session.onRefusal("send", topic.name(), null, ErrorCode.ACCESS_DENIED);
+            return false;
+        }
+
         target = null == topic ? null : topic.queue(queueId(event));
         targetKeys = lastValues.topic(event.topicId);
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
@@ -288,8 +304,6 @@ public final class MessageAppender
         readFields(event);
         // The record of a recall has the position of its message in the tag hash and the user flag.
         userFlag = isRecall ? (int)(tagHash >>> Integer.SIZE) : userFlag;
-        event.topicId = isRecall ? 0 : event.topicId;
-
         final int result = appendRecord(event, dueMs, 0, source(event), sourceOffset(event));
         if (result < DONE)
         {
@@ -299,6 +313,7 @@ public final class MessageAppender
         if (DONE == result)
         {
             remember(event);
+            timers.charge(event.session.user, isRecall, dueMs);
             if (isRecall)
             {
                 timers.onRecall(dueMs, event.tagHash, event.position);
@@ -531,7 +546,7 @@ public final class MessageAppender
         }
 
         log.header().type(isTimer ? RecordType.TIMER : isHalf(event) ? RecordType.HALF : RecordType.MESSAGE)
-            .termAndTopic(writer.term(), event.topicId)
+            .termAndTopic(writer.term(), isTimer && Delay.RECALL == event.delayKind ? 0 : event.topicId)
             .queueOffset(queueOffset)
             .storeTimestampAndQueue(storeTimestampMs, queueId(event))
             .tagHashAndUserFlag(tagHash, userFlag)

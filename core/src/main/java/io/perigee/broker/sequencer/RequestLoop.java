@@ -8,6 +8,8 @@ import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.Server;
+import io.perigee.broker.session.User;
+import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.Term;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
@@ -148,6 +150,12 @@ final class RequestLoop
     private boolean serve(final BrokerEvent event, final Server server, final Leadership leadership, final long nowNs)
     {
         final Request request = event.request;
+        final User user = request.session.user;
+        if (null != user && !request.isAllowed(user.rights()))
+        {
+            request.finish(ErrorCode.ACCESS_DENIED);
+        }
+
         if (ErrorCode.OK.status() == request.status)
         {
             if (!request.serve(server, nowNs))
@@ -156,6 +164,7 @@ final class RequestLoop
             }
             request.endPosition = request.isDurable ? writer.appendPosition() : request.endPosition;
         }
+        audit(request);
         request.round = null != leadership && request.kind.waitsForQuorum() ? leadership.requestRound() : 0;
         event.endPosition = request.endPosition;
         // The topic may exist in records that a follower has not applied yet.
@@ -163,6 +172,25 @@ final class RequestLoop
             server.refusal().status() : request.status;
 
         return true;
+    }
+
+    /** A change is passed on by the ack stage, with its final result. */
+    private static void audit(final Request request)
+    {
+        final int status = request.status;
+        if (ErrorCode.ACCESS_DENIED.status() == status || ErrorCode.NOT_AUTHORIZED.status() == status ||
+            ErrorCode.QUOTA_EXCEEDED.status() == status)
+        {
+            request.session.onRefusal(
+                request.kind.action(), request.topicName(), request.groupName(), ErrorCode.of(status));
+        }
+        else if (request.isChange())
+        {
+            request.change = new AuditQueue.Entry();
+            request.change.topic = request.topicName();
+            request.change.group = request.groupName();
+            request.change.detail = request.changeDetail();
+        }
     }
 
     private void refuse(final BrokerEvent event, final Server server)

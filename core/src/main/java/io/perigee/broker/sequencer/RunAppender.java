@@ -93,7 +93,7 @@ final class RunAppender
             {
                 final Topic topic = topics.byId(BatchLayout.topicId(entries, 0, entry));
                 queue = null == topic ? null : topic.queue(BatchLayout.queueId(entries, 0, entry));
-                if (null == queue || ErrorCode.OK != queue.writeStatus())
+                if (null == queue || ErrorCode.OK != queue.writeStatus() || MessageAppender.isDenied(run, topic))
                 {
                     return false;
                 }
@@ -196,7 +196,7 @@ final class RunAppender
 
     private void readSingle(final BrokerEvent run, final int entry)
     {
-        single.begin(null);
+        single.begin(run.session);
         single.copyMessage(run);
         single.kind = EventKind.SEND;
         single.messageCount = 1;

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * Decides which sessions may make administrative changes: those of the same host, and those that have shown the
- * operator's token. Only they may copy the log, too.
+ * Decides which sessions without an identity may make administrative changes, and copy the log: those of the same host,
+ * and those that have shown the operator's token.
  */
 public final class Authorization
 {
@@ -23,7 +23,8 @@ public final class Authorization
     public boolean onToken(final Session session, final String shown)
     {
         final boolean isRight =
-            token.length > 0 && MessageDigest.isEqual(token, shown.getBytes(StandardCharsets.UTF_8));
+            null == session.identity && token.length > 0 &&
+            MessageDigest.isEqual(token, shown.getBytes(StandardCharsets.UTF_8));
         session.isAuthorized |= isRight;
 
         return isRight;
@@ -31,7 +32,7 @@ public final class Authorization
 
     public boolean isGranted(final Session session)
     {
-        session.isAuthorized = session.isAuthorized || session.link().isLocal();
+        session.isAuthorized = session.isAuthorized || session.isLocal();
         return session.isAuthorized;
     }
 }

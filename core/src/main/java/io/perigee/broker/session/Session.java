@@ -1,10 +1,19 @@
 package io.perigee.broker.session;
 
+import io.perigee.broker.state.AuditQueue;
+import io.perigee.broker.state.Caller;
 import io.perigee.broker.state.Term;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal;
 import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import java.nio.charset.StandardCharsets;
 
 /**
  * A client's connection to one lane of the broker. One agent receives on it, another one may send: each owns its
@@ -15,6 +24,17 @@ public abstract class Session
     private static final UnsafeBuffer NO_BODY = new UnsafeBuffer(new byte[0]);
 
     private final Link link;
+    private AuditQueue audit;
+    private Caller caller;
+
+    /** Set when the link opens; null for shared memory and plain UDP. */
+    public Identity identity;
+    /** Set with it; null unless the policy limits the session. */
+    public User user;
+    /** Receiver: the links of its principal; null without an identity. */
+    MutableInteger linkCount;
+    /** Follows the sentence of a refusal. Set before the sending agent gets that. */
+    String refusalDetail = "";
 
     /** Set at Connect, before the sending agent sees the session. */
     public long id;
@@ -84,6 +104,58 @@ public abstract class Session
     public final boolean offer(final DirectBuffer frame, final int lengthBytes)
     {
         return isAccepted(link.offer(frame, 0, lengthBytes, NO_BODY, 0, 0));
+    }
+
+    /** Whether an open session has the certificate of a replica. */
+    public final boolean isPeer()
+    {
+        return null != identity && Principal.Kind.BROKER == identity.principal().kind();
+    }
+
+    /** Whether it is trusted for being on the broker's host. A certificate has only its own rights there. */
+    public final boolean isLocal()
+    {
+        return null == identity && (link.isSharedMemory() || link.isLocal());
+    }
+
+    /**
+     * The id that is stored for a producer or member id of the client. It is a one-way function of the principal, so
+     * that no other principal can choose it. Allocates for a session with an identity.
+     */
+    public final long ownedId(final long clientsId)
+    {
+        return null == identity || 0 == clientsId ? clientsId : Math.max(1,
+            Policy.digest((identity.principal() + " " + clientsId).getBytes(StandardCharsets.UTF_8)) >>> 1);
+    }
+
+    /** Count and audit a refusal; the topic and the group may be null. Any agent; does not allocate. */
+    public final void onRefusal(final String action, final String topic, final String group, final ErrorCode result)
+    {
+        audit.onRefusal(caller, action, topic, group, result);
+    }
+
+    /** Audit an administrative change. Any agent. */
+    public final void onChange(final String action, final AuditQueue.Entry change, final ErrorCode result)
+    {
+        audit.onChange(caller, action, change, result);
+    }
+
+    /** Whether the session of a user holds something that the policy no longer allows. The receiver only. */
+    protected boolean hasLostRight()
+    {
+        return false;
+    }
+
+    final void identify(final AuditQueue queue)
+    {
+        audit = queue;
+        identity = link.identity();
+        caller = Caller.of(link);
+    }
+
+    final boolean isOpen()
+    {
+        return isConnected && !isClosing;
     }
 
     private boolean isAccepted(final long result)

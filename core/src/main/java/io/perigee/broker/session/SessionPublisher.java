@@ -74,7 +74,8 @@ public final class SessionPublisher
             .leaderId(ctx.replica().leaderId)
             .traceInterval(session.isTraced ? ctx.get(BrokerContext.TRACE_INTERVAL) : 0)
             .brokerName(ctx.get(NAME))
-            .explanation(ErrorCode.OK == status ? "" : status.sentence() + (ErrorCode.TOO_MANY_SESSIONS != status ?
+            .explanation(ErrorCode.OK == status ? "" : status.sentence() + session.refusalDetail +
+                (ErrorCode.TOO_MANY_SESSIONS != status ?
                 "" : ": it allows " + ctx.get(MAX_SESSIONS) + " (" + MAX_SESSIONS + ")"));
         if (!offer(session, connectReplyEncoder.encodedLength()) && !session.link().isClosed())
         {
@@ -168,7 +169,7 @@ public final class SessionPublisher
             .sessionId(session.id)
             .sequence(session.nextSendSequence++)
             .status(status.status())
-            .explanation(status.sentence());
+            .explanation(status.sentence() + session.refusalDetail);
         return closeEncoder.encodedLength();
     }
 

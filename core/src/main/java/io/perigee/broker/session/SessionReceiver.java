@@ -20,7 +20,6 @@ import java.util.ArrayList;
 
 import static io.perigee.broker.config.BrokerContext.FRAMES_PER_CYCLE;
 import static io.perigee.broker.config.BrokerContext.HANDSHAKE_TIMEOUT_NS;
-import static io.perigee.broker.config.BrokerContext.MAX_SESSIONS;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -41,6 +40,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     private final BrokerContext ctx;
     private final LinkAcceptor acceptor;
     private final Lane lane;
+    private final Admission admission;
     private final AtomicCounter invalidFrames;
     private final AtomicCounter backPressure;
     private final AtomicCounter sessionsRefused;
@@ -54,6 +54,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         this.ctx = ctx;
         this.acceptor = acceptor;
         this.lane = lane;
+        this.admission = new Admission(ctx, lane);
         this.invalidFrames = ctx.counters().invalidFrames();
         this.backPressure = ctx.counters().ingressBackPressure();
         this.sessionsRefused = ctx.counters().sessionsRefused();
@@ -103,16 +104,24 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         session.lastReceivedNs = nowNs;
         session.timeoutNs = HANDSHAKE_TIMEOUT_NS;
         link.attachment(session);
-        sessions.add(session);
+        if (admission.onOpened(session))
+        {
+            sessions.add(session);
+        }
+        else
+        {
+            session.isClosing = true;
+            link.close();
+        }
     }
 
     @Override
     public final void onLinkClosed(final Link link)
     {
         final S session = sessionOf(link);
-        if (null != session)
+        if (null != session && sessions.remove(session))
         {
-            sessions.remove(session);
+            admission.onClosed(session);
             end(session, ErrorCode.OK);
         }
     }
@@ -164,14 +173,19 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     {
         if (!session.isClosing)
         {
+            if (null != session.user && session.isConnected)
+            {
+                session.user.sessionCount--;
+            }
             session.isClosing = true;
             onEnd(session, status);
         }
     }
 
-    /** End the sessions that were silent for too long. */
+    /** End the sessions that were silent for too long, or are no longer admitted. */
     public final void checkSessions()
     {
+        admission.review(this, nowNs);
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final S session = sessions.get(i);
@@ -193,7 +207,8 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     private FrameAction onFirstFrame(final S session, final DirectBuffer buffer, final int offset)
     {
         connectDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-        final ErrorCode status = connectStatus();
+        final ErrorCode refusal = admission.connectStatus(session);
+        final ErrorCode status = ErrorCode.OK == refusal ? connectStatus(session) : refusal;
         session.id = ctx.nextSessionId();
         session.incarnation = connectDecoder.incarnation();
         session.previousId = connectDecoder.previousSessionId();
@@ -210,10 +225,19 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             sessionsRefused.increment();
             session.isClosing = true;
         }
+        else if (null != session.user)
+        {
+            session.user.sessionCount++;
+        }
+
+        if (ErrorCode.OK != refusal)
+        {
+            session.onRefusal("connect", null, null, refusal);
+        }
         return FrameAction.CONTINUE;
     }
 
-    private ErrorCode connectStatus()
+    private ErrorCode connectStatus(final S session)
     {
         if (!ProtocolVersion.isSupported(connectDecoder.protocolVersion()))
         {
@@ -223,7 +247,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         {
             return ErrorCode.REQUEST_INVALID;
         }
-        return sessions.size() > ctx.get(MAX_SESSIONS) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.OK;
+        return sessions.size() > admission.maxSessions(session) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.OK;
     }
 
     private FrameAction onSessionFrame(
@@ -236,6 +260,11 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             end(session, fault);
             return FrameAction.CONTINUE;
         }
+        if (null != session.identity && !isAllowed(session, FrameRight.of(templateId)))
+        {
+            return FrameAction.CONTINUE;
+        }
+
         final FrameAction action = KeepAliveDecoder.TEMPLATE_ID == templateId ?
             FrameAction.CONTINUE : onRequest(session, templateId, buffer, offset);
         if (FrameAction.ABORT != action)
@@ -243,6 +272,22 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             session.nextReceiveSequence++;
         }
         return action;
+    }
+
+    /** Ends a session that may send no frame with this right. */
+    private boolean isAllowed(final S session, final FrameRight right)
+    {
+        if (null == right)
+        {
+            end(session, ErrorCode.REQUEST_INVALID);
+        }
+        else if (!right.isOpenTo(session))
+        {
+            session.onRefusal(FrameRight.PEER == right ? "replicate" : "pull", null, null, ErrorCode.ACCESS_DENIED);
+            end(session, ErrorCode.ACCESS_DENIED);
+        }
+
+        return !session.isClosing;
     }
 
     /** Every frame of a connected session starts like a keep-alive. */

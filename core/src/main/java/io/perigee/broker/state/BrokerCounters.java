@@ -91,6 +91,14 @@ public final class BrokerCounters
     public static final int TYPE_TRANSACTIONS_ROLLED_BACK = 7082;
     /** Transactions that this broker has given up after their last check. */
     public static final int TYPE_TRANSACTIONS_GIVEN_UP = 7083;
+    /** Sessions and requests that were refused for their credentials or rights. */
+    public static final int TYPE_ACCESS_REFUSALS = 7130;
+    /** Refusals and pauses that a quota has caused. */
+    public static final int TYPE_QUOTA_HITS = 7131;
+    /** Sessions over UDP without TLS, on all lanes. */
+    public static final int TYPE_PLAIN_SESSIONS = 7132;
+    /** Version of the policy in force; 0 without one. */
+    public static final int TYPE_POLICY_VERSION = 7133;
 
     private final CounterFactory factory;
     private final AtomicCounter sessions;
@@ -124,6 +132,10 @@ public final class BrokerCounters
     private final AtomicCounter slaveLagNs;
     private final AtomicCounter shippedBytes;
     private final AtomicCounter repairedRecords;
+    private final AtomicCounter accessRefusals;
+    private final AtomicCounter quotaHits;
+    private final AtomicCounter plainSessions;
+    private final AtomicCounter policyVersion;
 
     public BrokerCounters(final CounterFactory factory)
     {
@@ -159,6 +171,10 @@ public final class BrokerCounters
         slaveLagNs = factory.newCounter(TYPE_SLAVE_LAG_TIME, "slave lag ns");
         shippedBytes = factory.newCounter(TYPE_SHIPPED_BYTES, "shipped bytes");
         repairedRecords = factory.newCounter(TYPE_REPAIRED_RECORDS, "records repaired");
+        accessRefusals = factory.newCounter(TYPE_ACCESS_REFUSALS, "access refusals");
+        quotaHits = factory.newCounter(TYPE_QUOTA_HITS, "quota hits");
+        plainSessions = factory.newCounter(TYPE_PLAIN_SESSIONS, "plain sessions");
+        policyVersion = factory.newCounter(TYPE_POLICY_VERSION, "policy version");
     }
 
     public AtomicCounter sessions()
@@ -314,6 +330,26 @@ public final class BrokerCounters
     public AtomicCounter repairedRecords()
     {
         return repairedRecords;
+    }
+
+    public AtomicCounter accessRefusals()
+    {
+        return accessRefusals;
+    }
+
+    public AtomicCounter quotaHits()
+    {
+        return quotaHits;
+    }
+
+    public AtomicCounter plainSessions()
+    {
+        return plainSessions;
+    }
+
+    public AtomicCounter policyVersion()
+    {
+        return policyVersion;
     }
 
     /** A counter that a feature keeps. */

@@ -6,10 +6,13 @@ import io.perigee.broker.latency.StageHistogram;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ErrorReplyEncoder;
 import io.perigee.protocol.LatencyQueryDecoder;
 import io.perigee.protocol.LatencyReplyEncoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
+import io.perigee.protocol.ProtocolVersion;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -52,6 +55,13 @@ public final class LatencyQueryRequest extends Request
     @Override
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
+        if (null != session.user && ErrorCode.OK.status() != status)
+        {
+            // The usual answer has no status.
+            return new ErrorReplyEncoder().wrapAndApplyHeader(buffer, 0, header).status(status)
+                .protocolVersion(ProtocolVersion.CURRENT).explanation(ErrorCode.of(status).sentence()).encodedLength();
+        }
+
         final int stageCount = ctx.get(BrokerContext.TRACE_INTERVAL) > 0 ? STAGES.length : 0;
         final Stage stage = stageIndex >= 0 && stageIndex < stageCount ? STAGES[stageIndex] : null;
         final LatencyReplyEncoder.BucketsEncoder buckets =

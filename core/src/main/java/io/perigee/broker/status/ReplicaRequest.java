@@ -49,6 +49,12 @@ public final class ReplicaRequest extends Request
     }
 
     @Override
+    public String changeDetail()
+    {
+        return ReplicaAction.PROMOTE == action ? "promote" : "required slaves " + requiredSlaves;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         final ReplicaState replica = ctx.replica();
@@ -71,6 +77,11 @@ public final class ReplicaRequest extends Request
     @Override
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
+        if (null != session.user && ErrorCode.OK.status() != status)
+        {
+            return reply.wrapAndApplyHeader(buffer, 0, header).status(status).encodedLength();
+        }
+
         return reply.wrapAndApplyHeader(buffer, 0, header)
             .appendPosition(ctx.positions().append().get())
             .durablePosition(ctx.positions().durable().get())

@@ -5,6 +5,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.session.User;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicTable;
@@ -13,6 +14,7 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.collections.IntHashSet;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +30,7 @@ public final class TimerCoordinator implements Feature
     private static final int LENGTH_PER_CYCLE = 256 * 1024;
     private static final int TIMERS_PER_CYCLE = 128;
     private static final long REHEARSAL_INTERVAL_MS = 500;
+    private static final int ANY_TOPIC = 0;
 
     private final TimerTable table;
     private final TopicTable topics;
@@ -42,6 +45,8 @@ public final class TimerCoordinator implements Feature
     /** The message of the recalls that have left the queue, and that the cursor has not passed. */
     private final TimerKey recalled = new TimerKey();
     private long recallCount;
+    /** The topics that those recalls are limited to, or {@link #ANY_TOPIC}. */
+    private final IntHashSet recalledTopics = new IntHashSet();
     private boolean hasBegun;
     private boolean hasTimers;
     private long nextNs;
@@ -86,6 +91,7 @@ public final class TimerCoordinator implements Feature
         recallCount = 0;
         queue.clear();
         mover.clear();
+        table.usage.revert();
     }
 
     /**
@@ -104,16 +110,22 @@ public final class TimerCoordinator implements Feature
     {
         if (Delay.RECALL != send.delayKind)
         {
-            return requestedMs(send) > Delay.MAX_MS ? ErrorCode.DELAY_TOO_LONG : ErrorCode.OK;
+            return requestedMs(send) > Delay.MAX_MS ? ErrorCode.DELAY_TOO_LONG : quotaStatus(send);
+        }
+
+        if (send.tagHash > 0 && !limitRecall(send))
+        {
+            send.session.onRefusal("recall", topics.nameOf(send.topicId), null, ErrorCode.ACCESS_DENIED);
+            return ErrorCode.ACCESS_DENIED;
         }
 
         if (send.tagHash <= 0 || send.tagHash >= writer.appendPosition() ||
             send.delay > clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS ||
-            !records.mayHaveTimer(send.tagHash, send.delay))
+            !records.mayHaveTimer(send.tagHash, send.delay, null == send.session.user ? ANY_TOPIC : send.topicId))
         {
             return ErrorCode.RECALL_INVALID;
         }
-        return send.delay <= clock.timeMs() ? ErrorCode.RECALL_TOO_LATE : ErrorCode.OK;
+        return send.delay <= clock.timeMs() ? ErrorCode.RECALL_TOO_LATE : quotaStatus(send);
     }
 
     /** The due time of a delayed send, or of the message of a recall, after {@link #admit()}. */
@@ -149,6 +161,26 @@ public final class TimerCoordinator implements Feature
     public boolean hasRetryOf(final long sourcePosition, final int topicId)
     {
         return table.hasRetryOf(sourcePosition, topicId);
+    }
+
+    /**
+     * Whether a user may have another timer, after {@link #admit()}. Recalls wait too, and are counted apart.
+     *
+     * @param user null for a session without quotas.
+     */
+    public boolean isWithinQuota(final User user, final boolean isRecall)
+    {
+        return null == user ||
+            table.usage.count(ownerId(user, isRecall), clock.timeMs()) < user.rights().quotas().waiting();
+    }
+
+    /** Count an appended timer for that quota. */
+    public void charge(final User user, final boolean isRecall, final long dueMs)
+    {
+        if (null != user)
+        {
+            table.usage.add(ownerId(user, isRecall), dueMs, clock.timeMs());
+        }
     }
 
     public void onTimer(final long dueMs, final long position)
@@ -217,6 +249,7 @@ public final class TimerCoordinator implements Feature
     /** Do a bounded amount of the work that is due, if any, and return how much. */
     public int perform(final long nowNs)
     {
+        table.usage.appendChanged(writer);
         if (!isDue(nowNs) || !writer.hasWindow())
         {
             return 0;
@@ -264,6 +297,34 @@ public final class TimerCoordinator implements Feature
         return records.markClock();
     }
 
+    private static long ownerId(final User user, final boolean isRecall)
+    {
+        return isRecall ? ~user.id() : user.id();
+    }
+
+    private ErrorCode quotaStatus(final BrokerEvent send)
+    {
+        if (isWithinQuota(send.session.user, Delay.RECALL == send.delayKind))
+        {
+            return ErrorCode.OK;
+        }
+
+        send.session.onRefusal("send-delayed", topics.nameOf(send.topicId), null, ErrorCode.QUOTA_EXCEEDED);
+        return ErrorCode.QUOTA_EXCEEDED;
+    }
+
+    /**
+     * Limit a user's recall to the topic that it names. The message may be on the disk, so its topic is compared when
+     * it is due. Returns false if the user may not write to the topic.
+     */
+    private boolean limitRecall(final BrokerEvent recall)
+    {
+        final User user = recall.session.user;
+        final String topic = topics.nameOf(recall.topicId);
+        recall.bornTimestampMs = null == user ? Math.max(0, recall.bornTimestampMs) : -recall.topicId;
+        return null == user || null != topic && user.rights().mayWrite(recall.topicId, topic);
+    }
+
     private long requestedMs(final BrokerEvent send)
     {
         return switch (send.delayKind)
@@ -297,13 +358,21 @@ public final class TimerCoordinator implements Feature
     {
         if (first.isRecall())
         {
+            if (0 == recallCount)
+            {
+                recalledTopics.clear();
+            }
+
+            final RecordView recall = records.read(first.position());
+            recalledTopics.add(null == recall ? ANY_TOPIC : (int)Math.max(ANY_TOPIC, -recall.bornTimestampMs()));
             recalled.setAfter(first.dueMs, first.order);
             recallCount++;
             return true;
         }
 
         final RecordView timer = records.read(first.position());
-        if (null == timer || recallCount > 0)
+        if (null == timer ||
+            recallCount > 0 && (recalledTopics.contains(ANY_TOPIC) || recalledTopics.contains(timer.topicId())))
         {
             return drop(first, timer);
         }

@@ -17,7 +17,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   sequence     of the producer; of a retry  order                  complement of the order
  *                the position that has failed
  *
- *   a recall     TIMER or TIMER_COPY with the topic id 0; tagHash and userFlag are the order of its message, i64
+ *   a recall     TIMER or TIMER_COPY with the topic id 0; tagHash and userFlag are the order of its message, i64;
+ *                 a negative born time is the negated id of the only topic whose message it may recall
  *   TIMER_MARK   topicId: of a message that is dropped, or 0. Body: due time i64 and order i64 of the cursor,
  *                moved position i64, time i64, offset of the clock i64, dropped recalls i64, dropped bytes i64
  * </pre>

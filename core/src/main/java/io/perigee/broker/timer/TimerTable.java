@@ -37,6 +37,7 @@ public final class TimerTable implements ReplicatedTable
     long clockOffsetMs;
     /** Length of the deliveries that this table has applied. Not in a snapshot. */
     long deliveredBytes;
+    final TimerUsage usage = new TimerUsage();
 
     private final TopicTable topics;
     private final long segmentLength;
@@ -99,6 +100,7 @@ public final class TimerTable implements ReplicatedTable
             case RecordType.TIMER -> applyTimer(record, position);
             case RecordType.TIMER_COPY -> applyCopy(record, position);
             case RecordType.TIMER_MARK -> applyMark(record);
+            case RecordType.TIMER_USAGE -> usage.apply(record, timeMs);
             case RecordType.TOPIC_DELETE -> forget(record.topicId());
             default ->
             {
@@ -115,6 +117,7 @@ public final class TimerTable implements ReplicatedTable
             rows.add(IntStream.range(0, countByTopic.length).filter((id) -> count(id) > 0).boxed().toList(),
                 (id) -> rows.row(RowType.TIMERS, id).putLong(count(id)).putLong(lengthByTopic[id]));
             retries.writeRows(rows);
+            usage.writeRows(rows, timeMs);
         }
     }
 
@@ -123,7 +126,7 @@ public final class TimerTable implements ReplicatedTable
     {
         if (RowType.TIMERS != row.type())
         {
-            return retries.readRow(row);
+            return retries.readRow(row) || usage.readRow(row);
         }
 
         if (0 == row.id())

@@ -55,8 +55,10 @@ final class TimerWriter
     /**
      * Whether the message of a recall may be at a position before the end of the log. Outside the tail window the
      * result is true, because a read could wait for the disk.
+     *
+     * @param topicId that the message must have; 0 for any.
      */
-    boolean mayHaveTimer(final long position, final long dueMs)
+    boolean mayHaveTimer(final long position, final long dueMs, final int topicId)
     {
         if (!logReader.isInWindow(position))
         {
@@ -65,7 +67,7 @@ final class TimerWriter
 
         final RecordView timer = 0 == position % RecordLayout.ALIGNMENT ? read(position) : null;
         return null != timer && RecordType.TIMER == timer.type() && TimerRecords.RECALLS != timer.topicId() &&
-            dueMs == timer.queueOffset();
+            dueMs == timer.queueOffset() && (0 == topicId || topicId == timer.topicId());
     }
 
     void release()

@@ -29,6 +29,12 @@ final class BrokerAlterRequest extends TopicRequest
     }
 
     @Override
+    public String changeDetail()
+    {
+        return "permission " + permission;
+    }
+
+    @Override
     boolean serve()
     {
         if (permission < 0 || permission == topics.permission())

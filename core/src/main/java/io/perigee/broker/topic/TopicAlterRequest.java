@@ -39,6 +39,14 @@ final class TopicAlterRequest extends TopicRequest
     }
 
     @Override
+    public String changeDetail()
+    {
+        return (0 == readQueueCount ? "" : "read queues " + readQueueCount + " ") +
+            (0 == writeQueueCount ? "" : "write queues " + writeQueueCount + " ") +
+            (permission < 0 ? "" : "permission " + permission);
+    }
+
+    @Override
     boolean serve()
     {
         final Topic topic = topics.byName(name);

@@ -1,10 +1,12 @@
 package io.perigee.broker.topic;
 
 import io.perigee.broker.request.RequestKind;
+import io.perigee.broker.session.Rights;
 import io.perigee.journal.Names;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.TopicCreateDecoder;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.DirectBuffer;
 
 import static io.perigee.broker.config.BrokerContext.AUTO_CREATE_QUEUES;
@@ -28,6 +30,24 @@ final class TopicCreateRequest extends TopicRequest
         name = frame.topicName();
 
         return 0 == requestedCount ? RequestKind.TOPIC_USE : RequestKind.TOPIC_CREATE;
+    }
+
+    @Override
+    public boolean isAllowed(final Rights rights)
+    {
+        return isOfClients() ? rights.mayUseTopic(name) : super.isAllowed(rights);
+    }
+
+    @Override
+    public boolean isChange()
+    {
+        return endPosition > 0 || super.isChange() && !isOfClients();
+    }
+
+    @Override
+    public String changeDetail()
+    {
+        return 0 == requestedCount ? "" : "queues " + requestedCount;
     }
 
     @Override
@@ -60,5 +80,11 @@ final class TopicCreateRequest extends TopicRequest
         find();
 
         return end >= 0 || refuseAppend(end);
+    }
+
+    /** Whether it is a topic that clients create for themselves. */
+    private boolean isOfClients()
+    {
+        return 1 == requestedCount && (SystemTopics.REPLY.equals(name) || SystemTopics.TRACE.equals(name));
     }
 }

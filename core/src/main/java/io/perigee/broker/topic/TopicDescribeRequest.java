@@ -10,6 +10,7 @@ import org.agrona.DirectBuffer;
 final class TopicDescribeRequest extends TopicRequest
 {
     private final TopicDescribeDecoder frame = new TopicDescribeDecoder();
+    private int requestedId;
 
     TopicDescribeRequest(final TopicCoordinator coordinator)
     {
@@ -20,18 +21,31 @@ final class TopicDescribeRequest extends TopicRequest
     public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
     {
         frame.wrapAndApplyHeader(buffer, offset, header);
-        topicId = frame.topicId();
+        requestedId = frame.topicId();
         name = frame.topicName();
 
         return RequestKind.TOPIC_DESCRIBE;
     }
 
     @Override
+    public String topicName()
+    {
+        return name.isEmpty() ? null : name;
+    }
+
+    @Override
     boolean serve()
     {
-        final boolean isFound = name.isEmpty() ? null != topics.byId(topicId) : 0 != find();
+        topicId = requestedId;
+        final boolean isFound = name.isEmpty() ? isListed(topics.nameOf(topicId)) : 0 != find();
         topicId = isFound ? topicId : 0;
 
         return isFound || finish(ErrorCode.TOPIC_NOT_FOUND);
+    }
+
+    /** A topic that the user may not see looks like a deleted one. */
+    private boolean isListed(final String topic)
+    {
+        return null != topic && (null == session.user || session.user.rights().maySeeTopic(topic));
     }
 }

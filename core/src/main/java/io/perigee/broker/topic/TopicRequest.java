@@ -31,6 +31,12 @@ abstract class TopicRequest extends Request
     abstract boolean serve();
 
     @Override
+    public String topicName()
+    {
+        return name;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         return !coordinator.uncommitted.isChanging() && serve();

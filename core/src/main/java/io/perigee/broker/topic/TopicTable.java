@@ -75,6 +75,13 @@ public final class TopicTable implements ReplicatedTable
         return null == topic || topic.isDeleted() ? null : topic;
     }
 
+    /** Null if there is no such topic. Any agent. */
+    public String nameOf(final int topicId)
+    {
+        final Topic topic = byId(topicId);
+        return null == topic ? null : topic.name();
+    }
+
     /**
      * Find a topic. The owner only.
      *

@@ -6,6 +6,7 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
+import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 
 /** Opens a transaction for each half message that the sequencer appends. */
@@ -52,6 +53,12 @@ public final class HalfMessages
         {
             return ErrorCode.TRANSACTION_INVALID;
         }
+        if (null != send.session.user && !send.session.user.rights().allows(Right.GROUPS, properties.group()))
+        {
+            send.session.onRefusal("send", topics.nameOf(send.topicId), properties.group(), ErrorCode.ACCESS_DENIED);
+            return ErrorCode.ACCESS_DENIED;
+        }
+
         // A group takes no more places than it leaves free, so that it cannot stop the others.
         if (table.ofGroup(properties.group()).size() >= maxOpen - table.count())
         {

@@ -32,6 +32,18 @@ final class TransactionEndRequest extends TransactionRequest
     }
 
     @Override
+    public String groupName()
+    {
+        return group.isEmpty() ? super.groupName() : group;
+    }
+
+    @Override
+    public String changeDetail()
+    {
+        return "transaction " + Long.toHexString(id) + " " + wanted;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         final Transaction open = transactions.table.get(id);

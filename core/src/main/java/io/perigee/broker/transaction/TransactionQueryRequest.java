@@ -53,6 +53,18 @@ final class TransactionQueryRequest extends Request
     }
 
     @Override
+    public String topicName()
+    {
+        return null;
+    }
+
+    @Override
+    public String groupName()
+    {
+        return group.isEmpty() ? null : group;
+    }
+
+    @Override
     public boolean serve(final Server server, final long nowNs)
     {
         if (maxChecks > 0)
@@ -100,7 +112,9 @@ final class TransactionQueryRequest extends Request
         int examined = 0;
         for (final Transaction open : transactions.table.from(fromPosition))
         {
-            final boolean isWanted = !open.isEnding() && (group.isEmpty() || group.equals(open.group));
+            final boolean isWanted = !open.isEnding() && (group.isEmpty() || group.equals(open.group)) &&
+                (null == session.user || kind.right().isGiven(
+                session.user.rights(), transactions.topics.nameOf(open.topicId), open.group));
             if (++examined > MAX_EXAMINED || isWanted && !add(open, open.checkCount))
             {
                 nextPosition = open.position;

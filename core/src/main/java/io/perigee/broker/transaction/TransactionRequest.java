@@ -28,6 +28,20 @@ abstract class TransactionRequest extends Request
     }
 
     @Override
+    public String topicName()
+    {
+        final Transaction open = transactions.table.get(id);
+        return null == open ? null : transactions.topics.nameOf(open.topicId);
+    }
+
+    @Override
+    public String groupName()
+    {
+        final Transaction open = transactions.table.get(id);
+        return null == open ? null : open.group;
+    }
+
+    @Override
     public final int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
         return new TransactionReplyEncoder().wrapAndApplyHeader(buffer, 0, header)

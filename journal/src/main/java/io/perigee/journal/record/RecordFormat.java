@@ -27,7 +27,8 @@ public final class RecordFormat
     /** The records of this build. */
     public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
-        RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES);
+        RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES)
+        .next(RecordType.POLICY, RecordType.TIMER_USAGE);
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;

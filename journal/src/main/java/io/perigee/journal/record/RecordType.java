@@ -49,6 +49,10 @@ public final class RecordType
     public static final int TRANSACTION_END = 21;
     /** A topic starts or stops keeping the last value of each key, or changes the limits for that. */
     public static final int LAST_VALUES = 23;
+    /** The rights and quotas of users, which replace all earlier ones. */
+    public static final int POLICY = 24;
+    /** How many timers users have, for their quotas. */
+    public static final int TIMER_USAGE = 25;
 
     private RecordType()
     {

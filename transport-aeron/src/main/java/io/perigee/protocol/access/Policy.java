@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The rights and quotas of a cluster's users, and its revoked certificates. Rules only allow. Immutable and sorted, so
@@ -26,6 +28,7 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
     public static final Policy EMPTY = new Policy(Map.of(), Quotas.NONE, Set.of());
 
     private static final int MAX_QUOTED_LENGTH = 60;
+    private static final Pattern SERIAL = Pattern.compile("0{0,64}([0-9a-f]{1,64})");
 
     /**
      * The result of {@link #decide}.
@@ -39,8 +42,15 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
     /** @throws IllegalArgumentException if the policy is not valid; the message names the cause and the fix. */
     public Policy
     {
-        users.keySet().forEach((name) -> require(Principal.isValidName(name),
-            "a user has the name " + quoted(name) + "; use up to 127 letters, digits, '.', '-' and '_'"));
+        for (final String name : users.keySet())
+        {
+            if (!Principal.isValidName(name))
+            {
+                throw new IllegalArgumentException(
+                    "a user has the name " + quoted(name) + "; use up to 127 letters, digits, '.', '-' and '_'");
+            }
+        }
+
         users = Collections.unmodifiableMap(new TreeMap<>(users));
         revoked = Collections.unmodifiableSet(new TreeSet<>(revoked.stream().map(Policy::serial).toList()));
         final int length = PolicyCodec.encode(users, defaults, revoked).length;
@@ -61,10 +71,14 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
      */
     public static String serial(final String text)
     {
-        final String digits = text.replace(":", "").toLowerCase(Locale.ROOT);
-        require(digits.matches("[0-9a-f]{1,64}"),
-            "revoked has " + quoted(text) + "; use the serial number of a certificate, in hexadecimal digits");
-        return digits.replaceFirst("^0+(?=.)", "");
+        final Matcher digits = SERIAL.matcher(text.replace(":", "").toLowerCase(Locale.ROOT));
+        if (!digits.matches())
+        {
+            throw new IllegalArgumentException(
+                "revoked has " + quoted(text) + "; use the serial number of a certificate, in hexadecimal digits");
+        }
+
+        return digits.group(1);
     }
 
     /** The first 64 bits of the SHA-256 of some bytes. */

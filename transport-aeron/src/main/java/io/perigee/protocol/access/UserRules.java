@@ -58,7 +58,8 @@ public record UserRules(
         }
 
         final String pattern = match(right, name, 0);
-        return (null == pattern ? ofGroup(right) + " = \"" + matchGroup(right, name) : right + " = \"" + pattern) + "\"";
+        return null == pattern ? ofGroup(right) + " = \"" + matchGroup(right, name) + "\"" :
+            right + " = \"" + pattern + "\"";
     }
 
     /** The topics of a group's retries and dead letters follow the right to the group. */

@@ -1,0 +1,20 @@
+package io.perigee.broker.state;
+
+import io.perigee.protocol.access.Policy;
+
+/**
+ * A policy of the log.
+ *
+ * @param version counts the policies of the log.
+ * @param bytes   of the encoding; never changed.
+ */
+public record StoredPolicy(long version, long appliedMs, Policy policy, byte[] bytes, long digest)
+{
+    public static final StoredPolicy NONE = new StoredPolicy(0, 0, Policy.EMPTY, new byte[0], 0);
+
+    /** @throws IllegalArgumentException if the bytes are no policy. */
+    public static StoredPolicy of(final long version, final long appliedMs, final byte[] bytes)
+    {
+        return new StoredPolicy(version, appliedMs, Policy.decode(bytes), bytes, Policy.digest(bytes));
+    }
+}
