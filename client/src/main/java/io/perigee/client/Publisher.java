@@ -153,6 +153,15 @@ public interface Publisher extends AutoCloseable
     }
 
     /**
+     * As {@link #recall(long, long)}, for a message of another topic than the publisher's own. Under a policy a recall
+     * needs the right to write the topic of its message.
+     */
+    default long recall(final PublishedTopic topic, final long dueTime, final long position)
+    {
+        return recall(dueTime, position);
+    }
+
+    /**
      * Do not send a message again that is still unanswered when its session is lost. It may be stored all the same. Of
      * use for idempotent publishers only.
      *

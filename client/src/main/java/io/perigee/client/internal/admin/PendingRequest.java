@@ -157,7 +157,8 @@ final class PendingRequest implements AdminRequest
 
     String explanation()
     {
-        return ErrorCode.ACCESS_DENIED == status && explanation.isEmpty() ? need : explanation;
+        final boolean hasNoDetail = explanation.isEmpty() || status.sentence().equals(explanation);
+        return ErrorCode.ACCESS_DENIED == status && hasNoDetail ? need : explanation;
     }
 
     /** The highest id of a topic of the broker. */

@@ -114,7 +114,7 @@ final class EncodedMessage
     {
         if (null != recalled)
         {
-            return publisher.recall(recalled.dueTime(), recalled.position());
+            return publisher.recall(outgoing.topic(), recalled.dueTime(), recalled.position());
         }
 
         return null == batch ? publisher.offer(applyTo(outgoing, attributesBuffer, bodyBuffer)) :

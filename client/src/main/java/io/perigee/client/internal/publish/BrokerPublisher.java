@@ -118,12 +118,20 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     @Override
     public long recall(final long dueTime, final long position)
     {
-        if (isClosed || !session.isOpen())
+        return recall(topic, dueTime, position);
+    }
+
+    @Override
+    public long recall(final PublishedTopic target, final long dueTime, final long position)
+    {
+        final int topicId = null == target ? 0 : own(target).topicId();
+        final boolean isLookingUp = null != target && 0 == topicId && ErrorCode.OK == target.fault();
+        if (isClosed || !session.isOpen() || isLookingUp)
         {
             return isClosed ? CLOSED : connection.isRefused() ? REFUSED : NOT_CONNECTED;
         }
 
-        return offerDelayed(0, recall.delay(Delay.RECALL, dueTime).tagHash(position));
+        return offerDelayed(topicId, recall.delay(Delay.RECALL, dueTime).tagHash(position));
     }
 
     @Override

@@ -159,12 +159,12 @@ public final class Connection
     }
 
     /**
-     * Whether the {@link #fault()} is a lasting one of access control. The end of a running session is not: the next
+     * Whether the {@link #fault()} is a lasting one of access control. The end of a working session is not: the next
      * one may have a replaced file, or need only the remaining rights.
      */
     public boolean hasAccessFault()
     {
-        return AccessRefusals.contains(fault) && (isRefused() || session.isOpen() || ErrorCode.QUOTA_EXCEEDED == fault);
+        return AccessRefusals.contains(fault) && (isRefused() || session.isOpen() || failures > 1);
     }
 
     /** The detail of a denial, for a topic or group as the application names it. */
