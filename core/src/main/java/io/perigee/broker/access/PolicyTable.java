@@ -112,7 +112,8 @@ public final class PolicyTable implements ReplicatedTable
             .putLong(stored.version()).putLong(stored.appliedMs()).put(stored.bytes()).array();
     }
 
-    private static StoredPolicy read(final RecordView record)
+    /** @throws IllegalArgumentException if the record, of type POLICY, has no valid policy. */
+    public static StoredPolicy read(final RecordView record)
     {
         final DirectBuffer buffer = record.buffer();
         final int body = record.bodyOffset();

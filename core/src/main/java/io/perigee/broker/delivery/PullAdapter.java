@@ -80,17 +80,9 @@ final class PullAdapter
         pull.creditLimit = creditLimit;
         pull.takesExcerpts = takesExcerpts;
         pull.nextOffset = requestedOffset;
-        if (null != session.user && null != topic)
-        {
-            pull.access = new PullAccess(
-                session, topic.name(), groups.sharedNameOf(groupId), 1 == tags.count() && filterId <= 0, quotaHits);
-        }
+        pull.access = access(session, topic, groupId, tags.count(), filterId);
 
-        if (pull.isDenied())
-        {
-            pull.end(ErrorCode.ACCESS_DENIED);
-        }
-        else if (hasTooManyTags || isFull)
+        if (hasTooManyTags || isFull)
         {
             pull.end(isFull ? ErrorCode.LIMIT_REACHED : ErrorCode.REQUEST_INVALID);
         }
@@ -115,6 +107,13 @@ final class PullAdapter
         }
 
         return pull;
+    }
+
+    private PullAccess access(
+        final DeliverySession session, final Topic topic, final int groupId, final int tagCount, final int filterId)
+    {
+        return null == session.user || null == topic ? null : new PullAccess(
+            session, topic.name(), groups.sharedNameOf(groupId), 1 == tagCount && filterId <= 0, quotaHits);
     }
 
     /** Whether an offset past the end of a queue may be right: another replica, or the last start, was further. */

@@ -231,18 +231,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         }
         else if (null != event.kind)
         {
-            if (event.isSend() && !event.isRepeated)
-            {
-                event.isSampled = isNextSampled();
-                event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
-                isSampleDue = false;
-            }
-            session.claimed++;
-            if (null == runs.session())
-            {
-                event.ownProducerId();
-                ring.publish();
-            }
+            accept(session, event);
         }
         return FrameAction.CONTINUE;
     }
@@ -289,6 +278,23 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         event.request = request;
 
         return ErrorCode.OK;
+    }
+
+    /** Publish a complete event, unless it has opened a run. */
+    private void accept(final ClientSession session, final BrokerEvent event)
+    {
+        if (event.isSend() && !event.isRepeated)
+        {
+            event.isSampled = isNextSampled();
+            event.receivedNs = event.isSampled ? clock.nanoTime() : 0;
+            isSampleDue = false;
+        }
+        session.claimed++;
+        if (null == runs.session())
+        {
+            event.ownProducerId();
+            ring.publish();
+        }
     }
 
     /** The parts of a large message never pause, because it holds a shared buffer. The next send waits for them. */

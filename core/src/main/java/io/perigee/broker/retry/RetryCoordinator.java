@@ -207,14 +207,22 @@ public final class RetryCoordinator implements Feature.Timed
         }
 
         final boolean isTimer = 0 == admitted;
-        final int retries = message.reconsumeCount();
-        final boolean isDead = request.delayLevel < 0 || retries >= request.maxReconsumeCount;
+        final boolean isDead = request.delayLevel < 0 || message.reconsumeCount() >= request.maxReconsumeCount;
         final User user = isTimer && !isDead ? request.session.user : null;
-        if (!timers.isWithinQuota(user, false))
-        {
-            return request.finish(ErrorCode.QUOTA_EXCEEDED);
-        }
+        return timers.isWithinQuota(user, false) ? store(request, group, user, isTimer, isDead, originLength) :
+            request.finish(ErrorCode.QUOTA_EXCEEDED);
+    }
 
+    /** @param user whose quota the copy counts for; null for none. */
+    private boolean store(
+        final SendBackRequest request,
+        final Group group,
+        final User user,
+        final boolean isTimer,
+        final boolean isDead,
+        final int originLength)
+    {
+        final int retries = message.reconsumeCount();
         final String name = (isDead ? DEAD_LETTER_TOPIC_PREFIX : RETRY_TOPIC_PREFIX) + group.name();
         final boolean isNew = null == topics.byName(name);
         final int topicId = topicCoordinator.findOrCreate(request, name);

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class Admission
 {
     private static final long REVIEW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** Sessions beyond the broker's limit for admins and replicas, so that users cannot lock them out. */
+    /** Sessions that an admin, or the replicas, get even at the broker's limit, so that users cannot lock them out. */
     private static final int RESERVED_SESSIONS = 16;
     /** The part of the broker's sessions that a principal's links may take to get the reason of a refusal. */
     private static final int SPARE_LINKS_DIVISOR = 32;
@@ -92,12 +92,11 @@ final class Admission
         return status;
     }
 
-    /** How many links the lane may have when this one connects. */
-    int maxSessions(final Session session)
+    /** Whether the lane has room for a session, when it has so many links. */
+    boolean hasRoom(final Session session, final int linkCount)
     {
-        final boolean isPrivileged = SecurityMode.OFF != ctx.securityMode() && null == session.user &&
-            (null != session.identity || session.link().isSharedMemory());
-        return ctx.get(BrokerContext.MAX_SESSIONS) + (isPrivileged ? RESERVED_SESSIONS : 0);
+        return linkCount <= ctx.get(BrokerContext.MAX_SESSIONS) ||
+            null != session.identity && null == session.user && session.linkCount.get() <= RESERVED_SESSIONS;
     }
 
     /** End the sessions that have lost their admission, the newest first, and count the others. */

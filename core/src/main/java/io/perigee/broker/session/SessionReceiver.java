@@ -247,7 +247,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         {
             return ErrorCode.REQUEST_INVALID;
         }
-        return sessions.size() > admission.maxSessions(session) ? ErrorCode.TOO_MANY_SESSIONS : ErrorCode.OK;
+        return admission.hasRoom(session, sessions.size()) ? ErrorCode.OK : ErrorCode.TOO_MANY_SESSIONS;
     }
 
     private FrameAction onSessionFrame(

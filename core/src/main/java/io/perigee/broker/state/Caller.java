@@ -8,6 +8,7 @@ import io.perigee.transport.Link;
  *
  * @param principal kind and name, {@code local} or {@code plain}.
  * @param serial    empty without a certificate.
+ * @param source    its address; may be empty.
  */
 public record Caller(String principal, String serial, String source)
 {

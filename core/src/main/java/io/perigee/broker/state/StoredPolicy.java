@@ -5,8 +5,11 @@ import io.perigee.protocol.access.Policy;
 /**
  * A policy of the log.
  *
- * @param version counts the policies of the log.
- * @param bytes   of the encoding; never changed.
+ * @param version   counts the policies of the log.
+ * @param appliedMs when it was stored, since 1970.
+ * @param policy    as decoded.
+ * @param bytes     of the encoding; never changed.
+ * @param digest    of the bytes.
  */
 public record StoredPolicy(long version, long appliedMs, Policy policy, byte[] bytes, long digest)
 {

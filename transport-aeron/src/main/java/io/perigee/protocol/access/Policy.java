@@ -33,7 +33,8 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
     /**
      * The result of {@link #decide}.
      *
-     * @param rule that decides, as a phrase for an operator.
+     * @param isAllowed whether the principal has the right.
+     * @param rule      that decides, as a phrase for an operator.
      */
     public record Decision(boolean isAllowed, String rule)
     {

@@ -4,7 +4,16 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** The entry of one user in a {@link Policy}. A pattern is a name, or the start of names followed by {@code *}. */
+/**
+ * The entry of one user in a {@link Policy}. A pattern is a name, or the start of names followed by {@code *}.
+ *
+ * @param read    patterns of topics.
+ * @param write   patterns of topics.
+ * @param groups  patterns of consumer and producer groups.
+ * @param manage  patterns of topics and groups.
+ * @param monitor whether it has {@link Right#MONITOR}.
+ * @param quotas  that differ from the defaults.
+ */
 public record UserRules(
     List<String> read, List<String> write, List<String> groups, List<String> manage, boolean monitor, Quotas quotas)
 {
