@@ -13,6 +13,7 @@ import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationAgent;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedHost;
 import io.perigee.sim.SimulatedNetwork;
@@ -130,6 +131,12 @@ public final class SampleCluster
         }
         await(() -> servers.stream().allMatch(Server::isRegistered));
         return this;
+    }
+
+    /** Give the client's next links an identity. */
+    void identify(final Identity identity)
+    {
+        network.identify(NAME_SERVER.getHostString(), identity);
     }
 
     PerigeeClient client()

@@ -1,9 +1,11 @@
 package io.perigee.broker.samples;
 
+import io.perigee.broker.TestIdentities;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.LastValueInfo;
 import io.perigee.client.MessageHandler;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
@@ -14,6 +16,8 @@ import io.perigee.journal.inspect.JournalInspector;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.sim.SimulatedHost;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -225,6 +229,31 @@ class StoredSamplesTest
         assertEquals(List.of("'COMMIT_MESSAGE'", "'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), cluster.listing().stream()
             .filter((line) -> line.startsWith("message sales"))
             .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+    }
+
+    @Test
+    void shouldEnforcePolicyAndQuotaOfSnapshotAndLog()
+    {
+        final Sample sample = new Sample("format-3-policy");
+        final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
+        assertEquals(sample.listing(), cluster.listing());
+        try (Admin admin = cluster.client().admin())
+        {
+            assertEquals(2, admin.accessStatus().policyVersion());
+            assertEquals(List.of("KILL", "demo"), admin.policy().users().get("ann").write());
+        }
+
+        cluster.identify(TestIdentities.ANN);
+        final List<ErrorCode> results = new ArrayList<>();
+        try (Publisher publisher = cluster.client().addPublisher("demo", 0))
+        {
+            publisher.ackHandler(
+                (sequence, count, status, queueId, offset, position, length) -> results.add(ErrorCode.of(status)));
+            publisher.awaitConnected(Duration.ofSeconds(10));
+            publisher.offer(new OutgoingMessage().body(new UnsafeBuffer(new byte[1]), 0, 1).delay(Delay.AFTER, 1000));
+            publisher.awaitAnswers(Duration.ofSeconds(10));
+        }
+        assertEquals(List.of(ErrorCode.QUOTA_EXCEEDED), results);
     }
 
     @Test

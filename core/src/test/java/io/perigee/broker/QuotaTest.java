@@ -1,0 +1,160 @@
+package io.perigee.broker;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.BrokerCounters;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterPartEncoder;
+import io.perigee.protocol.SendBackEncoder;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.transport.Lane;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static io.perigee.broker.TestIdentities.ADMIN;
+import static io.perigee.broker.TestIdentities.ANN;
+import static io.perigee.broker.TestIdentities.BOB;
+import static io.perigee.broker.TestIdentities.policy;
+import static io.perigee.protocol.ErrorCode.OK;
+import static io.perigee.protocol.ErrorCode.QUOTA_EXCEEDED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class QuotaTest extends AccessFixture
+{
+    private static final long RATE = 20_000;
+
+    @Test
+    void shouldLimitSessionsAndEndTheNewestAboveLowerQuota()
+    {
+        apply(policy(ORDINARY, new Quotas(2, Quotas.UNSET, Quotas.UNSET)));
+        final AccessClient older = connect(ANN);
+        final AccessClient newer = connect(ANN);
+        assertEquals(QUOTA_EXCEEDED, connect(ANN).connectStatus);
+        assertEquals(OK, connect(BOB).connectStatus);
+
+        apply(policy(ORDINARY, new Quotas(1, Quotas.UNSET, Quotas.UNSET)));
+        fixture.pass(SECOND_NS / 4);
+        assertEquals(List.of(OK, QUOTA_EXCEEDED), List.of(older.status(), newer.status()));
+        older.link().close();
+        fixture.runUntilIdle();
+        assertEquals(OK, connect(ANN).connectStatus);
+    }
+
+    @Test
+    void shouldLeaveSessionsToOthersBesideLinksThatNeverConnect()
+    {
+        allow(ORDINARY, "dead");
+        openLinks(new Identity(BOB.principal(), "dead", Long.MAX_VALUE));
+        openLinks(ANN);
+        assertEquals(OK, connect(BOB).connectStatus);
+    }
+
+    @Test
+    void shouldAdmitAdminWhenUsersHaveAllSessions()
+    {
+        allow(ORDINARY);
+        openLinks(ANN);
+        openLinks(BOB);
+        assertEquals(OK, connect(ADMIN).connectStatus);
+    }
+
+    @Test
+    void shouldShareTheRateAmongSessionsWithoutEndingThem()
+    {
+        apply(policy("write:*", new Quotas(Quotas.UNSET, RATE, Quotas.UNSET)));
+        final AccessClient small = connect(ANN);
+        final AccessClient large = connect(ANN);
+        IntStream.range(0, 300).forEach((i) -> small.send(1, 0, new byte[900], 0));
+        IntStream.range(0, 100).forEach((i) -> large.sendInParts(new byte[1900], 1000, 2));
+
+        fixture.pass(12 * SECOND_NS);
+        assertEquals(80, messageCount(1) / 2.0, 8);
+        assertEquals(80, large.statuses().stream().filter(OK::equals).count(), 8);
+        assertEquals(OK, small.status());
+        expect(OK, BOB, (bob) -> bob.send(2, 0, "m"));
+
+        allow("write:*");
+        assertEquals(400, messageCount(1));
+    }
+
+    @Test
+    void shouldShareTheRateAmongPulls()
+    {
+        apply(policy(ORDINARY, new Quotas(Quotas.UNSET, RATE, Quotas.UNSET)));
+        expect(OK, ADMIN, (admin) -> IntStream.range(0, 90).forEach((i) -> admin.send(1, 0, new byte[870], 0)));
+        final AccessClient reader = connect(ANN, Lane.DELIVERY);
+        reader.pullQueue(1, 0);
+        reader.pullQueue(1, 0);
+
+        fixture.pass(4 * SECOND_NS);
+        assertEquals(OK, reader.status());
+        for (final String pull : List.of("pullId=1|", "pullId=2|"))
+        {
+            assertEquals(43, reader.answers.lines().filter((frame) -> frame.contains(pull)).count(), 4);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldCountWaitingMessagesAcrossRestart(final boolean isClean)
+    {
+        apply(policy(ORDINARY, new Quotas(Quotas.UNSET, Quotas.UNSET, 2)));
+        final long position = expect(OK, ANN, (ann) -> ann.send(1, 0, "m")).field("position");
+        final long other = expect(OK, ANN, (ann) -> ann.send(1, 0, "m")).field("position");
+        final Consumer<AccessClient> delay = (client) -> client.sendDelayed(1, "m", Delay.AFTER, 1500, 0);
+        expect(OK, ANN, delay);
+        expect(OK, ANN, (ann) -> retry(ann, position));
+        expect(QUOTA_EXCEEDED, ANN, delay);
+        restart(isClean);
+
+        expect(QUOTA_EXCEEDED, ANN, delay);
+        expect(QUOTA_EXCEEDED, ANN, (ann) -> retry(ann, other));
+        expect(OK, BOB, delay);
+        fixture.pass(2 * SECOND_NS);
+        expect(OK, ANN, delay);
+        expect(QUOTA_EXCEEDED, ANN, delay);
+        assertEquals(3, fixture.counter(BrokerCounters.TYPE_QUOTA_HITS));
+    }
+
+    @Test
+    void shouldLeaveLargeBuffersSearchesAndFiltersToOthers()
+    {
+        allow(ORDINARY);
+        connect(ANN).sendInParts(new byte[3000], 1000, 1);
+        connect(ANN).sendInParts(new byte[3000], 1000, 1);
+        expect(OK, BOB, (bob) -> bob.sendInParts(new byte[3000], 1000, 3));
+
+        expect(ErrorCode.SEARCH_BUSY, ANN, (ann) -> IntStream.range(0, 9).forEach((i) -> ann.search(4, 0, "", 0, 0)));
+
+        settings = (ctx) -> ctx.set(BrokerContext.MAX_FILTERS_LENGTH, 512);
+        restart(true);
+        assertEquals(List.of(OK, ErrorCode.TOO_MANY_FILTERS, OK), Stream.of(ANN, ANN, BOB).map(this::filter).toList());
+    }
+
+    private ErrorCode filter(final Identity identity)
+    {
+        final AccessClient client = connect(identity, Lane.DELIVERY);
+        client.send(client.begin(new FilterPartEncoder()).filterId(1).lengthBytes(9).putSlice(new byte[1], 0, 1));
+        return client.status();
+    }
+
+    private void openLinks(final Identity identity)
+    {
+        use(identity);
+        IntStream.range(0, 1100).forEach((i) -> fixture.connect(Lane.REQUEST));
+    }
+
+    private static void retry(final AccessClient member, final long position)
+    {
+        member.joinGroup("risk");
+        assertEquals(OK, member.status());
+        member.send(member.begin(new SendBackEncoder()).groupId(1).topicId(1).position(position).maxReconsumeCount(9));
+    }
+}
