@@ -24,7 +24,8 @@ public final class TopicCreation implements AutoCloseable
     /** Null between attempts. */
     private Admin admin;
     private AdminRequest request;
-    private boolean isAutomatic;
+    /** Why the automatic creation is tried; null before that. */
+    private ErrorCode firstRefusal;
     private long nextNs;
     private ErrorCode refusal = ErrorCode.OK;
 
@@ -58,7 +59,7 @@ public final class TopicCreation implements AutoCloseable
                 nextNs = clock.nanoTime() + INTERVAL_NS;
                 admin = admins.apply(lackingBroker);
                 request = admin.requestCreateTopic(topic, 1);
-                isAutomatic = false;
+                firstRefusal = null;
             }
             return false;
         }
@@ -100,9 +101,9 @@ public final class TopicCreation implements AutoCloseable
 
     private boolean onAnswer(final ErrorCode status)
     {
-        if ((ErrorCode.NOT_AUTHORIZED == status || ErrorCode.ACCESS_DENIED == status) && !isAutomatic)
+        if ((ErrorCode.NOT_AUTHORIZED == status || ErrorCode.ACCESS_DENIED == status) && null == firstRefusal)
         {
-            isAutomatic = true;
+            firstRefusal = status;
             request = admin.requestCreateTopic(topic, AUTOMATIC);
             return false;
         }
@@ -110,7 +111,7 @@ public final class TopicCreation implements AutoCloseable
         close();
         refusal = switch (status)
         {
-            case TOPIC_NOT_FOUND -> ErrorCode.NOT_AUTHORIZED;
+            case TOPIC_NOT_FOUND -> null == firstRefusal ? status : firstRefusal;
             case LIMIT_REACHED, TOPIC_NAME_INVALID, ACCESS_DENIED, QUOTA_EXCEEDED -> status;
             default -> ErrorCode.OK;
         };

@@ -471,7 +471,11 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         if (!session.isOpen())
         {
-            send(() -> requests.topicDescribe("", 0));
+            final PendingRequest probe = send(() -> requests.topicDescribe("", 0));
+            if (connection.isRefused())
+            {
+                check(probe, "");
+            }
         }
     }
 
