@@ -15,7 +15,6 @@ import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -45,16 +44,15 @@ final class ScratchLoad implements AutoCloseable
     private long received;
     private final MessageHandler handler = (record) -> received++;
 
-    ScratchLoad(
-        final String nameServer, final ChannelPreference channel, final Path directory, final BooleanSupplier isOver)
+    ScratchLoad(final ScratchServers servers, final ChannelPreference channel, final BooleanSupplier isOver)
     {
         this.isOver = isOver;
         final AeronClientContext transport =
             new AeronClientContext().ignoreProperties().set(AeronClientContext.CHANNEL, channel);
         transport.driver().ignoreProperties()
-            .set(MediaDriverContext.DIRECTORY, directory.resolve("driver-client").toString());
-        client = PerigeeClient.connect(
-            new ClientContext().ignoreProperties().nameServers(nameServer).aeronContext(transport));
+            .set(MediaDriverContext.DIRECTORY, servers.directory().resolve("driver-client").toString());
+        client = PerigeeClient.connect(new ClientContext().ignoreProperties()
+            .nameServers(servers.nameServer()).credentials(servers.clientCredentials()).aeronContext(transport));
         plain = client.addPublisher(ScratchServers.TOPIC, 0);
         idempotent = client.addIdempotentPublisher(ScratchServers.TOPIC, "", 0);
         subscriber = client.addSubscriber(new Subscription().topic(ScratchServers.TOPIC).allQueues().fromLatest());

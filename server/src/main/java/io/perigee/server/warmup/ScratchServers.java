@@ -2,15 +2,22 @@ package io.perigee.server.warmup;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
+import io.perigee.nameserver.RegistrationContext;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.server.access.Authority;
+import io.perigee.server.access.SecretFile;
+import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.CloseHelper;
 
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,6 +34,7 @@ final class ScratchServers implements AutoCloseable
 
     /** On loopback, but not the usual address: a real server may be about to bind the same port there. */
     private static final String HOST = "127.0.0.2";
+    private static final String ACCESS = "access";
     private static final int PORTS = 5;
     private static final int SEGMENT_LENGTH = 4 * 1024 * 1024;
     private static final int MAX_MESSAGE_LENGTH = 64 * 1024;
@@ -35,6 +43,8 @@ final class ScratchServers implements AutoCloseable
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final PerigeeServerContext real;
     private final Path directory;
+    /** Null for plain UDP. */
+    private Authority authority;
     private int port;
 
     ScratchServers(final PerigeeServerContext real, final Path directory)
@@ -46,6 +56,7 @@ final class ScratchServers implements AutoCloseable
     /** Start the servers, without waiting until they are ready. */
     void start(final boolean isGroup, final BooleanSupplier isOver)
     {
+        authority = SecurityMode.OFF == real.securityMode() ? null : newAuthority();
         port = FreePorts.find(HOST, PORTS);
         if (!isGroup)
         {
@@ -53,7 +64,8 @@ final class ScratchServers implements AutoCloseable
             return;
         }
 
-        started.push(NameServerProcess.launch(context().set(PerigeeServerContext.PORT, port), Writer.nullWriter()));
+        started.push(NameServerProcess.launch(
+            context(Principal.Kind.NAMESERVER).set(PerigeeServerContext.PORT, port), Writer.nullWriter()));
         for (int id = 1; id <= 2 && !isOver.getAsBoolean(); id++)
         {
             started.push(PerigeeServer.launch(broker(id)
@@ -69,6 +81,12 @@ final class ScratchServers implements AutoCloseable
         return directory;
     }
 
+    /** Null for plain UDP. */
+    Path clientCredentials()
+    {
+        return null == authority ? null : directory.resolve(ACCESS).resolve(Authority.ADMIN_FILE);
+    }
+
     String nameServer()
     {
         return HOST + ":" + port;
@@ -82,7 +100,7 @@ final class ScratchServers implements AutoCloseable
 
     private PerigeeServerContext broker(final int id)
     {
-        return context()
+        return context(Principal.Kind.BROKER)
             .topic(TOPIC, QUEUES)
             .set(BrokerContext.FLUSH_MODE, real.get(BrokerContext.FLUSH_MODE))
             .set(BrokerContext.THREADING, real.get(BrokerContext.THREADING))
@@ -101,9 +119,35 @@ final class ScratchServers implements AutoCloseable
             .set(MediaDriverContext.DIRECTORY, directory.resolve("driver-" + id).toString());
     }
 
-    private static PerigeeServerContext context()
+    /** With the real credentials, a scratch broker could be taken for the real one. */
+    private Authority newAuthority()
+    {
+        try
+        {
+            return Authority.init(directory.resolve(ACCESS), TOPIC);
+        }
+        catch (final CommandException ex)
+        {
+            real.warningHandler().accept("the warm-up leaves out TLS: " + ex.getMessage());
+            return null;
+        }
+    }
+
+    private String credentials(final Principal.Kind kind)
+    {
+        final Path file = directory.resolve(kind + ".pem");
+        if (Files.notExists(file))
+        {
+            SecretFile.write(file, authority.issue(kind, BrokerContext.NAME.defaultText()).text());
+        }
+        return file.toString();
+    }
+
+    private PerigeeServerContext context(final Principal.Kind kind)
     {
         return new PerigeeServerContext().ignoreProperties()
+            .set(PerigeeServerContext.CREDENTIALS, null == authority ? "" : credentials(kind))
+            .set(RegistrationContext.CLUSTER, TOPIC)
             .set(AeronServerContext.BIND_HOST, HOST)
             .set(PerigeeServerContext.HTTP_ADDRESS, "off");
     }

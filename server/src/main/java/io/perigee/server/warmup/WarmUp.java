@@ -124,7 +124,7 @@ public final class WarmUp
             return 0;
         }
 
-        try (ScratchLoad load = new ScratchLoad(servers.nameServer(), channel, servers.directory(), isOver))
+        try (ScratchLoad load = new ScratchLoad(servers, channel, isOver))
         {
             return load.run(hasRound);
         }

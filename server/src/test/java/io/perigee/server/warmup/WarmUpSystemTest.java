@@ -3,13 +3,14 @@ package io.perigee.server.warmup;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.server.PerigeeServerContext;
+import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +35,8 @@ class WarmUpSystemTest
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 7})
-    void shouldDeliverMessagesWithoutTheSettingsOfTheRealServerAndLeaveNothing(final int memberId)
+    @CsvSource({"0, ''", "7, ''", "0, real.pem"})
+    void shouldDeliverMessagesWithoutTheSettingsOfTheRealServerAndLeaveNothing(final int memberId, final String pem)
     {
         final Properties before = (Properties)System.getProperties().clone();
         try
@@ -44,6 +45,8 @@ class WarmUpSystemTest
             System.setProperty(MediaDriverContext.DIRECTORY.name(), directory.resolve("driver").toString());
             System.setProperty(BrokerContext.REQUIRED_SLAVES.name(), "2");
 
+            System.setProperty(PerigeeServerContext.CREDENTIALS.name(), pem);
+            System.setProperty(AeronClientContext.CREDENTIALS.name(), "client.pem");
             real.set(BrokerContext.MEMBER_ID, memberId);
             assertTrue(new WarmUp(real, directory, () -> false).runOnce() > 300);
         }
