@@ -99,7 +99,8 @@ public final class SecretFile
         Files.writeString(file, text, StandardOpenOption.SYNC);
     }
 
-    static boolean isPublic(final Set<PosixFilePermission> permissions)
+    /** Whether all users can read or change a file. */
+    public static boolean isPublic(final Set<PosixFilePermission> permissions)
     {
         return permissions.contains(PosixFilePermission.OTHERS_READ) ||
             permissions.contains(PosixFilePermission.OTHERS_WRITE);

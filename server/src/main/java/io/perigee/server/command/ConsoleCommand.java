@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -33,7 +34,7 @@ final class ConsoleCommand implements Callable<Integer>
 
     @Option(
         names = "--bind", paramLabel = "HOST", defaultValue = ConsoleOptions.LOOPBACK,
-        description = "Address to listen on. Everybody who reaches it can read all messages. " +
+        description = "Address to listen on. Without credentials, everybody who reaches it can read all messages. " +
             "Default: ${DEFAULT-VALUE}.")
     private String bindHost;
 
@@ -51,12 +52,17 @@ final class ConsoleCommand implements Callable<Integer>
     public Integer call()
     {
         client.loadSettings();
-        try (ConsoleServer console = options.listen(bindHost, port, "--port", hostNames))
+        final Path credentials = client.credentials();
+        try (ConsoleServer console =
+            options.listen(bindHost, port, "--port", hostNames, credentials, terminal.err()::println))
         {
-            console.connect(ClientOptions.context(client.nameServers()));
-            terminal.out().println(client.isJson() ?
-                new JsonText().beginObject().field("console", console.link()).endObject() :
-                "ready  console " + console.link());
+            console.connect(ClientOptions.context(client.nameServers(), credentials));
+            final JsonText json = new JsonText().beginObject().field("console", console.link());
+            if (null != credentials)
+            {
+                json.field("tokenFile", console.tokenFile().toString());
+            }
+            terminal.out().println(client.isJson() ? json.endObject() : "ready  console " + console.describe());
             terminal.out().flush();
             terminal.shutdownSignal().await();
 

@@ -4,6 +4,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.console.ConsoleOptions;
@@ -82,11 +83,15 @@ final class DevCommand implements Callable<Integer>
 
         if (null == consolePort && consoleOptions.areGiven())
         {
-            throw new CommandException(ErrorCode.COMMAND_INVALID, "--schema and --allow-writes go with --console only");
+            throw new CommandException(
+                ErrorCode.COMMAND_INVALID, "--token-file, --schema and --allow-writes go with --console only");
         }
 
-        try (ConsoleServer console = null == consolePort ? null :
-            consoleOptions.listen(ConsoleOptions.LOOPBACK, consolePort, "--console", List.of()))
+        // The console has all rights through shared memory, so that of a secured broker needs a login.
+        final Path credentials =
+            SecurityMode.OFF == context.securityMode() ? null : Path.of(context.get(PerigeeServerContext.CREDENTIALS));
+        try (ConsoleServer console = null == consolePort ? null : consoleOptions.listen(
+            ConsoleOptions.LOOPBACK, consolePort, "--console", List.of(), credentials, terminal.err()::println))
         {
             return ServerOptions.run(context, terminal, (server) -> onReady(server, console));
         }
@@ -115,7 +120,7 @@ final class DevCommand implements Callable<Integer>
         }
 
         console.connect(ClientOptions.context(server.nameServer()));
-        terminal.out().println("Console:  " + console.link());
+        terminal.out().println("Console:  " + console.describe());
         terminal.out().flush();
 
         return console::disconnect;

@@ -2,6 +2,8 @@ package io.perigee.server.metrics;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.HostPort;
@@ -28,10 +30,12 @@ public final class HttpListener
     /**
      * Create a server that is not started yet.
      *
+     * @param https   null for plain HTTP.
      * @param failure start of the sentence if that fails, up to the address.
      * @param hint    how to choose another address.
      */
-    public static HttpServer bind(final InetSocketAddress address, final String failure, final String hint)
+    public static HttpServer bind(
+        final InetSocketAddress address, final HttpsConfigurator https, final String failure, final String hint)
     {
         // Seconds. By default a client that stops in a request or a response keeps its thread for ever.
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqTime", "5");
@@ -41,7 +45,13 @@ public final class HttpListener
         System.getProperties().putIfAbsent("sun.net.httpserver.maxReqHeaderSize", "32768");
         try
         {
-            return HttpServer.create(address, 0);
+            if (null == https)
+            {
+                return HttpServer.create(address, 0);
+            }
+            final HttpsServer server = HttpsServer.create(address, 0);
+            server.setHttpsConfigurator(https);
+            return server;
         }
         catch (final IOException ex)
         {

@@ -5,35 +5,28 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 
-import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Rejects requests that another web site has caused in the operator's browser, and changes without the token.
  */
 final class AccessRules
 {
-    private static final int TOKEN_LENGTH = 16;
-
     private final Set<String> hostNames = new HashSet<>();
-    private final String token;
+    private final Secret token;
 
     AccessRules(final String bindHost, final List<String> furtherNames, final boolean areWritesAllowed)
     {
         hostNames.add(bindHost.toLowerCase(Locale.ROOT));
         furtherNames.forEach((name) -> hostNames.add(name.toLowerCase(Locale.ROOT)));
-        token = areWritesAllowed ? newToken() : null;
+        token = areWritesAllowed ? Secret.random() : null;
     }
 
     /** Null if the console is read-only. */
-    String token()
+    Secret token()
     {
         return token;
     }
@@ -61,24 +54,22 @@ final class AccessRules
         }
     }
 
-    void checkWrite(final Headers request)
+    void checkWrite(final Headers request, final boolean hasLogin)
     {
         if (null == token)
         {
             throw denied("the console is read-only", "Start it with --allow-writes.");
         }
-        if (!mayWrite(request))
+        if (!mayWrite(request, hasLogin))
         {
             throw denied("a change needs the token of the console", "Open the link that it printed at its start.");
         }
     }
 
-    boolean mayWrite(final Headers request)
+    /** @param hasLogin whether the request has passed a login, which replaces the token of the link. */
+    boolean mayWrite(final Headers request, final boolean hasLogin)
     {
-        final String given = request.getFirst("Authorization");
-
-        return null != token && null != given &&
-            MessageDigest.isEqual(("Bearer " + token).getBytes(UTF_8), given.getBytes(UTF_8));
+        return null != token && (hasLogin || token.isBearerOf(request));
     }
 
     private static String host(final Headers request)
@@ -86,14 +77,6 @@ final class AccessRules
         final String host = request.getFirst("Host");
 
         return null == host ? "" : host.toLowerCase(Locale.ROOT);
-    }
-
-    private static String newToken()
-    {
-        final byte[] bytes = new byte[TOKEN_LENGTH];
-        new SecureRandom().nextBytes(bytes);
-
-        return HexFormat.of().formatHex(bytes);
     }
 
     private static CommandException denied(final String sentence, final String hint)

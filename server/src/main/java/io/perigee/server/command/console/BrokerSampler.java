@@ -209,7 +209,7 @@ final class BrokerSampler implements Agent
         }
         catch (final PerigeeException ex)
         {
-            if (ErrorCode.VERSION_UNSUPPORTED == ex.code())
+            if (ErrorCode.VERSION_UNSUPPORTED == ex.code() || Failures.isRefusal(ex.code()))
             {
                 throw ex;
             }

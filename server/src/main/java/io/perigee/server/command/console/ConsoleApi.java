@@ -14,7 +14,6 @@ import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.concurrent.BackoffIdleStrategy;
 
-import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -24,9 +23,6 @@ import java.util.function.Function;
  */
 final class ConsoleApi implements AutoCloseable
 {
-    /** Resources that a POST changes. */
-    static final List<String> CHANGES = List.of("reset", "resend");
-
     private static final long MIN_PARK_NS = 200_000;
     private static final long MAX_PARK_NS = 1_000_000;
     private static final long LONG_POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -59,48 +55,37 @@ final class ConsoleApi implements AutoCloseable
         }
     }
 
-    /** Null if there is no such resource. */
-    String get(final String resource, final Query query, final boolean mayWrite)
+    String call(final ApiRoute route, final Query query, final boolean mayWrite, final boolean hasLogin)
     {
         final Snapshot snapshot = sampler.snapshot();
 
-        return switch (resource)
+        return switch (route)
         {
-            case "status" -> snapshot.addStatus(new JsonText().beginObject())
+            case STATUS -> snapshot.addStatus(new JsonText().beginObject())
                 .field("nameServers", client.context().get(ClientContext.NAMESERVERS))
-                .field("mayWrite", mayWrite).endObject().toString();
-            case "topics" -> snapshot.topics().page(query);
-            case "groups" -> snapshot.groups(query.text("topic", null)).page(query);
-            case "brokers" -> snapshot.brokers();
-            case "transactions" -> snapshot.transactions();
-            case "history" -> sampler.history(query.text("group", null), rangeS(query));
-            case "latency" -> sampler.latency(query.text("broker", null))
+                .field("mayWrite", mayWrite).field("hasLogin", hasLogin).endObject().toString();
+            case TOPICS -> snapshot.topics().page(query);
+            case GROUPS -> snapshot.groups(query.text("topic", null)).page(query);
+            case BROKERS -> snapshot.brokers();
+            case TRANSACTIONS -> snapshot.transactions();
+            case HISTORY -> sampler.history(query.text("group", null), rangeS(query));
+            case LATENCY -> sampler.latency(query.text("broker", null))
                 .json((int)query.number("window", 10, 0, LatencyHistory.MAX_WINDOW_S), rangeS(query));
-            case "topic" -> request(1, query.text("name"),
+            case TOPIC -> request(1, query.text("name"),
                 (brokers) -> TopicQueues.text(brokers, query.text("name"), null, true));
-            case "last-values" -> request(1, query.text("name"), (brokers) ->
+            case LAST_VALUES -> request(1, query.text("name"), (brokers) ->
                 LastValueReport.text(brokers, (admin) -> admin.describeLastValues(query.text("name")), true));
-            case "group" -> request(1, "", (brokers) -> GroupReport.text(brokers, query.text("name"), true));
-            case "reset" -> request(1, query.text("topic"), offsetReset(query)::preview);
+            case GROUP -> request(1, "", (brokers) -> GroupReport.text(brokers, query.text("name"), true));
+            case RESET_PREVIEW -> request(1, query.text("topic"), offsetReset(query)::preview);
             // One at a time, because a body may take 64 MiB when it is decompressed.
-            case "messages" -> request(MAX_REQUESTS - 1, query.text("topic"),
+            case MESSAGES -> request(MAX_REQUESTS - 1, query.text("topic"),
                 new MessagePage(client, schemas, query)::json);
-            default -> null;
-        };
-    }
-
-    /** Make one of the {@link #CHANGES}. */
-    String post(final String resource, final Query query)
-    {
-        if ("resend".equals(resource))
-        {
+            case RESET -> reset(query);
             // One at a time: two would both copy the same dead letters.
-            return request(MAX_REQUESTS - 1, "",
+            case RESEND -> request(MAX_REQUESTS - 1, "",
                 (brokers) -> new DeadLetterResend(client, query.text("group")).apply(brokers));
-        }
-        final OffsetReset reset = offsetReset(query);
-
-        return request(1, query.text("topic"), (brokers) -> reset.apply(brokers, true));
+            case LOGIN, LOGOUT -> throw new IllegalStateException(route + " needs no cluster");
+        };
     }
 
     @Override
@@ -116,6 +101,13 @@ final class ConsoleApi implements AutoCloseable
         {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private String reset(final Query query)
+    {
+        final OffsetReset reset = offsetReset(query);
+
+        return request(1, query.text("topic"), (brokers) -> reset.apply(brokers, true));
     }
 
     private static int rangeS(final Query query)

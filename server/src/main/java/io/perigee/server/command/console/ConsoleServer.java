@@ -8,12 +8,15 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
+import io.perigee.server.terminal.JsonText;
 import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,6 +29,7 @@ import static java.net.HttpURLConnection.HTTP_FORBIDDEN;
 import static java.net.HttpURLConnection.HTTP_INTERNAL_ERROR;
 import static java.net.HttpURLConnection.HTTP_NOT_FOUND;
 import static java.net.HttpURLConnection.HTTP_OK;
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
 import static java.net.HttpURLConnection.HTTP_UNAVAILABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -38,7 +42,6 @@ public final class ConsoleServer implements AutoCloseable
     private static final int THREAD_COUNT = 16;
     private static final int MAX_PORT = 65_535;
     private static final int SLICE_LENGTH = 8 * 1024;
-    private static final String API = "/api/v1/";
     private static final String JSON = "application/json";
     private static final Pattern FILE = Pattern.compile("/[a-z]+\\.(html|css|js|svg)");
     private static final Map<String, String> FILE_TYPES =
@@ -50,6 +53,9 @@ public final class ConsoleServer implements AutoCloseable
 
     private final AccessRules access;
     private final SbeSchemas schemas;
+    /** Both null without credentials. */
+    private final ConsoleSecurity security;
+    private final Logins logins;
     private final HttpServer http;
     private final ExecutorService threads;
     private volatile ConsoleApi api;
@@ -59,11 +65,15 @@ public final class ConsoleServer implements AutoCloseable
         final int port,
         final String portOption,
         final AccessRules access,
-        final SbeSchemas schemas)
+        final SbeSchemas schemas,
+        final ConsoleSecurity security)
     {
+        this.security = security;
         this.access = access;
         this.schemas = schemas;
         this.http = bind(bindHost, port, portOption);
+        this.logins = null == security ? null :
+            new Logins(security.tokenFile().token(), http.getAddress().getPort(), SystemEpochClock.INSTANCE);
         this.threads = Executors.newFixedThreadPool(THREAD_COUNT, (task) -> new Thread(task, "perigee-console"));
         http.setExecutor(threads);
         http.createContext("/", this::onRequest);
@@ -95,8 +105,20 @@ public final class ConsoleServer implements AutoCloseable
         final String host =
             address.getAddress().isAnyLocalAddress() ? ConsoleOptions.LOOPBACK : address.getHostString();
 
-        return "http://" + HostPort.text(host, address.getPort()) + "/" +
-            (null == access.token() ? "" : "#token=" + access.token());
+        return (null == security ? "http://" : "https://") + HostPort.text(host, address.getPort()) + "/" +
+            (null == access.token() || null != security ? "" : "#token=" + access.token().text());
+    }
+
+    /** Null without a login. */
+    public Path tokenFile()
+    {
+        return null == security ? null : security.tokenFile().path();
+    }
+
+    /** The link, and the token file if there is one, for the ready line. */
+    public String describe()
+    {
+        return link() + (null == security ? "" : "  login token in " + tokenFile());
     }
 
     @Override
@@ -104,17 +126,18 @@ public final class ConsoleServer implements AutoCloseable
     {
         http.stop(0);
         threads.shutdownNow();
-        disconnect();
+        CloseHelper.closeAll(security, this::disconnect);
     }
 
-    private static HttpServer bind(final String host, final int port, final String portOption)
+    private HttpServer bind(final String host, final int port, final String portOption)
     {
         if (port < 0 || port > MAX_PORT)
         {
             throw new CommandException(ErrorCode.COMMAND_INVALID, portOption + " is 0 to 65535, not " + port);
         }
 
-        return HttpListener.bind(new InetSocketAddress(host, port), "the console cannot listen on",
+        return HttpListener.bind(new InetSocketAddress(host, port), null == security ? null : security.https(),
+            "the console cannot listen on",
             "Choose an address of this host, and a free port with " + portOption + ".");
     }
 
@@ -151,33 +174,56 @@ public final class ConsoleServer implements AutoCloseable
         try
         {
             access.checkHost(exchange.getRequestHeaders());
-            final boolean isChange =
-                "POST".equals(method) && ConsoleApi.CHANGES.stream().anyMatch((name) -> path.equals(API + name));
-            if (!isChange && !"GET".equals(method) && !"HEAD".equals(method))
+            final boolean isRead = "GET".equals(method) || "HEAD".equals(method);
+            final ApiRoute route = ApiRoute.of(isRead ? "GET" : method, path);
+            if (null != route && (ApiRoute.Need.LOGIN != route.need || null != logins))
+            {
+                return Response.json(HTTP_OK, call(exchange, route));
+            }
+            if (!isRead)
             {
                 return Response.invalid(HTTP_BAD_METHOD, method + " is not allowed for " + path);
             }
 
-            final Response response = path.startsWith(API) ?
-                call(exchange, path.substring(API.length()), isChange) : file("/".equals(path) ? "/index.html" : path);
+            final Response response = file("/".equals(path) ? "/index.html" : path);
 
             return null != response ? response : Response.invalid(HTTP_NOT_FOUND, "the console has no " + path);
+        }
+        catch (final Logins.LoginRequired ex)
+        {
+            audit(exchange, ErrorCode.NOT_AUTHORIZED);
+            exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+
+            return Response.json(HTTP_UNAUTHORIZED, ex.failure().json());
         }
         catch (final RuntimeException ex)
         {
             final CommandException failure = Failures.translate(ex);
+            if (ErrorCode.NOT_AUTHORIZED == failure.code())
+            {
+                audit(exchange, failure.code());
+            }
 
             return Response.json(status(failure.code()), failure.json());
         }
     }
 
-    private Response call(final HttpExchange exchange, final String resource, final boolean isChange)
+    private String call(final HttpExchange exchange, final ApiRoute route)
     {
         final Headers headers = exchange.getRequestHeaders();
+        final boolean hasLogin = null != logins;
         access.checkOrigin(headers);
-        if (isChange)
+        if (hasLogin)
         {
-            access.checkWrite(headers);
+            logins.check(headers);
+        }
+        if (ApiRoute.Need.LOGIN == route.need)
+        {
+            return changeSession(exchange, route);
+        }
+        if (ApiRoute.Need.WRITE == route.need)
+        {
+            access.checkWrite(headers, hasLogin);
         }
 
         final ConsoleApi current = api;
@@ -186,12 +232,40 @@ public final class ConsoleServer implements AutoCloseable
             throw new CommandException(ErrorCode.NO_BROKER, "the console has no broker yet", "Wait for its start.");
         }
         final Query query = new Query(exchange.getRequestURI().getRawQuery());
-        final String json =
-            isChange ? current.post(resource, query) : current.get(resource, query, access.mayWrite(headers));
+        final String json = current.call(route, query, access.mayWrite(headers, hasLogin), hasLogin);
+        if (ApiRoute.Need.WRITE == route.need)
+        {
+            audit(exchange, ErrorCode.OK);
+        }
 
-        return null == json ? null : Response.json(HTTP_OK, json);
+        return json;
     }
 
+    private String changeSession(final HttpExchange exchange, final ApiRoute route)
+    {
+        final JsonText json = new JsonText().beginObject();
+        if (ApiRoute.LOGIN == route)
+        {
+            json.field("session", logins.logIn(exchange.getRequestHeaders(), exchange.getResponseHeaders()));
+        }
+        else
+        {
+            logins.logOut(exchange.getRequestHeaders(), exchange.getResponseHeaders());
+        }
+        audit(exchange, ErrorCode.OK);
+
+        return json.endObject().toString();
+    }
+
+    private void audit(final HttpExchange exchange, final ErrorCode result)
+    {
+        if (null != security)
+        {
+            security.audit(exchange, result);
+        }
+    }
+
+    /** The files of the page contain no data, and need no login. */
     private static Response file(final String path) throws IOException
     {
         final Matcher name = FILE.matcher(path);
@@ -205,7 +279,8 @@ public final class ConsoleServer implements AutoCloseable
     {
         return switch (code)
         {
-            case NOT_AUTHORIZED -> HTTP_FORBIDDEN;
+            case NOT_AUTHORIZED, ACCESS_DENIED, CREDENTIALS_REQUIRED, CREDENTIALS_FOREIGN, CREDENTIALS_EXPIRED,
+                CREDENTIALS_REVOKED -> HTTP_FORBIDDEN;
             case TOPIC_NOT_FOUND, QUEUE_NOT_FOUND, GROUP_NOT_FOUND, MESSAGE_NOT_FOUND -> HTTP_NOT_FOUND;
             case REQUEST_INVALID, TOPIC_NAME_INVALID, GROUP_NAME_INVALID, CONFIGURATION_INVALID, FILTER_INVALID,
                 FILTER_TOO_COMPLEX -> HTTP_BAD_REQUEST;

@@ -3,6 +3,7 @@ package io.perigee.server.command.console;
 import io.perigee.client.Admin;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
 import io.perigee.client.QueueOffsets;
 import io.perigee.client.StoredMessage;
 import io.perigee.client.Subscriber;
@@ -238,6 +239,11 @@ final class MessagePage
         final long startNs = System.nanoTime();
         while (!scans.isEmpty())
         {
+            final PerigeeException refusal = subscriber.refusal(topic);
+            if (null != refusal)
+            {
+                throw refusal;
+            }
             if (System.nanoTime() - startNs > READ_TIMEOUT.toNanos())
             {
                 bounds.add("Messages are missing: reading stopped after " + READ_TIMEOUT.toSeconds() + " s" +

@@ -1,6 +1,7 @@
 // Requests to the console's server, and the state of the page, which is in the fragment of its address.
 
 const TIMEOUT_MS = 30_000;
+const UNAUTHORIZED = 401;
 
 /** Moves the token of the operator's link out of the address, so that copied links do not contain it. */
 export function takeToken() {
@@ -15,23 +16,34 @@ function queryText(parameters) {
   return given.length === 0 ? '' : '?' + new URLSearchParams(given);
 }
 
-/** Returns the JSON of a resource, or throws an object with code, message and hint. */
-export async function api(resource, parameters = {}, method = 'GET') {
-  const token = sessionStorage.getItem('token');
+/** Returns the JSON of a resource, or throws an object with code, message, hint and needsLogin. */
+export async function api(resource, parameters = {}, method = 'GET', token = sessionStorage.getItem('token')) {
+  const session = localStorage.getItem('session');
+  const headers = {...token && {Authorization: 'Bearer ' + token}, ...session && {'Perigee-Session': session}};
   let response;
   let json;
   try {
     response = await fetch('api/v1/' + resource + queryText(parameters), {
-      method, headers: token ? {Authorization: 'Bearer ' + token} : {}, signal: AbortSignal.timeout(TIMEOUT_MS),
+      method, headers, signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     json = await response.json();
   } catch {
     throw {message: 'the console does not answer', hint: 'Check that its process runs.'};
   }
   if (!response.ok) {
-    throw json;
+    throw {...json, needsLogin: response.status === UNAUTHORIZED};
   }
   return json;
+}
+
+/** Exchanges the token for a session, so that the page need not keep it. A header can carry only ASCII. */
+export async function logIn(token) {
+  const {session} = await api('login', {}, 'POST', token.trim().replace(/[^!-~]/g, ' '));
+  localStorage.setItem('session', session);
+}
+
+export function logOut() {
+  return api('logout', {}, 'POST').finally(() => localStorage.removeItem('session'));
 }
 
 export function route() {

@@ -1,10 +1,11 @@
 // Shows the view that the address names, and keeps it and the status current.
 
-import {api, href, hrefWith, route, takeToken} from './api.js';
+import {api, href, hrefWith, logOut, route, takeToken} from './api.js';
 import {brokers, group, groups, overview, reset, topic, topics} from './cluster.js';
 import {badge, failure, h, patch} from './dom.js';
 import * as format from './format.js';
 import {latency} from './latency.js';
+import {login} from './login.js';
 import {messages} from './messages.js';
 import {resend} from './retries.js';
 
@@ -28,12 +29,20 @@ function showStatus(status, errors) {
   const state = !status?.current ? badge('bad', 'no data') :
     status.faults.length > 0 ? badge('warn', format.plural(status.faults.length, 'fault')) : badge('good', 'healthy');
   patch(document.getElementById('status'), h('div',
-    h('span.wide', status?.mayWrite ? 'may reset groups and resend' : 'read-only'),
-    status?.asOfMs && h('span', `as of ${format.clock(status.asOfMs)} UTC`), state));
+    !status?.hasLogin && h('span.wide', status?.mayWrite ? 'may reset groups and resend' : 'read-only'),
+    status?.asOfMs && h('span', `as of ${format.clock(status.asOfMs)} UTC`), state,
+    status?.hasLogin && h('button', 'Log out')));
   const faults = status?.faults ?? [];
   patch(document.getElementById('faults'), h('div', errors.map(failure), faults.length > 0 && h('p.alert.mild',
     faults.slice(0, MAX_FAULTS).join('\n') + (faults.length > MAX_FAULTS ? '\nMore: see the brokers.' : ''))));
   main.classList.toggle('stale', !status?.current || errors.length > 0);
+}
+
+function showLogin() {
+  ['status', 'faults'].forEach((id) => document.getElementById(id).replaceChildren());
+  main.classList.remove('stale');
+  place(null, login(show), false);
+  main.querySelector('input').focus();
 }
 
 /** Runs until the next visit. A view whose update fails stays, in grey. */
@@ -57,6 +66,10 @@ async function show() {
         errors = [error];
       }
       if (own !== visit) {
+        return;
+      }
+      if (errors[0]?.needsLogin) {
+        showLogin();
         return;
       }
       if (content) {
@@ -98,6 +111,12 @@ main.addEventListener('input', ({target}) => {
   if (target.type === 'search') {
     history.replaceState(null, '', hrefWith({search: target.value, skip: ''}));
     show();
+  }
+});
+
+document.getElementById('status').addEventListener('click', ({target}) => {
+  if (target.nodeName === 'BUTTON') {
+    logOut().then(show, show);
   }
 });
 

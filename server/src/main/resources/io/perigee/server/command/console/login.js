@@ -1,0 +1,21 @@
+// The login page of a console with credentials.
+
+import {logIn} from './api.js';
+import {card, failure, field, h, note} from './dom.js';
+
+export function login(onSuccess) {
+  const token = h('input', {type: 'password', name: 'token', autocomplete: 'current-password', required: ''});
+  const problem = h('div');
+  const form = h('form', {method: 'post'}, field('Token', token), h('button', 'Log in'));
+  form.addEventListener('submit', (event) => {
+    event.preventDefault();
+    // The fields of other forms become a part of the address.
+    event.stopPropagation();
+    logIn(token.value).then(onSuccess, (error) => {
+      problem.replaceChildren(failure(error));
+      token.select();
+    });
+  });
+  return h('div', h('div.login',
+    card('Log in', null, note('The console has printed the name of its token file at its start.'), form), problem));
+}
