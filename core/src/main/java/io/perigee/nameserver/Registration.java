@@ -185,8 +185,7 @@ final class Registration implements AutoCloseable
         final TransportException fault = port.tlsFault();
         if (null != fault && ErrorCode.NAMESERVER_UNREACHABLE != fault.code())
         {
-            isRegistered = false;
-            report(fault.code(), "cannot be used: " + fault.getMessage());
+            isRegistered = false; // The port has reported this refusal.
         }
         else if (SILENT_COUNT == unansweredCount)
         {
@@ -360,19 +359,12 @@ final class Registration implements AutoCloseable
         {
             context.replacedHandler().run();
         }
-        else
-        {
-            final String limit = Limit.describe(reply.reachedLimit());
-            report(status, "rejects the broker: " + (limit.isEmpty() ? status.sentence() : limit));
-        }
-    }
-
-    private void report(final ErrorCode status, final String predicate)
-    {
-        if (status != lastRefusal)
+        else if (status != lastRefusal)
         {
             lastRefusal = status;
-            errorHandler.onError(new IllegalStateException(sentence(status, predicate)));
+            final String limit = Limit.describe(reply.reachedLimit());
+            errorHandler.onError(new IllegalStateException(
+                sentence(status, "rejects the broker: " + (limit.isEmpty() ? status.sentence() : limit))));
         }
     }
 

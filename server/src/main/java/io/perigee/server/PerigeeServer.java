@@ -36,6 +36,7 @@ import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.mux.MuxServerTransport;
 import io.perigee.transport.tcp.NameServerLinks;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.tls.TlsLibrary;
 import io.perigee.transport.udp.DatagramIdleStrategy;
 import io.perigee.transport.udp.UdpDatagramTransport;
 import org.agrona.CloseHelper;
@@ -230,6 +231,10 @@ public final class PerigeeServer implements AutoCloseable
     {
         security = new ServerSecurity(context, Principal.Kind.BROKER, log::line, this::warn, auditFile::line);
         launched.add(security);
+        if (!security.isOff() && null != TlsLibrary.obstacle())
+        {
+            warn("TLS is slower and allocates for each message, as BoringSSL is not used: " + TlsLibrary.obstacle());
+        }
         FileBudget.ofProcess().apply(context, this::warn);
         final BrokerPlacement placement =
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
@@ -263,6 +268,7 @@ public final class PerigeeServer implements AutoCloseable
         }
         broker = launchBroker(brokerContext);
         launched.add(broker);
+        security.follow(broker::policy);
 
         openLogs();
         registration = new RegistrationAgent(broker.registration()
@@ -307,7 +313,8 @@ public final class PerigeeServer implements AutoCloseable
         {
             return UnaryOperator.identity();
         }
-        final NameServerLinks links = new NameServerLinks(security.links(), security::isRevoked, datagramIdle::wakeUp);
+        final NameServerLinks links =
+            new NameServerLinks(security.links(), security::isRevoked, datagramIdle::wakeUp, this::warn);
         launched.add(links);
         links.open(nameServers);
         return links::secure;

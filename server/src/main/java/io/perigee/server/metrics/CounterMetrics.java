@@ -6,6 +6,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import static io.perigee.broker.state.BrokerCounters.TYPE_ACCESS_REFUSALS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_ALLOCATED_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_APPEND;
 import static io.perigee.broker.state.BrokerCounters.TYPE_CHECKPOINT;
@@ -21,8 +22,11 @@ import static io.perigee.broker.state.BrokerCounters.TYPE_FORCES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INGRESS_BACK_PRESSURE;
 import static io.perigee.broker.state.BrokerCounters.TYPE_INVALID_FRAMES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_MAX_CYCLE_TIME;
+import static io.perigee.broker.state.BrokerCounters.TYPE_PLAIN_SESSIONS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_POLICY_VERSION;
 import static io.perigee.broker.state.BrokerCounters.TYPE_PREFETCHED_BYTES;
 import static io.perigee.broker.state.BrokerCounters.TYPE_PULLS;
+import static io.perigee.broker.state.BrokerCounters.TYPE_QUOTA_HITS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_REPAIRED_RECORDS;
 import static io.perigee.broker.state.BrokerCounters.TYPE_RING_USED;
 import static io.perigee.broker.state.BrokerCounters.TYPE_SEGMENTS_REMOVED;
@@ -61,6 +65,10 @@ public final class CounterMetrics implements CounterFactory
         new Metric(TYPE_SESSIONS, "perigee_sessions", "Sessions of clients on the request lane."),
         new Metric(TYPE_SESSIONS_REFUSED, "perigee_sessions_refused_total",
             "Sessions of another version, or above the limit."),
+        new Metric(TYPE_PLAIN_SESSIONS, "perigee_plain_sessions", "Sessions over UDP without TLS."),
+        new Metric(TYPE_POLICY_VERSION, "perigee_policy_version", "Version of the policy; 0 without one."),
+        new Metric(TYPE_ACCESS_REFUSALS, "perigee_access_refusals_total", "Sessions and requests without a right."),
+        new Metric(TYPE_QUOTA_HITS, "perigee_quota_hits_total", "Times that a user has reached a quota."),
         new Metric(TYPE_SLOW_CLIENTS, "perigee_slow_clients_total", "Sessions ended because the client did not read."),
         new Metric(TYPE_PULLS, "perigee_pulls", "Open pulls of consumers."),
         new Metric(TYPE_FILTERS, "perigee_filters", "SQL filters of connected consumers."),

@@ -3,6 +3,7 @@ package io.perigee.transport.tcp;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
+import io.perigee.transport.HostPort;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.tls.Credentials;
 import io.perigee.transport.tls.LinkSecurity;
@@ -17,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -36,6 +38,7 @@ final class NameServerLink
     private final LinkSecurity security;
     private final Predicate<String> isRevoked;
     private final Runnable wakeUp;
+    private final Consumer<String> warnings;
     private volatile InetSocketAddress address;
     private volatile TcpConnection connection = new TcpConnection(new Socket());
     private volatile DatagramStream stream;
@@ -46,12 +49,14 @@ final class NameServerLink
         final InetSocketAddress address,
         final LinkSecurity security,
         final Predicate<String> isRevoked,
-        final Runnable wakeUp)
+        final Runnable wakeUp,
+        final Consumer<String> warnings)
     {
         this.address = address;
         this.security = security;
         this.isRevoked = isRevoked;
         this.wakeUp = wakeUp;
+        this.warnings = warnings;
         thread.start();
     }
 
@@ -137,7 +142,7 @@ final class NameServerLink
             }
             catch (final TransportException refusal)
             {
-                fault = refusal;
+                onRefusal(refusal);
             }
             catch (final IOException ex)
             {
@@ -147,6 +152,17 @@ final class NameServerLink
             LockSupport.parkNanos(isFinished ? 0 : pauseNs);
             connection = new TcpConnection(new Socket());
         }
+    }
+
+    private void onRefusal(final TransportException refusal)
+    {
+        if (null == fault || !refusal.getMessage().equals(fault.getMessage()))
+        {
+            warnings.accept(refusal.code().label() + ": NameServer " +
+                HostPort.text(address.getHostString(), address.getPort()) + " cannot be used: " +
+                refusal.getMessage() + ". " + refusal.code().hint());
+        }
+        fault = refusal;
     }
 
     private void greet(final Credentials own) throws IOException

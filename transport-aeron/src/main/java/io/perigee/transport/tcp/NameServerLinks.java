@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -25,16 +26,23 @@ public final class NameServerLinks implements AutoCloseable
     private final LinkSecurity security;
     private final Predicate<String> isRevoked;
     private final Runnable wakeUp;
+    private final Consumer<String> warnings;
 
     /**
      * @param isRevoked tests the serial number of a NameServer, on any thread.
      * @param wakeUp    is called when a datagram has arrived.
+     * @param warnings  receives the reason when either end refuses the other, once.
      */
-    public NameServerLinks(final LinkSecurity security, final Predicate<String> isRevoked, final Runnable wakeUp)
+    public NameServerLinks(
+        final LinkSecurity security,
+        final Predicate<String> isRevoked,
+        final Runnable wakeUp,
+        final Consumer<String> warnings)
     {
         this.security = security;
         this.isRevoked = isRevoked;
         this.wakeUp = wakeUp;
+        this.warnings = warnings;
     }
 
     /** Connect, and wait briefly for the outcome, so that the first queries are not lost during the handshakes. */
@@ -86,7 +94,7 @@ public final class NameServerLinks implements AutoCloseable
     private NameServerLink linkTo(final InetSocketAddress address)
     {
         final NameServerLink link = links.computeIfAbsent(HostPort.text(address.getHostString(), address.getPort()),
-            (name) -> new NameServerLink(address, security, isRevoked, wakeUp));
+            (name) -> new NameServerLink(address, security, isRevoked, wakeUp, warnings));
         link.moveTo(address);
         return link;
     }

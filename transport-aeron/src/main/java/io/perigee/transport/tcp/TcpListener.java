@@ -47,6 +47,7 @@ public final class TcpListener implements AutoCloseable
     private final LinkSecurity security;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private final ExecutorService threads = Executors.newCachedThreadPool((task) -> new Thread(task, "perigee-tcp"));
+    private final Thread acceptor = new Thread(this::acceptAll, "perigee-tcp-accept");
     private final ArrayDeque<TcpConnection> open = new ArrayDeque<>();
 
     /** @param security null for no TLS. The handlers decide about connections without an identity. */
@@ -65,7 +66,7 @@ public final class TcpListener implements AutoCloseable
     {
         if (null == services.put(protocol, new Service(host, handler)) && 1 == services.size())
         {
-            threads.execute(this::acceptAll);
+            acceptor.start();
         }
     }
 
@@ -74,8 +75,22 @@ public final class TcpListener implements AutoCloseable
         return listener.getLocalPort();
     }
 
+    /** Returns when the port is free. */
     @Override
-    public synchronized void close()
+    public void close()
+    {
+        closeSockets();
+        try
+        {
+            acceptor.join();
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void closeSockets()
     {
         CloseHelper.quietClose(listener);
         open.forEach(TcpConnection::close);
