@@ -2,6 +2,7 @@ package io.perigee.nameserver;
 
 import io.perigee.protocol.PreviousVersion;
 import io.perigee.transport.DatagramHandler;
+import io.perigee.transport.DatagramPeer;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
 import org.agrona.DirectBuffer;
@@ -27,6 +28,7 @@ final class FakeDatagrams implements DatagramTransport
 
     private final Map<InetSocketAddress, Port> ports = new HashMap<>();
     private final Map<InetSocketAddress, InetSocketAddress> moved = new HashMap<>();
+    private final Map<InetSocketAddress, DatagramPeer> peers = new HashMap<>();
     private Predicate<InetSocketAddress> isDropped = (target) -> false;
     private InetSocketAddress hidden;
     private int sentCount;
@@ -40,6 +42,12 @@ final class FakeDatagrams implements DatagramTransport
     void dropTo(final Predicate<InetSocketAddress> targets)
     {
         isDropped = targets;
+    }
+
+    /** The datagrams of an address arrive as through TLS; with null as plain ones. */
+    void identify(final InetSocketAddress sender, final DatagramPeer peer)
+    {
+        peers.put(sender, peer);
     }
 
     int sentCount()
@@ -93,6 +101,7 @@ final class FakeDatagrams implements DatagramTransport
     {
         private final Queue<Datagram> arrived = new ArrayDeque<>();
         private final InetSocketAddress local;
+        private DatagramPeer peer;
 
         private Port(final InetSocketAddress local)
         {
@@ -110,6 +119,7 @@ final class FakeDatagrams implements DatagramTransport
                 final UnsafeBuffer buffer = new UnsafeBuffer(new byte[MAX_DATAGRAM_LENGTH + 8]);
                 buffer.setMemory(0, buffer.capacity(), (byte)0x7F);
                 buffer.putBytes(8, datagram.bytes);
+                peer = peers.get(datagram.sender);
                 handler.onDatagram(datagram.sender, buffer, 8, datagram.bytes.length);
                 count++;
             }
@@ -138,6 +148,12 @@ final class FakeDatagrams implements DatagramTransport
             }
 
             return true;
+        }
+
+        @Override
+        public DatagramPeer peer()
+        {
+            return peer;
         }
 
         @Override

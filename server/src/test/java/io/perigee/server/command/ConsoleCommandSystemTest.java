@@ -1,7 +1,11 @@
 package io.perigee.server.command;
 
+import io.perigee.protocol.access.Principal;
+import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Await;
+import io.perigee.transport.tcp.BadCredentials;
+import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +19,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -81,6 +86,39 @@ class ConsoleCommandSystemTest
                 stop(console);
             }
         }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldNeedALoginBesideASecuredBroker() throws Exception
+    {
+        final TestAuthority authority = new TestAuthority("prod");
+        final String user = "perigee.client.credentials=" + authority.issue(directory, Principal.Kind.USER, "ops");
+        try (ChildCommand dev = ChildCommand.start(directory, List.of(),
+            "dev", "--data", directory.resolve("data").toString(), "--port", "0", "--console", "0",
+            "--credentials", authority.issue(directory, Principal.Kind.BROKER, "b0").toString()))
+        {
+            assertEquals(200, describeTopic(link(dev, "Console:"), BadCredentials.none(authority)));
+            final String nameServer = dev.lines().get(0).replaceFirst(".*nameserver (\\S+).*", "$1");
+            try (ChildCommand console =
+                ChildCommand.start(directory, List.of(user), "console", "--port", "0", "-n", nameServer))
+            {
+                assertEquals(403, describeTopic(link(console, "ready"), BadCredentials.none(authority)));
+                stop(console);
+            }
+            stop(dev);
+        }
+    }
+
+    /** Returns the status with the token, after a refusal without it. */
+    private static int describeTopic(final String readyLine, final SSLContext tls) throws IOException
+    {
+        final String[] parts = readyLine.split("https://|/  login token in ");
+        final String path = "/api/v1/topic?name=demo";
+        assertEquals(401, HttpAnswer.get(parts[1], path, tls).status());
+        final HttpURLConnection http = HttpAnswer.open(parts[1], path, tls);
+        http.setRequestProperty("Authorization", "Bearer " + Files.readString(Path.of(parts[2])).strip());
+        return HttpAnswer.read(http).status();
     }
 
     private static void stop(final ChildCommand command)

@@ -48,6 +48,7 @@ final class Browser implements AutoCloseable
             address = "http://127.0.0.1:" + started.group(1) + "/session";
             address += "/" + post("", Map.of("capabilities", Map.of("alwaysMatch", Map.of(
                 "goog:chromeOptions", options, "goog:loggingPrefs", Map.of("browser", "WARNING"),
+                "acceptInsecureCerts", true,
                 "timeouts", Map.of("implicit", ConsoleFixture.TIMEOUT.toMillis()))))).get("sessionId").asString();
         }
         catch (final RuntimeException | AssertionError ex)

@@ -61,7 +61,7 @@ final class ConsoleFixture implements AutoCloseable
         producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
         producer.start();
         console = new ConsoleServer("127.0.0.1", 0, "--port",
-            new AccessRules("127.0.0.1", List.of("ops.example"), true), new SbeSchemas(List.of(Orders.SCHEMA)));
+            new AccessRules("127.0.0.1", List.of("ops.example"), true), new SbeSchemas(List.of(Orders.SCHEMA)), null);
         console.connect(new ClientContext().nameServers(server.nameServer()));
     }
 
