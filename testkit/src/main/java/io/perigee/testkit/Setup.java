@@ -3,6 +3,9 @@ package io.perigee.testkit;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.Names;
+import io.perigee.protocol.ClusterName;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Principal;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.ModuleFlags;
@@ -65,6 +68,12 @@ final class Setup extends Settings<Setup>
     {
         return new TestkitError(
             SETUP_INVALID, reason.getMessage(), "correct the topics or settings of the test", reason);
+    }
+
+    /** Takes the place of a certificate that never expires. */
+    static Identity identity(final Principal.Kind kind, final String name)
+    {
+        return new Identity(new Principal(ClusterName.DEFAULT, kind, name), "0", Long.MAX_VALUE);
     }
 
     private void addTopic(final String text)

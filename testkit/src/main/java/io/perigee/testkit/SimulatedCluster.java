@@ -3,6 +3,7 @@ package io.perigee.testkit;
 import io.perigee.client.MQAdmin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.protocol.access.Policy;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
 import java.time.Duration;
@@ -156,6 +157,17 @@ public final class SimulatedCluster
         time.checkThread();
         time.onChange("heal");
         topology.heal();
+    }
+
+    /**
+     * Give all brokers a policy, and wait until they have stored it. From the first call on, a client that starts with
+     * the credentials {@code NAME.pem} is the user NAME, or with {@code admin.pem} an admin; the file is not read.
+     * Other clients keep their rights.
+     */
+    public void applyPolicy(final Policy policy)
+    {
+        time.checkThread();
+        topology.applyPolicy(policy);
     }
 
     /** Let virtual time pass. Idle periods take almost no real time. */

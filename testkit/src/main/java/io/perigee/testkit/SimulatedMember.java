@@ -4,6 +4,9 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.pipeline.ThreadingMode;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.server.SimulatedServer;
 
@@ -27,6 +30,7 @@ final class SimulatedMember extends SimulatedServer
     private final VirtualTime time;
     private final Setup setup;
     private final int hostsBefore;
+    private final Identity identity;
     private final SimulatedStorageIo storage = new SimulatedStorageIo()
     {
         @Override
@@ -52,6 +56,8 @@ final class SimulatedMember extends SimulatedServer
         id = 1 + (number - 1) % setup.replicas;
         hostsBefore = number - id;
         this.setup = setup;
+        identity = Setup.identity(Principal.Kind.BROKER, brokerName);
+        network.identify(address(), identity);
         final String name = 1 == setup.replicas ? "broker " + brokerName :
             "member " + id + (1 == setup.brokers ? "" : " of " + brokerName);
         node = new Node(name, address(), actor().idleMaxNs(IDLE_MAX_NS), this::kill, () -> {});
@@ -115,6 +121,7 @@ final class SimulatedMember extends SimulatedServer
             .set(JournalContext.DIRECTORY, DIRECTORY);
         context.ignoreProperties().setAll(setup)
             .errorHandler(this::onError)
+            .securityMode(SecurityMode.OPTIONAL).identity(() -> identity)
             .set(BrokerContext.THREADING, ThreadingMode.INVOKER)
             .set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
             .set(BrokerContext.NAME, brokerName);

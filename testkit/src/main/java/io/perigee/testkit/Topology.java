@@ -1,7 +1,11 @@
 package io.perigee.testkit;
 
+import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
 import io.perigee.client.internal.testing.ClientObserver;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal;
 import io.perigee.sim.NetworkSettings;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.server.SimulatedNameServer;
@@ -25,6 +29,7 @@ final class Topology
     private final OpenClients started;
     private final String nameServerAddress;
     private final int replicas;
+    private boolean hasPolicy;
 
     Topology(final VirtualTime time, final Setup setup, final Supplier<Path> directory)
     {
@@ -77,10 +82,31 @@ final class Topology
     {
         final SimulatedClient client = new SimulatedClient(time, network, clients.size() + 1);
         client.configure(context, nameServerAddress);
+        if (hasPolicy && null != context.credentials())
+        {
+            final String name = context.credentials().getFileName().toString().replaceFirst("\\.pem$", "");
+            final Principal.Kind kind = "admin".equals(name) ? Principal.Kind.ADMIN : Principal.Kind.USER;
+            network.identify(client.node.address, Setup.identity(kind, name));
+        }
         clients.add(client);
         nodes.add(client.node);
         isolated.forEach((node) -> partition(node, client.node));
         time.onChange(client.node + " starts");
+    }
+
+    void applyPolicy(final Policy policy)
+    {
+        hasPolicy = true;
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().credentials(Path.of("admin.pem"))))
+        {
+            for (int i = 0; i < members.size(); i += replicas)
+            {
+                try (Admin admin = client.admin(members.get(i).brokerName))
+                {
+                    admin.timeout(VirtualTime.DEFAULT_LIMIT).applyPolicy(policy);
+                }
+            }
+        }
     }
 
     SimulatedClient processOf(final Object client)
