@@ -4,12 +4,16 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.TransactionMQProducer;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.remoting.protocol.ResponseCode;
+import org.junit.jupiter.api.function.Executable;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -49,7 +54,7 @@ final class Application implements AutoCloseable
         topic = name + "-topic";
         group = name + "-group";
         queues = queues(topic, QUEUES_OF_A_BROKER);
-        producer = newProducer();
+        producer = as(Users.OWNER, newProducer());
     }
 
     /** Calls a shutdown on an interrupted thread, and checks that the thread is still interrupted. */
@@ -92,7 +97,7 @@ final class Application implements AutoCloseable
     /** Not started. It shares no routes with other producers. */
     DefaultMQProducer newProducer()
     {
-        final DefaultMQProducer added = connect(new DefaultMQProducer("producers"));
+        final DefaultMQProducer added = connect(Users.WRITER, new DefaultMQProducer("producers"));
         added.setInstanceName(group + "-" + shutdowns.size());
         added.setSendMsgTimeout(TIMEOUT_MS);
         shutdowns.push(added::shutdown);
@@ -103,7 +108,7 @@ final class Application implements AutoCloseable
     /** Not started, and without a listener. */
     TransactionMQProducer newTransactionProducer()
     {
-        final TransactionMQProducer added = connect(new TransactionMQProducer(group));
+        final TransactionMQProducer added = connect(Users.TRANSACTOR, new TransactionMQProducer(group));
         added.setSendMsgTimeout(TIMEOUT_MS);
         shutdowns.push(added::shutdown);
         return added;
@@ -112,7 +117,7 @@ final class Application implements AutoCloseable
     /** Not started. It reads from the first offset into the inbox. */
     DefaultMQPushConsumer newConsumer(final String expression) throws MQClientException
     {
-        final DefaultMQPushConsumer added = connect(new DefaultMQPushConsumer(group));
+        final DefaultMQPushConsumer added = connect(Users.READER, new DefaultMQPushConsumer(group));
         added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         added.subscribe(topic, expression);
         added.registerMessageListener(inbox);
@@ -124,7 +129,7 @@ final class Application implements AutoCloseable
     /** Not started. It reads from the first offset. */
     DefaultLitePullConsumer newLitePullConsumer()
     {
-        final DefaultLitePullConsumer added = connect(new DefaultLitePullConsumer(group));
+        final DefaultLitePullConsumer added = connect(Users.READER, new DefaultLitePullConsumer(group));
         added.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
         shutdowns.push(added::shutdown);
 
@@ -134,10 +139,17 @@ final class Application implements AutoCloseable
     /** Not started. */
     DefaultMQPullConsumer newPullConsumer()
     {
-        final DefaultMQPullConsumer added = connect(new DefaultMQPullConsumer(group));
+        final DefaultMQPullConsumer added = connect(Users.READER, new DefaultMQPullConsumer(group));
         shutdowns.push(added::shutdown);
 
         return added;
+    }
+
+    /** Make a client that is not started one of the {@link Users}, if the cluster is secured. */
+    <T extends MQAdminMethods> T as(final String user, final T client)
+    {
+        client.setCredentials(cluster.credentials(user));
+        return client;
     }
 
     /** With a body that no other message has. */
@@ -178,17 +190,41 @@ final class Application implements AutoCloseable
         return bodies;
     }
 
+    void sendUntilRefused(final DefaultMQProducer sender) throws Exception
+    {
+        final long deadlineMs = cluster.nowMs() + TIMEOUT_MS;
+        while (cluster.nowMs() < deadlineMs)
+        {
+            sender.send(newMessage());
+        }
+    }
+
+    /** Check that a call fails with NO_PERMISSION long before its timeout, and names code, cause and fix. */
+    void expectRefusal(final ErrorCode code, final String cause, final Executable call)
+    {
+        final long startMs = cluster.nowMs();
+        final Exception failure = assertThrows(Exception.class, call, cause);
+
+        assertTrue(cluster.nowMs() - startMs < TIMEOUT_MS / 4, () -> "too late: " + failure);
+        for (final String text : List.of(code.label(), cause, code.hint()))
+        {
+            assertTrue(failure.getMessage().contains(text), () -> text + " is not in " + failure);
+        }
+        assertEquals(ResponseCode.NO_PERMISSION, failure instanceof final MQBrokerException ofBroker ?
+            ofBroker.getResponseCode() : ((MQClientException)failure).getResponseCode());
+    }
+
     @Override
     public void close()
     {
         shutdowns.forEach(Runnable::run);
     }
 
-    private <T extends MQAdminMethods> T connect(final T client)
+    private <T extends MQAdminMethods> T connect(final String user, final T client)
     {
         client.setNamesrvAddr(cluster.nameServers());
         client.setMqClientApiTimeout(TIMEOUT_MS);
 
-        return client;
+        return as(user, client);
     }
 }

@@ -49,6 +49,7 @@ abstract class ClassicApiSuite
         System.setProperty(ClientContext.NAMESERVER_TIMEOUT.name(), Application.TIMEOUT_MS + "ms");
         cluster = launch(directory);
         probe.setNamesrvAddr(cluster.nameServers());
+        probe.setCredentials(cluster.credentials(Users.OWNER));
         probe.start();
     }
 

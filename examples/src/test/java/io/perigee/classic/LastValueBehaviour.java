@@ -1,7 +1,6 @@
 package io.perigee.classic;
 
 import io.perigee.client.Admin;
-import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.consumer.DefaultLitePullConsumer;
 import io.perigee.client.consumer.DefaultMQPullConsumer;
@@ -95,7 +94,7 @@ interface LastValueBehaviour extends Behaviour
 
     private static void keepLastValues(final Application app, final int maxKeys)
     {
-        try (PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(app.cluster.nameServers())))
+        try (PerigeeClient client = PerigeeClient.connect(app.cluster.newContext(Users.OWNER)))
         {
             for (final String broker : app.cluster.topology().brokerNames())
             {

@@ -146,7 +146,7 @@ interface NamespaceBehaviour extends Behaviour
 
     private DefaultMQProducer producerIn(final String namespace) throws MQClientException
     {
-        final DefaultMQProducer producer = app().newProducer();
+        final DefaultMQProducer producer = app().as(Users.OWNER, app().newProducer());
         producer.setNamespaceV2(namespace);
         producer.start();
         producer.createTopic("", app().topic, Application.QUEUES_OF_A_BROKER, null);

@@ -2,9 +2,13 @@ package io.perigee.classic;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeClient;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.FreePorts;
 import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
@@ -12,12 +16,16 @@ import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
+import io.perigee.transport.tls.TestAuthority;
 
 import java.io.Writer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -36,11 +44,22 @@ final class RealCluster implements TestCluster, AutoCloseable
     private final Path directory;
     private final int firstPort;
     private final List<Node> nodes = new ArrayList<>();
+    private final Map<String, Path> files = new ConcurrentHashMap<>();
+    /** Null without TLS. */
+    private final TestAuthority authority;
     private NameServerProcess nameServer;
 
     /** Returns when all brokers are ready. */
     RealCluster(final Topology topology, final ChannelPreference channel, final Path directory)
     {
+        this(topology, channel, directory, null);
+    }
+
+    /** With an authority, the servers require TLS and have the policy of the {@link Users}. */
+    RealCluster(
+        final Topology topology, final ChannelPreference channel, final Path directory, final TestAuthority authority)
+    {
+        this.authority = authority;
         this.topology = topology;
         this.channel = channel;
         this.directory = directory;
@@ -50,8 +69,12 @@ final class RealCluster implements TestCluster, AutoCloseable
         try
         {
             awaitReady();
+            if (null != authority)
+            {
+                applyPolicy(Users.policy(null));
+            }
         }
-        catch (final AssertionError error)
+        catch (final AssertionError | RuntimeException error)
         {
             close();
             throw error;
@@ -68,6 +91,27 @@ final class RealCluster implements TestCluster, AutoCloseable
     public String nameServers()
     {
         return HOST + ":" + firstPort;
+    }
+
+    @Override
+    public Path credentials(final String user)
+    {
+        return null == authority ? null : file(Users.ADMIN.equals(user) ? Kind.ADMIN : Kind.USER, user);
+    }
+
+    @Override
+    public void applyPolicy(final Policy policy)
+    {
+        try (PerigeeClient client = PerigeeClient.connect(newContext(Users.ADMIN)))
+        {
+            for (final String broker : topology.brokerNames())
+            {
+                try (Admin admin = client.admin(broker))
+                {
+                    admin.timeout(Duration.ofMillis(Application.TIMEOUT_MS)).applyPolicy(policy);
+                }
+            }
+        }
     }
 
     @Override
@@ -126,7 +170,7 @@ final class RealCluster implements TestCluster, AutoCloseable
     private void startNameServer()
     {
         nameServer = NameServerProcess.launch(
-            new PerigeeServerContext().set(PerigeeServerContext.PORT, firstPort), Writer.nullWriter());
+            serverContext(Kind.NAMESERVER, "ns").set(PerigeeServerContext.PORT, firstPort), Writer.nullWriter());
     }
 
     /** Only then is the channel of clients set, because the links between members would take it, too. */
@@ -140,6 +184,17 @@ final class RealCluster implements TestCluster, AutoCloseable
         System.setProperty(AeronClientContext.CHANNEL.name(), AeronClientContext.CHANNEL.format(channel));
     }
 
+    private Path file(final Kind kind, final String name)
+    {
+        return files.computeIfAbsent(name, (key) -> authority.issue(directory, kind, name));
+    }
+
+    private PerigeeServerContext serverContext(final Kind kind, final String name)
+    {
+        final PerigeeServerContext context = new PerigeeServerContext();
+        return null == authority ? context : context.set(PerigeeServerContext.CREDENTIALS, file(kind, name).toString());
+    }
+
     private int port(final int index)
     {
         return firstPort + 1 + PORTS_OF_A_BROKER * index;
@@ -147,7 +202,7 @@ final class RealCluster implements TestCluster, AutoCloseable
 
     private PerigeeServerContext context(final int index)
     {
-        final PerigeeServerContext context = new PerigeeServerContext()
+        final PerigeeServerContext context = serverContext(Kind.BROKER, topology.processNames().get(index))
             .set(JournalContext.DIRECTORY, directory.resolve("broker-" + index))
             .set(JournalContext.SEGMENT_LENGTH, 16 * 1024 * 1024)
             .set(PerigeeServerContext.NAMESERVERS, nameServers())

@@ -1,6 +1,5 @@
 package io.perigee.classic;
 
-import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.ReplyHandler;
 import io.perigee.client.Requester;
@@ -72,7 +71,7 @@ interface RequestBehaviour extends Behaviour
         {
             final Outcomes outcomes = new Outcomes();
             try (PerigeeClient client =
-                PerigeeClient.connect(new ClientContext().nameServers(app.cluster.nameServers()));
+                PerigeeClient.connect(app.cluster.newContext(Users.OWNER));
                 Requester requester = client.addRequester(app.topic, broker, Duration.ofMillis(TIMEOUT_MS)))
             {
                 requester.awaitConnected(Duration.ofMillis(TIMEOUT_MS));
@@ -144,8 +143,8 @@ interface RequestBehaviour extends Behaviour
     {
         final Application app = app();
         final String missing = assertThrows(MQClientException.class,
-            () -> app.producer.request(new Message("missing", new byte[1]), TIMEOUT_MS)).getMessage();
-        assertTrue(missing.contains("No route info of this topic: missing"), missing);
+            () -> app.producer.request(new Message("test-missing", new byte[1]), TIMEOUT_MS)).getMessage();
+        assertTrue(missing.contains("No route info of this topic: test-missing"), missing);
         assertThrows(MQClientException.class, () -> app.producer.request(message("a"), 0));
         assertThrows(MQClientException.class, () -> app.producer.request(
             message("a"), new MessageQueue(app.topic, app.firstQueue().getBrokerName(), 99), TIMEOUT_MS));
@@ -169,7 +168,7 @@ interface RequestBehaviour extends Behaviour
     /** It replies to every second queue without waiting. */
     private void startResponder() throws MQClientException
     {
-        final DefaultMQProducer producer = app().newProducer();
+        final DefaultMQProducer producer = app().as(Users.RESPONDER, app().newProducer());
         producer.start();
         final DefaultMQPushConsumer consumer = app().newConsumer("*");
         consumer.registerMessageListener((MessageListenerConcurrently)(requests, context) ->

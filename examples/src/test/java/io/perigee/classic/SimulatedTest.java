@@ -1,12 +1,14 @@
 package io.perigee.classic;
 
 import io.perigee.client.exception.MQClientException;
+import io.perigee.protocol.access.Policy;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 
+import java.nio.file.Path;
 import java.time.Duration;
 
 /**
@@ -14,7 +16,7 @@ import java.time.Duration;
  */
 class SimulatedTest
 {
-    private static final String DELAYS = "perigee.broker.delay.levels=10ms";
+    static final String DELAYS = "perigee.broker.delay.levels=10ms";
 
     @Nested
     @PerigeeSimulation(replicas = 1, settings = DELAYS)
@@ -61,6 +63,10 @@ class SimulatedTest
         void start(final SimulatedCluster simulated) throws MQClientException
         {
             cluster = simulated;
+            if (this instanceof AccessBehaviour)
+            {
+                applyPolicy(Users.policy(null));
+            }
             app = new Application(this, "test");
             app.start();
         }
@@ -81,6 +87,18 @@ class SimulatedTest
         public String nameServers()
         {
             return cluster.nameServer();
+        }
+
+        @Override
+        public Path credentials(final String user)
+        {
+            return this instanceof AccessBehaviour ? Path.of(user + ".pem") : null;
+        }
+
+        @Override
+        public void applyPolicy(final Policy policy)
+        {
+            cluster.applyPolicy(policy);
         }
 
         @Override

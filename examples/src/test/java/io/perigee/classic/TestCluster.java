@@ -1,7 +1,10 @@
 package io.perigee.classic;
 
+import io.perigee.client.ClientContext;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.protocol.access.Policy;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -41,6 +44,17 @@ interface TestCluster
     Topology topology();
 
     String nameServers();
+
+    /** The file of one of the {@link Users}; null if the cluster is not secured. */
+    Path credentials(String user);
+
+    /** Returns when all brokers have stored the policy. */
+    void applyPolicy(Policy policy);
+
+    default ClientContext newContext(final String user)
+    {
+        return new ClientContext().nameServers(nameServers()).credentials(credentials(user));
+    }
 
     /** The time of day. */
     long nowMs();

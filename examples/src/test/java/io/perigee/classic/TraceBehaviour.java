@@ -122,6 +122,10 @@ interface TraceBehaviour extends Behaviour
     private DefaultMQProducer tracedProducer(final String traceTopic) throws MQClientException
     {
         final DefaultMQProducer producer = app().newProducer();
+        if (null != traceTopic)
+        {
+            app().as(Users.OWNER, producer); // It may have to create that topic.
+        }
         producer.setEnableTrace(true);
         producer.setTraceTopic(traceTopic);
         producer.start();
