@@ -1,6 +1,5 @@
 package io.perigee.protocol.access;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -27,8 +26,10 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 final class PolicyCodec
 {
     private static final int FORMAT = 1;
+    private static final int INITIAL_LENGTH = 1024;
 
-    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private byte[] out = new byte[INITIAL_LENGTH];
+    private int length;
 
     private PolicyCodec()
     {
@@ -42,7 +43,7 @@ final class PolicyCodec
         codec.putAll(revoked);
         codec.put(users.size(), Integer.BYTES);
         users.forEach(codec::putUser);
-        return codec.out.toByteArray();
+        return Arrays.copyOf(codec.out, codec.length);
     }
 
     static Policy decode(final byte[] bytes)
@@ -73,7 +74,10 @@ final class PolicyCodec
     private void putUser(final String name, final UserRules rules)
     {
         put(name);
-        List.of(rules.read(), rules.write(), rules.groups(), rules.manage()).forEach(this::putAll);
+        putAll(rules.read());
+        putAll(rules.write());
+        putAll(rules.groups());
+        putAll(rules.manage());
         put(rules.monitor() ? 1 : 0, Integer.BYTES);
         put(rules.quotas());
     }
@@ -81,7 +85,10 @@ final class PolicyCodec
     private void putAll(final Collection<String> texts)
     {
         put(texts.size(), Integer.BYTES);
-        texts.forEach(this::put);
+        for (final String text : texts)
+        {
+            put(text);
+        }
     }
 
     private void put(final Quotas quotas)
@@ -93,15 +100,18 @@ final class PolicyCodec
 
     private void put(final String text)
     {
-        out.write(text.length());
-        out.writeBytes(text.getBytes(StandardCharsets.US_ASCII));
+        put(text.length(), Byte.BYTES);
+        System.arraycopy(text.getBytes(StandardCharsets.US_ASCII), 0, out, length, text.length());
+        length += text.length();
     }
 
     private void put(final long value, final int lengthBytes)
     {
+        // With room for a text that follows.
+        out = length + Long.BYTES + Byte.MAX_VALUE > out.length ? Arrays.copyOf(out, 2 * out.length) : out;
         for (int i = 0; i < lengthBytes; i++)
         {
-            out.write((int)(value >>> i * Byte.SIZE));
+            out[length++] = (byte)(value >>> i * Byte.SIZE);
         }
     }
 

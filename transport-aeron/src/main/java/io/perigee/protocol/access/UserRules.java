@@ -2,7 +2,6 @@ package io.perigee.protocol.access;
 
 import java.util.List;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * The entry of one user in a {@link Policy}. A pattern is a name, or the start of names followed by {@code *}.
@@ -20,7 +19,7 @@ public record UserRules(
     /** Of one right of one user. */
     public static final int MAX_PATTERNS = 1000;
 
-    private static final Pattern PATTERN = Pattern.compile("[A-Za-z0-9%|_-]{1,127}|[A-Za-z0-9%|_-]{0,126}\\*");
+    private static final int MAX_PATTERN_LENGTH = 127;
 
     /**
      * Sorts the patterns, and drops repeated ones.
@@ -102,17 +101,36 @@ public record UserRules(
 
     private static List<String> checked(final Right right, final List<String> patterns)
     {
-        Policy.require(patterns.size() <= MAX_PATTERNS,
-            right + " has more than " + MAX_PATTERNS + " names; use prefixes such as \"prices-*\"");
-        for (final String pattern : patterns)
+        if (patterns.size() > MAX_PATTERNS)
         {
-            if (!PATTERN.matcher(pattern).matches())
-            {
-                throw new IllegalArgumentException(right + " has the name " + Policy.quoted(pattern) +
-                    "; use up to 127 letters, digits, '%', '|', '-' and '_', and '*' only at the end");
-            }
+            throw new IllegalArgumentException(
+                right + " has more than " + MAX_PATTERNS + " names; use prefixes such as \"prices-*\"");
         }
 
-        return List.copyOf(new TreeSet<>(patterns));
+        boolean isSorted = true;
+        for (int i = 0; i < patterns.size(); i++)
+        {
+            if (!isPattern(patterns.get(i)))
+            {
+                throw new IllegalArgumentException(right + " has the name " + Policy.quoted(patterns.get(i)) +
+                    "; use up to 127 letters, digits, '%', '|', '-' and '_', and '*' only at the end");
+            }
+            isSorted &= 0 == i || patterns.get(i - 1).compareTo(patterns.get(i)) < 0;
+        }
+
+        return List.copyOf(isSorted ? patterns : new TreeSet<>(patterns));
+    }
+
+    /** Without a regular expression, because a broker decodes a policy on its hot thread. */
+    private static boolean isPattern(final String text)
+    {
+        boolean isValid = !text.isEmpty() && text.length() <= MAX_PATTERN_LENGTH;
+        for (int i = text.length() - (text.endsWith("*") ? 2 : 1); i >= 0; i--)
+        {
+            final char c = text.charAt(i);
+            isValid &= c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || "%|-_".indexOf(c) >= 0;
+        }
+
+        return isValid;
     }
 }
