@@ -205,7 +205,9 @@ class AccessFramesTest extends AccessFixture
                 c.send(c.begin(new TransactionEndEncoder()).transactionId(t.transaction).wanted(1).groupName("risk"))),
             new Case("TransactionEnd by force", "manage:risk read:orders", ANY, (t, c) ->
                 c.send(c.begin(new TransactionEndEncoder()).transactionId(t.transaction).wanted(1))),
-            new Case("TransactionRead", "groups:risk write:orders", ONLY, (t, c) ->
+            new Case("TransactionRead of a reader", "manage:risk read:orders", ANY, (t, c) ->
+                c.send(c.begin(new TransactionReadEncoder()).transactionId(t.transaction))),
+            new Case("TransactionRead", "groups:risk write:orders", ANY, (t, c) ->
                 c.send(c.begin(new TransactionReadEncoder()).transactionId(t.transaction))),
             new Case("TransactionQuery for checks", "groups:risk", ONLY, (t, c) ->
                 c.send(c.begin(new TransactionQueryEncoder()).maxChecks(1).groupName("risk"))),

@@ -2,6 +2,7 @@ package io.perigee.broker.transaction;
 
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
+import io.perigee.broker.session.Rights;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.MessageHeaderDecoder;
@@ -25,6 +26,13 @@ final class TransactionReadRequest extends TransactionRequest
         partOffset = frame.partOffset();
 
         return RequestKind.TRANSACTION_CHECK;
+    }
+
+    /** Besides its producers, a reader of the topic who may see the group may read the message. */
+    @Override
+    public boolean isAllowed(final Rights rights)
+    {
+        return super.isAllowed(rights) || rights.mayReadAll(topicName()) && rights.maySeeGroup(groupName());
     }
 
     @Override
