@@ -153,7 +153,8 @@ class TlsPortsTest
         sendOneDatagram(file(BROKER, "deaf").current().sslContext());
         Await.until(() -> echo() > 0);
         final InetSocketAddress deaf = lastSender;
-        Await.until(() -> IntStream.range(0, 100).noneMatch((i) -> server.send(deaf, BYTES, 0, BYTES.capacity())));
+        Await.until(() ->
+            0 == IntStream.range(0, 1000).filter((i) -> server.send(deaf, BYTES, 0, BYTES.capacity())).count());
         final DatagramPort early = connect(file(BROKER, "b0"), false);
         exchange(early);
         final InetSocketAddress earlyConnection = lastSender;
