@@ -1,48 +1,53 @@
 package io.perigee.faultlab.group;
 
 import io.perigee.client.Admin;
+import io.perigee.client.AdminRequest;
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.Publisher;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.faultlab.load.LoadSetup;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal.Kind;
+import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.AeronClientContext;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.perigee.transport.aeron.AeronServerContext;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The experiment {@code connects}: a wave of new clients must not cause an election.
  */
 @Command(
     name = "connects",
-    description = "Connect many publishers at once to a Raft group under load. Each has its own links to all " +
-    "members, with --secure also its own TLS handshakes, and must store a message. An election fails the run." +
+    description = "Connect many clients at once to the leader of a Raft group under load. Each has its own link, " +
+    "with --secure also its own TLS handshake, and must get the answer to a request. An election fails the run." +
     GroupFaultCommand.CHECKS,
     mixinStandardHelpOptions = true)
 public final class ConnectsCommand extends GroupFaultCommand
 {
-    private static final String TOPIC = "connects";
     /** Leaves some of a broker's sessions to the load. */
     private static final int MAX_CLIENTS = 900;
+    /** A cycle of a media driver visits all its streams, so one driver for all clients would be the bottleneck. */
+    private static final int CLIENTS_OF_A_DRIVER = 100;
+    /** With the default, 500 links would take 6 GiB of this host's shared memory. */
     private static final int TERM_LENGTH = 128 * 1024;
-    /** For the standby sessions at the followers, which a publisher opens beside its first. */
-    private static final Duration STAY = Duration.ofSeconds(5);
-
-    private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
+    /** The clients share a thread, and the cores of the members, so they get more time than a single one. */
+    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Option(names = "--runs", paramLabel = "N", defaultValue = "5",
         description = "number of waves (default: ${DEFAULT-VALUE})")
     private int runs;
 
     @Option(names = "--clients", paramLabel = "N", defaultValue = "500",
-        description = "publishers of a wave (default: ${DEFAULT-VALUE})")
+        description = "clients of a wave (default: ${DEFAULT-VALUE})")
     private int clients;
 
     @Override
@@ -53,26 +58,35 @@ public final class ConnectsCommand extends GroupFaultCommand
     }
 
     @Override
+    public List<String> jvmOptions()
+    {
+        return List.of("-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + TERM_LENGTH);
+    }
+
+    @Override
     public void inject(final GroupRig rig, final ExperimentRun run)
     {
         final long term = rig.leader().term();
-        try (Admin admin = rig.client().admin(GroupRig.NAME))
+        final List<PerigeeClient> drivers = new ArrayList<>();
+        final List<Admin> wave = new ArrayList<>();
+        try (Admin admin = rig.client().admin())
         {
-            admin.createTopic(TOPIC, 1);
+            final BrokerInfo leader = admin.replicas("").stream()
+                .filter((member) -> rig.leader().memberId() == member.memberId()).findAny().orElseThrow();
+            for (int i = 0; i < clients; i++)
+            {
+                if (0 == i % CLIENTS_OF_A_DRIVER)
+                {
+                    drivers.add(newDriver(rig, leader));
+                }
+                wave.add(drivers.get(drivers.size() - 1).admin(leader));
+            }
+            connect(wave, rig, run);
         }
-
-        final AeronClientContext aeron = new AeronClientContext().set(AeronClientContext.SEND_TERM_LENGTH, TERM_LENGTH);
-        try (PerigeeClient client = PerigeeClient.connect(rig.newContext(Kind.USER, aeron).maxInFlight(1)))
+        finally
         {
-            final List<Sender> wave = Stream.generate(() -> new Sender(client)).limit(clients).toList();
-            try
-            {
-                connect(wave, rig, run);
-            }
-            finally
-            {
-                wave.forEach((sender) -> sender.publisher.close());
-            }
+            CloseHelper.closeAll(wave);
+            CloseHelper.closeAll(drivers);
         }
 
         rig.awaitRecovery();
@@ -82,45 +96,34 @@ public final class ConnectsCommand extends GroupFaultCommand
         }
     }
 
-    private void connect(final List<Sender> wave, final GroupRig rig, final ExperimentRun run)
+    private static PerigeeClient newDriver(final GroupRig rig, final BrokerInfo leader)
+    {
+        final AeronClientContext aeron = new AeronClientContext()
+            .set(AeronClientContext.SEND_TERM_LENGTH, TERM_LENGTH)
+            .set(AeronClientContext.CONNECT_TIMEOUT, CONNECT_TIMEOUT_NS);
+        final PerigeeClient client = PerigeeClient.connect(
+            rig.newContext(Kind.USER, aeron).set(ClientContext.CONNECT_TIMEOUT, CONNECT_TIMEOUT_NS));
+        // The first link launches the driver, which would spread the wave over seconds.
+        client.context().transport().connect(leader.address(), Lane.REQUEST).close();
+        return client;
+    }
+
+    private void connect(final List<Admin> wave, final GroupRig rig, final ExperimentRun run)
     {
         final long startNs = System.nanoTime();
-        if (!rig.await(GroupRig.TIMEOUT, () -> poll(wave)))
+        final List<AdminRequest> requests = wave.stream().map((admin) -> admin.requestTopic(LoadSetup.TOPIC)).toList();
+        rig.await(TIMEOUT, () ->
         {
-            throw new AssertionError("clients without a stored message, by their last error: " + wave.stream()
-                .filter((sender) -> !sender.isStored)
-                .collect(Collectors.groupingBy((sender) -> sender.publisher.fault(), Collectors.counting())));
-        }
-        run.counts().add("clients connected", clients);
-        run.counts().add("ms until all had stored a message", NANOSECONDS.toMillis(System.nanoTime() - startNs));
-        rig.await(STAY, () -> !poll(wave));
-    }
+            wave.forEach(Admin::poll);
+            return requests.stream().allMatch(AdminRequest::isDone);
+        });
 
-    /** Returns whether all have stored their message. */
-    private static boolean poll(final List<Sender> wave)
-    {
-        wave.forEach(Sender::poll);
-        return wave.stream().allMatch((sender) -> sender.isStored);
-    }
-
-    private final class Sender
-    {
-        private final Publisher publisher;
-        private boolean isStored;
-
-        Sender(final PerigeeClient client)
+        final long served = requests.stream().filter((one) -> one.isDone() && ErrorCode.OK == one.status()).count();
+        run.counts().add("clients served", served);
+        run.counts().add("ms in waves", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
+        if (served < clients)
         {
-            publisher = client.addPublisher(TOPIC, GroupRig.NAME, 0)
-                .ackHandler((sequence, count, status, queueId, offset, position, length) -> isStored = 0 == status);
-        }
-
-        void poll()
-        {
-            publisher.poll();
-            if (!isStored && 0 == publisher.inFlight())
-            {
-                publisher.offer(body, 0, body.capacity());
-            }
+            throw new AssertionError("only " + served + " of " + clients + " clients were served");
         }
     }
 }

@@ -31,4 +31,15 @@ class FailoverTest
         assertTrue(out.toString().contains("of 2 within 1 s"), out::toString);
         assertTrue(out.toString().contains("2 passed, 0 failed"), out::toString);
     }
+
+    @Test
+    void shouldKeepTheLeaderWhenManyClientsConnect(@TempDir final Path state)
+    {
+        final StringWriter out = new StringWriter();
+
+        final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
+            .execute("connects", "--secure", "--runs", "1", "--rate", "1k", "--state", state.toString());
+
+        assertEquals(ExitCode.OK, exitCode, out::toString);
+    }
 }
