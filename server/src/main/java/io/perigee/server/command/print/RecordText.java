@@ -1,15 +1,19 @@
 package io.perigee.server.command.print;
 
+import io.perigee.broker.access.PolicyTable;
+import io.perigee.broker.state.StoredPolicy;
 import io.perigee.journal.inspect.InspectedRecord;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import io.perigee.server.access.PolicyFile;
 import io.perigee.server.terminal.JsonText;
 import org.agrona.DirectBuffer;
 
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -43,7 +47,11 @@ public final class RecordText
                 line(text, "keys", MessageText.printable(MessageText.keys(view)));
             }
             MessageText.properties(view).forEach((name, value) -> line(text, "property", name + "=" + value));
-            if (view.bodyLength() > 0 && !isBatch())
+            if (RecordType.POLICY == view.type())
+            {
+                policyLines().forEach((entry) -> line(text, "policy", entry));
+            }
+            else if (view.bodyLength() > 0 && !isBatch())
             {
                 line(text, "body", MessageText.printable(MessageText.body(view)));
             }
@@ -65,6 +73,10 @@ public final class RecordText
         if (record.isValid())
         {
             fields().forEach(json::field);
+            if (RecordType.POLICY == view.type())
+            {
+                json.field("policy", policyLines());
+            }
             if (!isBatch())
             {
                 json.field("keys", MessageText.keys(view)).field("properties", MessageText.properties(view));
@@ -111,6 +123,8 @@ public final class RecordText
             case RecordType.TIMER_MARK -> "timer mark";
             case RecordType.HALF -> "half message";
             case RecordType.TRANSACTION_END -> "transaction end";
+            case RecordType.POLICY -> "policy";
+            case RecordType.TIMER_USAGE -> "timer usage";
             default -> "unknown (" + type + ")";
         };
     }
@@ -155,7 +169,18 @@ public final class RecordText
         fields.put("keysLength", view.keysLength());
         fields.put("propertiesLength", view.propertiesLength());
         fields.put("bodyLength", view.bodyLength());
+        if (RecordType.POLICY == view.type())
+        {
+            final StoredPolicy stored = PolicyTable.read(view);
+            fields.put("policyVersion", stored.version());
+            fields.put("policyDigest", HexFormat.of().toHexDigits(stored.policy().digest()));
+        }
         return fields;
+    }
+
+    private List<String> policyLines()
+    {
+        return PolicyFile.lines(PolicyTable.read(view).policy());
     }
 
     private String hexLines()
