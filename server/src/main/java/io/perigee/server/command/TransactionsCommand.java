@@ -15,6 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -119,6 +120,7 @@ final class TransactionsCommand implements Callable<Integer>
     /** The result of the one broker that has the transaction. */
     private static <T> T find(final BrokerAdmins brokers, final long id, final BiFunction<Admin, Long, T> request)
     {
+        final List<PerigeeException> denials = new ArrayList<>();
         final Map<String, Optional<T>> results = brokers.request((admin) ->
         {
             try
@@ -127,7 +129,12 @@ final class TransactionsCommand implements Callable<Integer>
             }
             catch (final PerigeeException ex)
             {
-                if (ErrorCode.TRANSACTION_NOT_FOUND != ex.code())
+                // A broker without the transaction cannot tell its group, and denies it, too.
+                if (ErrorCode.ACCESS_DENIED == ex.code())
+                {
+                    denials.add(ex);
+                }
+                else if (ErrorCode.TRANSACTION_NOT_FOUND != ex.code())
                 {
                     throw ex;
                 }
@@ -139,7 +146,7 @@ final class TransactionsCommand implements Callable<Integer>
         {
             final String sentence = "no open transaction " + HexFormat.of().toHexDigits(id) + " was found";
             brokers.checkAllAnswered(sentence);
-            throw new CommandException(ErrorCode.TRANSACTION_NOT_FOUND, sentence);
+            throw denials.isEmpty() ? new CommandException(ErrorCode.TRANSACTION_NOT_FOUND, sentence) : denials.get(0);
         });
     }
 

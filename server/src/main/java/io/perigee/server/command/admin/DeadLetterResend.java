@@ -121,6 +121,11 @@ public final class DeadLetterResend
             {
                 idle(publisher.poll() + subscriber.poll(
                     (message) -> read.add(new StoredMessage(deadLetterTopic, subscriber.broker(), message)), 1));
+                final PerigeeException refusal = subscriber.refusal(deadLetterTopic);
+                if (null != refusal)
+                {
+                    throw refusal;
+                }
                 while (!read.isEmpty())
                 {
                     send(publisher, read.remove().record());
