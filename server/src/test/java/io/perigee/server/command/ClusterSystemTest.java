@@ -82,6 +82,23 @@ class ClusterSystemTest
             states(run(ExitCode.OK, "cluster", "status", "--dir", cluster()).lines()));
     }
 
+    @Test
+    @Tag("long")
+    void shouldSecureARaftGroupAndKeepItSoAfterARestart() throws Exception
+    {
+        final String nameServer = start("--secure", "--nameservers", "1", "--replicas", "3").get(5).split("=")[1];
+        final String access = cluster() + "/access";
+        run(ExitCode.OK, "access", "apply", access + "/policy.conf", "-n", nameServer);
+
+        run(ExitCode.OK, "cluster", "kill", "b1-2", "--dir", cluster());
+        run(ExitCode.PARTIAL, "access", "status", "--dir", access, "-n", nameServer);
+        start();
+        run(ExitCode.OK, "cluster", "health", "--wait", "30s", "-n", nameServer);
+
+        final List<String> status = run(ExitCode.OK, "access", "status", "--dir", access, "-n", nameServer).lines();
+        assertEquals(3, status.stream().filter((line) -> line.matches(".* required +1 .*")).count(), status::toString);
+    }
+
     /** Names and states of the four servers. */
     private static List<String> states(final List<String> lines)
     {
