@@ -62,7 +62,8 @@ public final class Authority
     /**
      * New credentials.
      *
-     * @param text of their file, with the private key.
+     * @param identity in their certificate.
+     * @param text     of their file, with the private key.
      */
     public record Issued(Identity identity, String text)
     {

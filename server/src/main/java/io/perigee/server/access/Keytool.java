@@ -34,7 +34,6 @@ final class Keytool
     private static final String START = "-1H";
     private static final long TIMEOUT_S = 60;
 
-    /** A private key with its certificate. */
     record Entry(PrivateKey key, X509Certificate certificate)
     {
     }
