@@ -67,6 +67,7 @@ class AccessTest
             Admin admin = operator.admin().timeout(TIMEOUT))
         {
             assertEquals(1, admin.accessStatus().policyVersion());
+            admin.replicas("").forEach((member) -> assertTrue(operator.admin(member).accessStatus().ownExpiryMs() > 0));
             final Node leader = cluster.leader();
             cluster.schedule(Duration.ofMillis(20), () -> cluster.kill(leader));
 

@@ -37,6 +37,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -469,14 +470,7 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     /** Afterwards the session has the version of the broker. */
     void awaitSession()
     {
-        if (!session.isOpen())
-        {
-            final PendingRequest probe = send(() -> requests.topicDescribe("", 0));
-            if (connection.isRefused())
-            {
-                check(probe, "");
-            }
-        }
+        pollUntil(session::isOpen);
     }
 
     String topicName(final int topicId)
@@ -520,30 +514,35 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
 
     private PendingRequest awaitDone(final PendingRequest request)
     {
-        if (isClosed)
-        {
-            throw new IllegalStateException("the admin is closed");
-        }
-        final Deadline deadline = new Deadline(context, timeout);
-        connection.clearFault();
         try
         {
-            while (!request.isDone())
-            {
-                final int workCount = poll();
-                if (!request.isDone())
-                {
-                    connection.check(deadline);
-                    deadline.idle(workCount);
-                }
-            }
+            pollUntil(request::isDone);
+            return request;
         }
         finally
         {
             // A change that has failed for its caller must not be written by a later call.
             pending.remove(request);
         }
+    }
 
-        return request;
+    private void pollUntil(final BooleanSupplier isDone)
+    {
+        if (isClosed)
+        {
+            throw new IllegalStateException("the admin is closed");
+        }
+
+        final Deadline deadline = new Deadline(context, timeout);
+        connection.clearFault();
+        while (!isDone.getAsBoolean())
+        {
+            final int workCount = poll();
+            if (!isDone.getAsBoolean())
+            {
+                connection.check(deadline);
+                deadline.idle(workCount);
+            }
+        }
     }
 }
