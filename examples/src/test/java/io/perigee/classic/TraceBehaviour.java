@@ -94,6 +94,7 @@ interface TraceBehaviour extends Behaviour
         final String traceTopic = app.topic + "-trace";
         final TransactionMQProducer producer = new TransactionMQProducer(app.group, null, true, traceTopic);
         producer.setNamesrvAddr(app.cluster.nameServers());
+        app.as(Users.OWNER, producer);
         producer.setSendMsgTimeout(Application.TIMEOUT_MS);
         producer.setTransactionListener(new TransactionBehaviour.Database());
         producer.start();

@@ -36,7 +36,7 @@ final class Users
     {
         final String all = NAMES + SystemTopics.REPLY + " " + SystemTopics.TRACE;
         final Map<String, UserRules> users = new HashMap<>(Map.of(
-            OWNER, rules(all, all, "", NAMES + "probe"),
+            OWNER, rules(all, all, NAMES, NAMES + "probe"),
             WRITER, rules(SystemTopics.REPLY, NAMES + SystemTopics.TRACE, "", ""),
             RESPONDER, rules("", SystemTopics.REPLY, "", ""),
             TRANSACTOR, rules("", NAMES + SystemTopics.TRACE, NAMES, ""),
