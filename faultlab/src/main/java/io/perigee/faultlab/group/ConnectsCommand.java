@@ -60,7 +60,8 @@ public final class ConnectsCommand extends GroupFaultCommand
     @Override
     public List<String> jvmOptions()
     {
-        return List.of("-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + TERM_LENGTH);
+        // The heap of a real server: to grow a smaller one takes full collections.
+        return List.of("-Xms256m", "-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + TERM_LENGTH);
     }
 
     @Override
