@@ -6,6 +6,8 @@ import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -17,7 +19,16 @@ import java.nio.ByteBuffer;
  */
 public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
 {
+    /** Datagrams in a row from which the socket has a backlog. */
+    private static final int BACKLOG = 16;
+    /** Of a datagram with a keep-alive. */
+    private static final int SHORT_LENGTH = 128;
+
+    private final DataHeaderFlyweight data = new DataHeaderFlyweight();
+    private final SetupFlyweight setup = new SetupFlyweight();
+    private final AtomicCounter bytesReceived;
     private final AtomicCounter invalidPackets;
+    private int streak;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
     /** Null if the conductor never sleeps while datagrams arrive. */
@@ -31,6 +42,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     {
         super(channel, dispatcher, statusIndicator, context);
         invalidPackets = context.systemCounters().get(SystemCounterDescriptor.INVALID_PACKETS);
+        bytesReceived = context.systemCounters().get(SystemCounterDescriptor.BYTES_RECEIVED);
     }
 
     @Override
@@ -39,8 +51,51 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         return super.isValidFrame(buffer, length) && WholeFrames.check(buffer, length, invalidPackets);
     }
 
+    /**
+     * A step of Aeron's receiver takes one datagram and visits all streams. With hundreds of streams, their heartbeats
+     * and setups would fill the socket, ahead of the frames of Raft. So those of a backlog get no step of their own.
+     */
     @Override
     public final InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        InetSocketAddress source = read(buffer);
+        for (int i = 0; BACKLOG == streak && i < DriverSockets.MAX_STEPS && tryDispatch(buffer, source); i++)
+        {
+            source = read(buffer);
+        }
+        streak = null == source ? 0 : Math.min(BACKLOG, streak + 1);
+        return source;
+    }
+
+    /** Returns false unless the datagram is a setup, a heartbeat or short data. */
+    private boolean tryDispatch(final ByteBuffer buffer, final InetSocketAddress source)
+    {
+        final int length = buffer.position();
+        if (null == source || length < DataHeaderFlyweight.HEADER_LENGTH || length > SHORT_LENGTH)
+        {
+            return false;
+        }
+
+        data.wrap(buffer);
+        setup.wrap(buffer);
+        final boolean isSetup = HeaderFlyweight.HDR_TYPE_SETUP == setup.headerType();
+        if (!isSetup && HeaderFlyweight.HDR_TYPE_DATA != data.headerType())
+        {
+            return false;
+        }
+        bytesReceived.getAndAddOrdered(length);
+        if (isSetup && isValidFrame(setup, length))
+        {
+            onSetupMessage(setup, setup, length, source, 0);
+        }
+        else if (!isSetup && isValidFrame(data, length))
+        {
+            onDataPacket(data, data, length, source, 0);
+        }
+        return true;
+    }
+
+    private InetSocketAddress read(final ByteBuffer buffer)
     {
         if (null == gate)
         {

@@ -1,10 +1,13 @@
 package io.perigee.transport.aeron.driver;
 
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -16,10 +19,16 @@ import java.nio.ByteBuffer;
  */
 final class CheckedSendEndpoint extends SendChannelEndpoint
 {
+    private static final int MANY_STREAMS = 32;
+
+    private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final LastDatagrams lastDatagrams = new LastDatagrams();
     private final AtomicCounter invalidPackets;
     /** Null if the socket is read in each step. */
     private SocketSelector.Gate gate;
+    /** Null until the first status message. */
+    private DriverConductorProxy conductor;
+    private int streamCount;
 
     CheckedSendEndpoint(
         final UdpChannel channel, final AtomicCounter statusIndicator, final MediaDriver.Context context)
@@ -35,7 +44,48 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     }
 
     @Override
+    public void onStatusMessage(
+        final StatusMessageFlyweight message,
+        final UnsafeBuffer buffer,
+        final int length,
+        final InetSocketAddress source,
+        final DriverConductorProxy conductorProxy)
+    {
+        conductor = conductorProxy;
+        super.onStatusMessage(message, buffer, length, source, conductorProxy);
+    }
+
+    /**
+     * A step of Aeron's sender takes at most one datagram and visits all streams. With many streams, their status
+     * messages share a step.
+     */
+    @Override
     public InetSocketAddress receive(final ByteBuffer buffer)
+    {
+        InetSocketAddress source = read(buffer);
+        for (int i = 0; streamCount >= MANY_STREAMS && i < DriverSockets.MAX_STEPS && tryDispatch(buffer, source); i++)
+        {
+            source = read(buffer);
+        }
+        return source;
+    }
+
+    /** Returns false unless the datagram is a status message. */
+    private boolean tryDispatch(final ByteBuffer buffer, final InetSocketAddress source)
+    {
+        status.wrap(buffer);
+        if (null == source || null == conductor || HeaderFlyweight.HDR_TYPE_SM != status.headerType())
+        {
+            return false;
+        }
+        if (isValidFrame(status, buffer.position()))
+        {
+            onStatusMessage(status, status, buffer.position(), source, conductor);
+        }
+        return true;
+    }
+
+    private InetSocketAddress read(final ByteBuffer buffer)
     {
         if (null == gate)
         {
@@ -49,6 +99,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     public void registerForSend(final NetworkPublication publication)
     {
         super.registerForSend(publication);
+        streamCount++;
         lastDatagrams.open(publication.sessionId(), publication.streamId());
     }
 
@@ -56,6 +107,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     public void unregisterForSend(final NetworkPublication publication)
     {
         super.unregisterForSend(publication);
+        streamCount--;
         lastDatagrams.close(publication.sessionId(), publication.streamId());
     }
 
