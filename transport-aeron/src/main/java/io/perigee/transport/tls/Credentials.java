@@ -79,7 +79,7 @@ public final class Credentials
      */
     public synchronized SSLContext sslContext()
     {
-        sslContext = null == sslContext ? JdkContext.create(this) : sslContext;
+        sslContext = null == sslContext ? JdkCredentials.create(this) : sslContext;
         return sslContext;
     }
 

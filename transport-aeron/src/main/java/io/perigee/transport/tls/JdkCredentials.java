@@ -19,9 +19,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * Adapts credentials to the JDK's TLS.
  */
-final class JdkContext
+final class JdkCredentials
 {
-    private JdkContext()
+    private JdkCredentials()
     {
     }
 
