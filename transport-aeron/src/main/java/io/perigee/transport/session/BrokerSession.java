@@ -109,12 +109,6 @@ public final class BrokerSession
         return isBulk;
     }
 
-    /** Start to open a session. */
-    public void connect(final BrokerAddress address, final long nowNs)
-    {
-        connect(address, null, nowNs);
-    }
-
     /**
      * Start to open a session.
      *
@@ -402,7 +396,7 @@ public final class BrokerSession
     private boolean checkBroker()
     {
         final Identity identity = link.identity();
-        if (null != identity && null != brokerName && !identity.principal().isBroker(brokerName))
+        if (null != identity && !identity.principal().isBroker(brokerName))
         {
             end(ErrorCode.CREDENTIALS_FOREIGN, "the server at " + HostPort.text(address.host(), address.requestPort()) +
                 " has the certificate of " + identity.principal() + ", not of broker " + brokerName);
