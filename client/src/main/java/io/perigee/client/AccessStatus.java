@@ -6,6 +6,7 @@ import io.perigee.protocol.access.SecurityMode;
 /**
  * The state of access control at one replica of a broker. Times are epoch milliseconds, and 0 if there is none.
  *
+ * @param mode                in which the replica runs.
  * @param policyVersion       counts the policies of this broker; 0 without one.
  * @param policyDigest        as {@link Policy#digest()}, and so equal at brokers with the same policy; 0 without one.
  * @param appliedMs           when the policy was stored.

@@ -41,7 +41,11 @@ final class AccessRequests extends RequestProxy
     /** End of the part that was written last. */
     private int partEnd;
 
-    /** @param lengthBytes of the whole policy. */
+    /**
+     * @param version     of the policy.
+     * @param lengthBytes of the whole policy.
+     * @param bytes       of this part.
+     */
     record Part(long version, int lengthBytes, byte[] bytes)
     {
         static Part decode(final PolicyPartDecoder reply)

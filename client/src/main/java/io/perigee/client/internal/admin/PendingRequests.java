@@ -152,16 +152,18 @@ final class PendingRequests
                     new TransactionReplyDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder);
                 find(reply.requestSequence()).onTransaction(reply);
             }
-            case ErrorReplyDecoder.TEMPLATE_ID ->
-            {
-                errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
-                final ErrorCode code = ErrorCode.of(errorReplyDecoder.status());
-                find(errorReplyDecoder.correlationId()).onDone(code, errorReplyDecoder.explanation());
-            }
+            case ErrorReplyDecoder.TEMPLATE_ID -> onError(buffer, offset);
             default -> session.end(ErrorCode.FRAME_INVALID, "unexpected frame of template " + templateId);
         }
 
         return FrameAction.CONTINUE;
+    }
+
+    private void onError(final DirectBuffer buffer, final int offset)
+    {
+        errorReplyDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
+        final ErrorCode code = ErrorCode.of(errorReplyDecoder.status());
+        find(errorReplyDecoder.correlationId()).onDone(code, errorReplyDecoder.explanation());
     }
 
     private void onLastValues(final DirectBuffer buffer, final int offset)

@@ -165,7 +165,7 @@ public final class BrokerStart
 
     public void poll(final long nowNs)
     {
-        if (State.READING == state && requestSequence <= 0 && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS))
+        if (isReadDue(nowNs))
         {
             sentNs = context.nanoClock().nanoTime();
             requestSequence = requests.groupStart(
@@ -193,6 +193,11 @@ public final class BrokerStart
             requestSequence = requests.groupStart(GroupStartAction.STORE,
                 membership.groupId(), topic.topicId(), chosen.id(), toStoreTime(chosen), storedId);
         }
+    }
+
+    private boolean isReadDue(final long nowNs)
+    {
+        return State.READING == state && requestSequence <= 0 && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS);
     }
 
     public void onReply(final GroupStartReplyDecoder reply)
