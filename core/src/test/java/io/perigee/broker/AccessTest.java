@@ -215,6 +215,20 @@ class AccessTest extends AccessFixture
     }
 
     @Test
+    void shouldKeepChecksFromProducerWithoutTheTopic()
+    {
+        allow("write:secret groups:risk");
+        use(BOB);
+        new TestTransactions(fixture, "risk").open("m");
+        fixture.pass(7 * SECOND_NS);
+
+        use(ANN);
+        assertEquals(List.of(), new TestTransactions(fixture, "risk").takeChecks());
+        use(BOB);
+        assertEquals(1, new TestTransactions(fixture, "risk").takeChecks().size());
+    }
+
+    @Test
     void shouldHideOtherNamesAndGroups()
     {
         allow(ORDINARY);

@@ -4,11 +4,11 @@ import io.perigee.broker.config.BrokerContext;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * When transactions are checked, and when they are given up. A check counts once a producer has taken it, so a group
@@ -64,13 +64,22 @@ final class CheckSchedule
         table.schedule(open, nowMs + Math.max(0, immunityMs - Math.max(0, clockMs - open.startMs)));
     }
 
-    /** The transaction of a group whose check is due first; null if none is due. */
-    Transaction due(final String group, final long nowMs)
+    /** The transaction of a group whose check is due first, among those that a producer can answer; null for none. */
+    Transaction due(final String group, final long nowMs, final Predicate<Transaction> canAnswer)
     {
-        final Collection<Transaction> ofGroup = table.ofGroup(group);
-        final Transaction first = ofGroup.isEmpty() ? null : ofGroup.iterator().next();
+        for (final Transaction open : table.ofGroup(group))
+        {
+            if (open.dueMs > nowMs)
+            {
+                break;
+            }
+            if (canAnswer.test(open))
+            {
+                return open;
+            }
+        }
 
-        return null == first || first.dueMs > nowMs ? null : first;
+        return null;
     }
 
     /** A producer gets the check. */

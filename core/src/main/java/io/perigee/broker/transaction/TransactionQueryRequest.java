@@ -96,7 +96,7 @@ final class TransactionQueryRequest extends Request
     {
         final long nowMs = transactions.schedule.nowMs();
         Transaction due;
-        while (rows.size() < maxChecks && null != (due = transactions.schedule.due(group, nowMs)) &&
+        while (rows.size() < maxChecks && null != (due = transactions.schedule.due(group, nowMs, this::mayEnd)) &&
             add(due, due.checkCount + 1))
         {
             transactions.schedule.onCheck(due, nowMs);
@@ -105,6 +105,13 @@ final class TransactionQueryRequest extends Request
             // With an immunity time of 0 the half message may not be committed yet.
             endPosition = Math.max(endPosition, due.position + due.lengthBytes);
         }
+    }
+
+    /** Checks that the producer may not answer would count all the same, until the transaction is given up. */
+    private boolean mayEnd(final Transaction open)
+    {
+        return null == session.user ||
+            session.user.rights().mayWrite(open.topicId, transactions.topics.nameOf(open.topicId));
     }
 
     private void list()
