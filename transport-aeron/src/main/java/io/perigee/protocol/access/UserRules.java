@@ -80,12 +80,16 @@ public record UserRules(
     private String match(final Right right, final String name, final int start)
     {
         final List<String> patterns = patterns(right);
+        // A rule for all topics leaves out those of groups.
+        final int minLength =
+            (Right.READ == right || Right.WRITE == right) && SystemTopics.groupStart(name) > 0 ? 1 : 0;
         for (int i = 0; i < patterns.size(); i++)
         {
             final String pattern = patterns.get(i);
             final boolean isPrefix = pattern.endsWith("*");
             final int length = pattern.length() - (isPrefix ? 1 : 0);
-            if ((isPrefix || name.length() - start == length) && name.regionMatches(start, pattern, 0, length))
+            if ((isPrefix ? length >= minLength : name.length() - start == length) &&
+                name.regionMatches(start, pattern, 0, length))
             {
                 return pattern;
             }

@@ -23,6 +23,18 @@ class PolicyTest
         Quotas.NONE, Set.of("00:0A:1F", "00"));
 
     @Test
+    void shouldKeepTopicsOfGroupsFromRuleForAllTopics()
+    {
+        final UserRules rules =
+            new UserRules(List.of("*", "%DLQ%*"), List.of("*"), List.of("own"), List.of(), false, Quotas.NONE);
+
+        assertFalse(rules.allows(Right.WRITE, "%RETRY%risk"));
+        assertFalse(rules.allows(Right.READ, "%RETRY%risk"));
+        assertEquals("read = \"%DLQ%*\"", rules.rule(Right.READ, "%DLQ%risk"));
+        assertEquals("groups = \"own\"", rules.rule(Right.WRITE, "%RETRY%own"));
+    }
+
+    @Test
     void shouldNameTheRuleThatDecides()
     {
         assertEquals(new Policy.Decision(true, "users.risk.read = \"prices-*\""), decide(Right.READ, "prices-eu"));
