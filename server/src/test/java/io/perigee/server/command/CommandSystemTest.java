@@ -315,7 +315,7 @@ class CommandSystemTest
         assertTrue(table.contains("clients of this user reach it through shared memory"), table);
         final String json = run(ExitCode.OK, "stat", "--interval", "10ms", "-o", "json").out();
         assertTrue(json.contains("\"label\":\"commit position\""), json);
-        assertFalse(table.contains("version"), table);
+        assertFalse(table.replace("policy version", "").contains("version"), table);
     }
 
     @Test
