@@ -31,7 +31,14 @@ final class ApiTypes
     private static final Set<String> OF_OTHER_MODULES = Set.of(
         "journal.record.PropertiesCodec", "journal.record.RecordView",
         "protocol.AckLevel", "protocol.ErrorCode", "protocol.MemberState", "protocol.Obstacle", "protocol.Permission",
-        "protocol.ReplicaRole", "server.PerigeeServer", "server.PerigeeServerContext", "settings.Setting",
+        "protocol.ReplicaRole",
+        "protocol.access.Identity",
+        "protocol.access.Policy",
+        "protocol.access.Principal",
+        "protocol.access.Quotas",
+        "protocol.access.Right",
+        "protocol.access.SecurityMode",
+        "protocol.access.UserRules", "server.PerigeeServer", "server.PerigeeServerContext", "settings.Setting",
         "settings.Settings", "transport.BrokerAddress", "transport.aeron.AeronClientContext",
         "testkit.EmbeddedBroker", "testkit.Node", "testkit.PerigeeSimulation", "testkit.PerigeeTest",
         "testkit.SimulatedCluster", "testkit.TestkitError");

@@ -38,6 +38,7 @@ final class OutputApi
     private final Map<Call, MethodCode> methods = new HashMap<>();
     /** The methods that a call can run: its target and those that override it; for a constructor, callbacks. */
     private final Map<Call, Set<Call>> targets = new HashMap<>();
+    private String lastText = "";
 
     OutputApi(final Api api, final Product product)
     {
@@ -172,7 +173,11 @@ final class OutputApi
             final boolean isResource = owner.endsWith("/ConsoleApi") && text.matches("[a-z-]+");
             final String name = method.self().name();
             addIf(text.matches("/api/v\\d+/"), "route console below " + text);
-            // The switch of get() names the resources. Changes are in a constant list, or have their whole path.
+            // A constant of ApiRoute names its method, and then its resource.
+            addIf(owner.endsWith("/ApiRoute") && lastText.matches("GET|POST"),
+                "route console " + lastText + " " + text);
+            lastText = text;
+            // In 0.2 the switch of get() names them. Changes are in a constant list, or have their whole path.
             addIf(isResource && "get".equals(name) && literal.slot() >= 0, "route console GET " + text);
             addIf(isResource && "<clinit>".equals(name) || text.matches("/api/v\\d+/.+"),
                 "route console POST " + text.substring(text.lastIndexOf('/') + 1));

@@ -43,7 +43,7 @@ enum ApiRoute
     ApiRoute(final String method, final String resource, final Need need)
     {
         this.method = method;
-        this.path = PREFIX + resource;
+        this.path = PREFIX.concat(resource);
         this.need = need;
     }
 
