@@ -58,7 +58,7 @@ import io.perigee.pipeline.RingStage;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
-import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.CloseHelper;
@@ -240,8 +240,8 @@ public final class Broker implements AutoCloseable
         return new BrokerTopics(tables.topics);
     }
 
-    /** The policy in force; {@link Policy#EMPTY} without one. */
-    public Policy policy()
+    /** The policy in force; {@link EncodedPolicy#EMPTY} without one. */
+    public EncodedPolicy policy()
     {
         return ctx.access().policy().policy();
     }

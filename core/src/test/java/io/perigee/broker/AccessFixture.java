@@ -74,7 +74,7 @@ abstract class AccessFixture
         final AccessClient admin = connect(ADMIN);
         admin.sendPolicy(policy.encode());
         assertEquals(OK, admin.status());
-        assertEquals(policy, fixture.broker().policy());
+        assertEquals(policy, fixture.broker().policy().decode());
         admin.link().close();
     }
 

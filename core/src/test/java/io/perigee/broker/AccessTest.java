@@ -89,7 +89,7 @@ class AccessTest extends AccessFixture
         fixture.storage.kill();
         fixture.launch();
 
-        assertEquals(large, fixture.broker().policy());
+        assertEquals(large, fixture.broker().policy().decode());
         expect(ACCESS_DENIED, ANN, (ann) -> ann.send(2, 0, "m"));
         assertEquals(2, fixture.counter(BrokerCounters.TYPE_POLICY_VERSION));
     }

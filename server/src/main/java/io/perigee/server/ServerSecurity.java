@@ -4,8 +4,8 @@ import io.perigee.broker.config.AuditEvent;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Identity;
-import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SecurityMode;
@@ -40,7 +40,7 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
     /** Both null without TLS. */
     private final CredentialsFile credentials;
     private final CredentialsWatch watch;
-    private volatile Supplier<Policy> policy = () -> Policy.EMPTY;
+    private volatile Supplier<EncodedPolicy> policy = () -> EncodedPolicy.EMPTY;
 
     /** @throws RuntimeException if the credentials cannot be used, or are those of another server. */
     ServerSecurity(
@@ -93,14 +93,14 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
     }
 
     /** Apply the policy of the process's broker from now on. */
-    void follow(final Supplier<Policy> brokerPolicy)
+    void follow(final Supplier<EncodedPolicy> brokerPolicy)
     {
         policy = brokerPolicy;
     }
 
     boolean isRevoked(final String serial)
     {
-        return revoked.contains(serial) || policy.get().revoked().contains(serial);
+        return revoked.contains(serial) || policy.get().isRevoked(serial);
     }
 
     void audit(final AuditEvent event)
@@ -159,8 +159,7 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
         // A NameServer has no policy, and its metrics name no topic or group.
         final Principal own = identity().principal();
         return Principal.Kind.NAMESERVER == own.kind() || own.equals(client.principal()) ||
-            policy.get().decide(client.principal(), Right.MONITOR, "").isAllowed() ?
-            ErrorCode.OK : ErrorCode.ACCESS_DENIED;
+            policy.get().allows(client.principal(), Right.MONITOR, "") ? ErrorCode.OK : ErrorCode.ACCESS_DENIED;
     }
 
     private void onRefusal(

@@ -155,7 +155,7 @@ public final class PolicyApplyRequest extends AccessQueryRequest
 
     private static boolean isRevoked(final StoredPolicy stored, final Identity identity)
     {
-        return null != identity && stored.policy().isRevoked(identity);
+        return null != identity && stored.policy().isRevoked(identity.serial());
     }
 
     private static void require(final boolean isValid, final String complaint)

@@ -267,7 +267,7 @@ public final class MasterSession implements AutoCloseable
         if (stored != checkedPolicy && null != session.identity())
         {
             checkedPolicy = stored;
-            if (stored.policy().isRevoked(session.identity()))
+            if (stored.policy().isRevoked(session.identity().serial()))
             {
                 session.end(ErrorCode.CREDENTIALS_REVOKED, "the policy revokes its credentials");
             }

@@ -149,7 +149,7 @@ final class Admission
         final StoredPolicy stored = access.policy();
         final Principal principal = session.identity.principal();
         session.refusalDetail = "";
-        if (stored.policy().isRevoked(session.identity))
+        if (stored.policy().isRevoked(session.identity.serial()))
         {
             return ErrorCode.CREDENTIALS_REVOKED;
         }
@@ -160,7 +160,7 @@ final class Admission
             return deny(session, principal + (Lane.REQUEST == lane ? " is no user or admin" : " is no replica here"));
         }
 
-        if (null != session.user && !stored.policy().users().containsKey(principal.name()))
+        if (null != session.user && !stored.policy().hasUser(principal.name()))
         {
             return deny(session, 0 == stored.version() ? "the broker has no policy yet" : "it has no " + principal);
         }

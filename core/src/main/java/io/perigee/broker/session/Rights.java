@@ -8,6 +8,7 @@ import io.perigee.protocol.access.UserRules;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 
 /** The rights and quotas of a user under one policy. Any thread, unless a method says otherwise. */
 public final class Rights
@@ -25,7 +26,7 @@ public final class Rights
     Rights(final StoredPolicy source, final String user, final Quotas brokerDefaults)
     {
         this.source = source;
-        rules = source.policy().users().getOrDefault(user, NO_RULES);
+        rules = Objects.requireNonNullElse(source.policy().rules(user), NO_RULES);
         quotas = rules.quotas().or(source.policy().defaults()).or(brokerDefaults);
     }
 

@@ -65,7 +65,7 @@ class AccessReplicaTest
             send(2_000);
             final SimulatedReplica slave = addSlave();
             assertTrue(slave.notices.toString().contains("copying"));
-            assertEquals(OPEN, slave.broker().policy());
+            assertEquals(OPEN, slave.broker().policy().decode());
 
             assertRevocationReaches(set, slave);
         }
@@ -144,14 +144,14 @@ class AccessReplicaTest
                 set.isolate(leader, 3 * SECOND_NS);
                 assertThrows(PerigeeException.class, () -> admin.applyPolicy(WITHOUT_ANN));
             }
-            assertEquals(OPEN, leader.broker().policy());
+            assertEquals(OPEN, leader.broker().policy().decode());
             leader.die(false, 0);
             set.await(leader::isReady, "the member does not start");
-            assertEquals(WITHOUT_ANN, leader.broker().policy());
+            assertEquals(WITHOUT_ANN, leader.broker().policy().decode());
 
             set.pass(3 * SECOND_NS);
             settle();
-            set.members.forEach((member) -> assertEquals(OPEN, member.broker().policy()));
+            set.members.forEach((member) -> assertEquals(OPEN, member.broker().policy().decode()));
         }
 
         @Test

@@ -54,7 +54,7 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
 
         users = Collections.unmodifiableMap(new TreeMap<>(users));
         revoked = Collections.unmodifiableSet(new TreeSet<>(revoked.stream().map(Policy::serial).toList()));
-        final int length = PolicyCodec.encode(users, defaults, revoked).length;
+        final int length = PolicyWriter.encode(users, defaults, revoked).length;
         require(length <= MAX_LENGTH_BYTES, "the policy takes " + length + " bytes, and the limit is " +
             MAX_LENGTH_BYTES + "; use prefixes, and remove the serial numbers of expired certificates");
     }
@@ -62,7 +62,7 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
     /** Safe for arbitrary input: returns a policy or throws {@link IllegalArgumentException}. */
     public static Policy decode(final byte[] bytes)
     {
-        return PolicyCodec.decode(bytes);
+        return new EncodedPolicy(bytes).decode();
     }
 
     /**
@@ -97,7 +97,7 @@ public record Policy(Map<String, UserRules> users, Quotas defaults, Set<String> 
 
     public byte[] encode()
     {
-        return PolicyCodec.encode(users, defaults, revoked);
+        return PolicyWriter.encode(users, defaults, revoked);
     }
 
     /** Identifies the contents, whatever version a broker has given them. */

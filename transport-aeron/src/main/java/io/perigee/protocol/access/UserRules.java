@@ -125,8 +125,8 @@ public record UserRules(
         return List.copyOf(isSorted ? patterns : new TreeSet<>(patterns));
     }
 
-    /** Without a regular expression, because a broker decodes a policy on its hot thread. */
-    private static boolean isPattern(final String text)
+    /** Without a regular expression, because a broker decodes the rules of a user on its hot thread. */
+    static boolean isPattern(final String text)
     {
         boolean isValid = !text.isEmpty() && text.length() <= MAX_PATTERN_LENGTH;
         for (int i = text.length() - (text.endsWith("*") ? 2 : 1); i >= 0; i--)

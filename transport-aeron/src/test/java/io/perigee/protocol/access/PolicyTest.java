@@ -3,6 +3,7 @@ package io.perigee.protocol.access;
 import org.junit.jupiter.api.Test;
 
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -79,12 +81,29 @@ class PolicyTest
             bytes[random.nextInt(bytes.length)] = (byte)random.nextInt();
             try
             {
-                assertArrayEquals(bytes, Policy.decode(bytes).encode());
+                assertArrayEquals(bytes, assertDoesNotThrow(new EncodedPolicy(bytes)::decode).encode());
             }
             catch (final IllegalArgumentException ex)
             {
                 assertTrue(ex.getMessage().matches("\\P{C}+; \\P{C}+"), ex.getMessage());
             }
+        }
+    }
+
+    @Test
+    void shouldFindEachUserAndSerialNumberInTheBytes()
+    {
+        final Map<String, UserRules> users = new HashMap<>();
+        new SplittableRandom(2).ints(300, 0, 1000).mapToObj(Integer::toHexString).forEach((name) ->
+            users.put(name, new UserRules(List.of(name, "*"), List.of(), List.of(), List.of(), true, Quotas.NONE)));
+        final EncodedPolicy encoded = new EncodedPolicy(new Policy(users, Quotas.NONE, users.keySet()).encode());
+
+        for (int i = 0; i < 1000; i++)
+        {
+            final String name = Integer.toHexString(i);
+            assertEquals(users.get(name), encoded.rules(name), name);
+            assertEquals(users.containsKey(name), encoded.hasUser(name), name);
+            assertEquals(users.containsKey(name), encoded.isRevoked(name), name);
         }
     }
 

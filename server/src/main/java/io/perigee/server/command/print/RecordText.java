@@ -173,14 +173,14 @@ public final class RecordText
         {
             final StoredPolicy stored = PolicyTable.read(view);
             fields.put("policyVersion", stored.version());
-            fields.put("policyDigest", HexFormat.of().toHexDigits(stored.policy().digest()));
+            fields.put("policyDigest", HexFormat.of().toHexDigits(stored.digest()));
         }
         return fields;
     }
 
     private List<String> policyLines()
     {
-        return PolicyFile.lines(PolicyTable.read(view).policy());
+        return PolicyFile.lines(PolicyTable.read(view).policy().decode());
     }
 
     private String hexLines()
