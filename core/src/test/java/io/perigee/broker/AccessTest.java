@@ -253,6 +253,21 @@ class AccessTest extends AccessFixture
     }
 
     @Test
+    void shouldHideQueuesOfGroupInOtherTopics()
+    {
+        allow(ORDINARY);
+        final AccessClient member = expect(OK, BOB, (bob) -> bob.joinGroup("risk"));
+        member.commitOffset(1, member.field("generation"), 0, true);
+        assertEquals(OK, member.status());
+        final Consumer<AccessClient> query = (ann) -> ann.send(ann.begin(new GroupQueryEncoder()).groupName("risk"));
+        final long rowCount = expect(OK, ANN, query).field("rowCount");
+
+        allow("groups:risk");
+
+        assertEquals(rowCount - 1, expect(OK, ANN, query).field("rowCount"));
+    }
+
+    @Test
     void shouldGiveRequesterOnlyTheRepliesOfOneTag()
     {
         allow("read:%REPLY%");

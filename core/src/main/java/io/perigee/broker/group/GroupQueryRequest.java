@@ -34,6 +34,7 @@ final class GroupQueryRequest extends GroupRequest
     private final IntToLongFunction delayed;
     private final GroupInfoEncoder reply = new GroupInfoEncoder();
     private final List<Row> rows = new ArrayList<>();
+    private List<CommittedOffset> offsets;
     private int firstRow;
     private String requestedName;
     private String name = "";
@@ -78,7 +79,8 @@ final class GroupQueryRequest extends GroupRequest
 
         groupId = group.id();
         name = group.name();
-        rowCount = members.of(groupId).length + group.offsets().size() + members.rebalances(groupId).size();
+        offsets = null == session.user ? group.offsets() : group.offsets().stream().filter(this::isVisible).toList();
+        rowCount = members.of(groupId).length + offsets.size() + members.rebalances(groupId).size();
         int room = ROWS_LENGTH - Clients.MAX_CHARACTER_LENGTH * name.length();
         for (int i = firstRow; i < rowCount && room >= 0; i++)
         {
@@ -118,6 +120,11 @@ final class GroupQueryRequest extends GroupRequest
         return reply.groupName(name).encodedLength();
     }
 
+    private boolean isVisible(final CommittedOffset offset)
+    {
+        return session.user.rights().maySeeTopic(coordinator.topics.byId(offset.topicId()).name());
+    }
+
     private Row row(final Group group, final int index)
     {
         final GroupMembers.Member[] ofGroup = members.of(groupId);
@@ -126,11 +133,11 @@ final class GroupQueryRequest extends GroupRequest
         {
             return new Row(MEMBER, 0, Group.NO_OFFSET, 0, 0, 0, members.name(groupId, ofGroup[index].session()));
         }
-        if (queueIndex < group.offsets().size())
+        if (queueIndex < offsets.size())
         {
-            return row(group, group.offsets().get(queueIndex));
+            return row(group, offsets.get(queueIndex));
         }
-        final GroupMembers.Rebalance rebalance = members.rebalances(groupId).get(queueIndex - group.offsets().size());
+        final GroupMembers.Rebalance rebalance = members.rebalances(groupId).get(queueIndex - offsets.size());
 
         return new Row(REBALANCE, 0, rebalance.timestampMs(), 0, 0, 0, rebalance.reason());
     }
