@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
@@ -42,6 +43,29 @@ class AllocationSystemTest
     void shouldEncryptWithoutGarbage(@TempDir final Path directory)
     {
         assertNoGarbage(new TransportPair(ChannelPreference.UDP).secure(directory));
+    }
+
+    @Test
+    void shouldPollSocketsWithoutGarbageBeforeC2HasCompiledThem()
+    {
+        try (TransportPair pair = new TransportPair(ChannelPreference.UDP))
+        {
+            pair.clientContext.set(AeronClientContext.UDP_THREADING, UdpThreading.INVOKER);
+            final ClientLink link = pair.launch().connect(Lane.REQUEST);
+            long least = Long.MAX_VALUE;
+            for (int run = 0; run < 50; run++)
+            {
+                final long before = threads.getCurrentThreadAllocatedBytes();
+                for (int i = 0; i < 10; i++)
+                {
+                    link.offer(frame, 0, 1, empty, 0, 0);
+                    link.poll(TransportPair.IGNORE, 1);
+                }
+                least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+            }
+
+            assertEquals(0, least);
+        }
     }
 
     private void assertNoGarbage(final TransportPair unlaunched)
