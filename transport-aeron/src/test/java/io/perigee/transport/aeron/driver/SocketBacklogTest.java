@@ -1,0 +1,171 @@
+package io.perigee.transport.aeron.driver;
+
+import io.aeron.Aeron;
+import io.aeron.Publication;
+import io.aeron.Subscription;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
+import io.perigee.testkit.process.Deadline;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+import static io.aeron.driver.status.SystemCounterDescriptor.BYTES_RECEIVED;
+import static io.aeron.driver.status.SystemCounterDescriptor.INVALID_PACKETS;
+import static io.aeron.driver.status.SystemCounterDescriptor.STATUS_MESSAGES_RECEIVED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Counts the steps in which a media driver empties a socket. */
+class SocketBacklogTest
+{
+    private static final String HOST = "127.0.0.1";
+    private static final int DATAGRAMS = 100;
+    private static final int FEW_STEPS = DATAGRAMS / 4;
+    private static final int STREAM_ID = 1;
+    private static final int STREAMS = 32;
+    private static final int TERM_LENGTH = 64 * 1024;
+    private static final int FRAME_LENGTH = 64;
+
+    private MediaDriver driver;
+    private Aeron aeron;
+    private DatagramChannel peer;
+    private long sentBytes;
+
+    @BeforeEach
+    void before(@TempDir final Path directory) throws IOException
+    {
+        driver = MediaDriver.launch(AeronVersions.withoutAsyncThread(new MediaDriver.Context())
+            .aeronDirectoryName(directory.resolve("driver").toString())
+            .threadingMode(ThreadingMode.INVOKER)
+            .publicationTermBufferLength(TERM_LENGTH)
+            .receiveChannelEndpointSupplier(CheckedReceiveEndpoint::new)
+            .sendChannelEndpointSupplier(CheckedSendEndpoint::new));
+        aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName())
+            .useConductorAgentInvoker(true).driverAgentInvoker(driver.sharedAgentInvoker()));
+        peer = DatagramChannel.open().bind(new InetSocketAddress(HOST, 0));
+    }
+
+    @AfterEach
+    void after()
+    {
+        CloseHelper.closeAll(peer, aeron, driver);
+    }
+
+    @Test
+    void shouldReadShortFramesAndSetupsInFewStepsAndStillCheckThem() throws IOException
+    {
+        final Subscription subscription = aeron.addSubscription("aeron:udp?endpoint=" + HOST + ":0", STREAM_ID);
+        stepUntil(() -> null != subscription.resolvedEndpoint());
+        aimAt(subscription.resolvedEndpoint());
+        send(setup(0));
+        stepUntil(subscription::isConnected);
+
+        for (int i = 0; i < DATAGRAMS; i++)
+        {
+            if (DATAGRAMS / 2 == i)
+            {
+                send(setup(1));
+                send(data(i).frameLength(2 * FRAME_LENGTH));
+            }
+            send(data(i));
+        }
+
+        final int steps = stepUntil(() -> sentBytes == count(BYTES_RECEIVED));
+        assertTrue(steps <= FEW_STEPS, steps + " steps");
+        assertEquals(1, count(INVALID_PACKETS));
+        stepUntil(() -> 2 == subscription.imageCount());
+        final List<Integer> numbers = new ArrayList<>();
+        subscription.poll((buffer, offset, length, header) -> numbers.add(buffer.getInt(offset)), Integer.MAX_VALUE);
+        assertEquals(IntStream.range(0, DATAGRAMS).boxed().toList(), numbers);
+    }
+
+    @Test
+    void shouldReadTheStatusMessagesOfManyStreamsInFewSteps() throws IOException
+    {
+        final String channel = "aeron:udp?endpoint=" + HOST + ":" + peer.socket().getLocalPort();
+        final List<? extends Publication> streams =
+            IntStream.range(0, STREAMS).mapToObj((i) -> aeron.addExclusivePublication(channel, STREAM_ID)).toList();
+        stepUntil(() -> !streams.get(0).localSocketAddresses().isEmpty());
+        aimAt(streams.get(0).localSocketAddresses().get(0));
+
+        for (int i = 0; i < DATAGRAMS; i++)
+        {
+            send(status(streams.get(i * STREAMS / DATAGRAMS)));
+        }
+
+        final int steps = stepUntil(() -> DATAGRAMS == count(STATUS_MESSAGES_RECEIVED));
+        assertTrue(steps <= FEW_STEPS, steps + " steps");
+        stepUntil(() -> streams.stream().allMatch(Publication::isConnected));
+    }
+
+    private static HeaderFlyweight setup(final int sessionId)
+    {
+        return new SetupFlyweight(ByteBuffer.allocate(SetupFlyweight.HEADER_LENGTH))
+            .sessionId(sessionId).streamId(STREAM_ID).termLength(TERM_LENGTH).mtuLength(1408)
+            .headerType(HeaderFlyweight.HDR_TYPE_SETUP).frameLength(SetupFlyweight.HEADER_LENGTH);
+    }
+
+    private static HeaderFlyweight data(final int number)
+    {
+        final DataHeaderFlyweight frame = new DataHeaderFlyweight(ByteBuffer.allocate(FRAME_LENGTH));
+        frame.putInt(DataHeaderFlyweight.HEADER_LENGTH, number);
+        return frame.streamId(STREAM_ID).termOffset(number * FRAME_LENGTH)
+            .flags(DataHeaderFlyweight.BEGIN_AND_END_FLAGS)
+            .headerType(HeaderFlyweight.HDR_TYPE_DATA).frameLength(FRAME_LENGTH);
+    }
+
+    private static HeaderFlyweight status(final Publication stream)
+    {
+        return new StatusMessageFlyweight(ByteBuffer.allocate(StatusMessageFlyweight.HEADER_LENGTH))
+            .sessionId(stream.sessionId()).streamId(STREAM_ID).consumptionTermId(stream.initialTermId())
+            .receiverWindowLength(TERM_LENGTH / 2)
+            .headerType(HeaderFlyweight.HDR_TYPE_SM).frameLength(StatusMessageFlyweight.HEADER_LENGTH);
+    }
+
+    private void aimAt(final String endpoint) throws IOException
+    {
+        peer.connect(new InetSocketAddress(HOST, Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1))));
+    }
+
+    private void send(final HeaderFlyweight frame) throws IOException
+    {
+        sentBytes += peer.write(frame.byteBuffer());
+    }
+
+    private long count(final SystemCounterDescriptor counter)
+    {
+        return driver.context().systemCounters().get(counter).get();
+    }
+
+    private int stepUntil(final BooleanSupplier isDone)
+    {
+        final int[] steps = { 0 };
+        assertTrue(Deadline.after(Duration.ofSeconds(10)).await(() ->
+        {
+            steps[0]++;
+            driver.sharedAgentInvoker().invoke();
+            aeron.conductorAgentInvoker().invoke();
+            return isDone.getAsBoolean();
+        }));
+        return steps[0];
+    }
+}
