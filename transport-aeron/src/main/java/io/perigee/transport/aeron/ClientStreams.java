@@ -2,6 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.driver.Limits;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
@@ -31,6 +32,8 @@ final class ClientStreams
 {
     /** Maximum number of streams without an open link. Each stream makes the duty cycle of the driver longer. */
     static final int MAX_UNOPENED = 64;
+    /** Further such streams on the lane of Raft, so that members can connect during a wave of clients. */
+    static final int PEER_RESERVE = 16;
     /** Length of a stream's log that is allocated before its link is open. */
     static final int UNOPENED_LENGTH = LogBufferPreallocator.CHUNK_LENGTH;
 
@@ -99,7 +102,8 @@ final class ClientStreams
             return null == known || !known.hasEnded;
         }
 
-        if (!isOfClient(setup) || unopened.size() >= MAX_UNOPENED)
+        final boolean isOfPeer = Channels.requestStreamId(Media.UDP, Lane.PEER, requestPort) == setup.streamId();
+        if (!isOfClient(setup) || unopened.size() >= MAX_UNOPENED + (isOfPeer ? PEER_RESERVE : 0))
         {
             refused.increment();
             return false;

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.net.InetSocketAddress;
+import java.util.stream.IntStream;
 
 import static io.perigee.transport.aeron.AeronServerContext.HANDSHAKE_TIMEOUT;
 import static io.perigee.transport.aeron.AeronServerContext.REQUEST_PORT;
@@ -113,6 +114,20 @@ class ClientStreamsTest
         assertNull(streams.pollOverdue(timeoutNs + 1));
         assertTrue(streams.admit(setup, source, timeoutNs + 1));
         assertEquals(1, refused.get());
+    }
+
+    @Test
+    void shouldKeepSomePlacesForRaftMembersDuringAWaveOfClients()
+    {
+        assertEquals(ClientStreams.MAX_UNOPENED, admitWave(Lane.REQUEST));
+        assertEquals(0, admitWave(Lane.DELIVERY));
+        assertEquals(ClientStreams.PEER_RESERVE, admitWave(Lane.PEER));
+    }
+
+    private long admitWave(final Lane lane)
+    {
+        setup.streamId(Channels.requestStreamId(Media.UDP, lane, context.get(REQUEST_PORT)));
+        return IntStream.range(0, 500).filter((id) -> streams.admit(setup.sessionId(id), source, 0)).count();
     }
 
     private boolean isAdmitted(final int termId, final int termOffset)
