@@ -105,15 +105,7 @@ public final class DriverDirectories
     /** Free bytes in the file system of a directory. */
     public static long usableBytes(final String directory)
     {
-        final File file = new File(directory);
-        try
-        {
-            return Files.getFileStore(file.toPath()).getUsableSpace();
-        }
-        catch (final IOException ignore)
-        {
-            return file.getUsableSpace();
-        }
+        return new File(directory).getUsableSpace();
     }
 
     /**
