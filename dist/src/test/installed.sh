@@ -77,7 +77,7 @@ expect "the sandbox is tight" 'exit 0$' systemd-analyze security --threshold=20 
 expect "users outside the group need credentials" 'PG-7002.*exit 1$' as alice perigee pub demo refused
 echo 'users.alice { read = ["demo"] }' >> /etc/perigee/access/policy.conf
 expect "root applies a policy" 'exit 0$' perigee access apply /etc/perigee/access/policy.conf
-perigee access issue user alice --dir /etc/perigee/access --out alice.pem
+perigee access issue user alice --dir /etc/perigee/access > alice.pem
 chown alice alice.pem
 expect "users have its rights" 'first.*exit 0$' as alice perigee sub demo --until end --credentials alice.pem
 expect "they have no others" 'PG-7006.*exit 1$' as alice perigee pub demo refused --credentials alice.pem
@@ -93,6 +93,8 @@ do
 done
 expect "they cannot read the data directory" 'Permission denied' as alice ls /var/lib/perigee
 expect "root does not trust the service account" 'PG-7002' perigee topics
+perigee access issue broker b0 --dir /etc/perigee/access --out /etc/perigee/broker.pem
+expect "rotated credentials keep their owner" '^perigee 600' stat -c '%U %a' /etc/perigee/broker.pem
 
 kill -KILL "$(property MainPID)"
 expect "a killed broker is restarted" 'exit 0$' await_restart
@@ -120,6 +122,10 @@ expect "it keeps the settings" 'retention.time=96h' \
     sh -c 'grep " pid " /var/lib/perigee/broker/logs/server.log | tail -n 1'
 expect "it keeps the messages" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
 expect "it keeps access control" 'PG-7002' perigee topics
+sed -i 's/^#perigee.security.mode.*/perigee.security.mode = off/' /etc/perigee/{broker,nameserver}.conf
+systemctl restart "${units[@]}"
+expect "a setting turns it off" 'demo.*exit 0$' perigee topics
+sed -i '/^perigee.security.mode/d' /etc/perigee/{broker,nameserver}.conf
 rm /etc/perigee/*-access.conf
 apt-get install -y --reinstall ./newer.deb > /dev/null
 expect "an upgrade without credentials locks out no client" 'demo.*exit 0$' perigee topics
@@ -130,6 +136,9 @@ expect "a disabled service stays off" '^inactive' systemctl is-active perigee-na
 expect "a purge keeps the messages" 'messages in /var/lib/perigee.*exit 0$' apt-get purge -y perigee
 expect "it stops the services" $'^inactive\ninactive' systemctl is-active "${units[@]}"
 expect "it keeps the authority" $'^access\nexit 0$' ls -A /etc/perigee
+expect "the package installs again" 'Perigee is running.*exit 0$' apt-get install -y ./perigee.deb
+expect "former credentials still work" 'first.*exit 0$' as alice perigee sub demo --until end --credentials alice.pem
+apt-get purge -y perigee > /dev/null
 rm -r /etc/perigee
 expect "it leaves no other files" $'^/var/lib/perigee\nexit 0$' find /etc /usr /var/lib -name '*perigee*' -prune
 

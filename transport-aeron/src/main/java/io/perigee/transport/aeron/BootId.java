@@ -3,6 +3,7 @@ package io.perigee.transport.aeron;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.UUID;
 
 /**
@@ -18,6 +19,13 @@ record BootId(long high, long low)
 
     static BootId current()
     {
+        // Inside a container, a sandbox with a /proc of its own hides the id that the other processes read.
+        final String given = System.getenv("PERIGEE_BOOT_ID");
+        if (null != given && given.matches("\\p{XDigit}{32}"))
+        {
+            return new BootId(
+                HexFormat.fromHexDigitsToLong(given, 0, 16), HexFormat.fromHexDigitsToLong(given, 16, 32));
+        }
         try
         {
             return of(UUID.fromString(Files.readString(SOURCE).trim()));
