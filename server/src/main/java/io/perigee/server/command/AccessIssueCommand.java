@@ -11,11 +11,13 @@ import io.perigee.server.terminal.ExitCode;
 import io.perigee.server.terminal.JsonText;
 import io.perigee.server.terminal.OutputOptions;
 import io.perigee.server.terminal.Terminal;
+import io.perigee.transport.tls.Pem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -88,7 +90,7 @@ final class AccessIssueCommand implements Callable<Integer>
         return ExitCode.OK;
     }
 
-    /** A slip of the shell's completion must not destroy the authority's key, or a policy. */
+    /** A slip of the shell's completion must not destroy the authority's key, a policy, or another owner's key. */
     private void checkReplaceable()
     {
         final String text = Files.isRegularFile(file) ? TextFile.read(file).text() : "";
@@ -96,6 +98,12 @@ final class AccessIssueCommand implements Callable<Integer>
         {
             throw new CommandException(ErrorCode.COMMAND_INVALID,
                 file + " exists, and is no credentials file", "Name another file with --out.");
+        }
+        final Principal owner = new Pem(text.getBytes(StandardCharsets.UTF_8)).claimedOwner();
+        if (null != owner && (kind != owner.kind() || !name.equals(owner.name())))
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, file + " exists, and belongs to " + owner,
+                "Name another file with --out, or delete this one first.");
         }
     }
 

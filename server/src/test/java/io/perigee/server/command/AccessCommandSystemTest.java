@@ -1,9 +1,11 @@
 package io.perigee.server.command;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
 import io.perigee.server.access.SecretFile;
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -40,6 +43,24 @@ class AccessCommandSystemTest
             offline("access check risk monitor --policy ./p -o json").expect(ExitCode.FAILED).out());
         assertError(ExitCode.USAGE, "needs the name", offline("access check risk read --policy ./p"));
         assertError(ExitCode.USAGE, "is no credentials file", offline("access issue user risk --out ./p"));
+    }
+
+    @Test
+    void shouldReplaceOnlyTheCredentialsOfTheSameOwner() throws IOException
+    {
+        final String expired =
+            new TestAuthority("prod").issue(Principal.Kind.BROKER, "b0", Instant.now().minusSeconds(60));
+        final Path file = TestAuthority.write(directory.resolve("b0.pem"), expired);
+        offline("access init --cluster prod --dir ./").expect(ExitCode.OK);
+
+        assertError(ExitCode.USAGE, "belongs to broker b0", offline("access issue broker b1 --dir ./ --out ./b0.pem"));
+        assertError(ExitCode.USAGE, "belongs to broker b0", offline("access issue user b0 --dir ./ --out ./b0.pem"));
+        assertEquals(expired, Files.readString(file));
+
+        offline("access issue broker b0 --dir ./ --out ./b0.pem").expect(ExitCode.OK);
+        Files.writeString(file, expired.substring(0, expired.length() - 100));
+        offline("access issue broker b0 --dir ./ --out ./b0.pem").expect(ExitCode.OK);
+        assertTrue(SecretFile.read(file).identity().principal().isBroker("b0"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.perigee.transport.tls;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
 import io.perigee.transport.TransportException;
 
 import java.io.ByteArrayInputStream;
@@ -14,6 +15,7 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -53,6 +55,20 @@ public final class Pem
     public List<X509Certificate> certificates()
     {
         return blocks(CERTIFICATE).stream().map(Pem::certificate).distinct().toList();
+    }
+
+    /** The principal that a certificate names, without any verification. Null if there is none, or damage. */
+    public Principal claimedOwner()
+    {
+        try
+        {
+            return certificates().stream()
+                .map(Authorities::principalOf).filter(Objects::nonNull).findFirst().orElse(null);
+        }
+        catch (final TransportException ex)
+        {
+            return null;
+        }
     }
 
     /** The only private key, which has an algorithm such as "EC". */
