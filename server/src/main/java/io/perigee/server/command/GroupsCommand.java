@@ -16,6 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -86,8 +87,7 @@ final class GroupsCommand implements Callable<Integer>
         {
             // Checked first, so that a group with members at one broker loses no offsets at another one.
             final Set<String> members = new TreeSet<>();
-            brokers.request((admin) -> admin.describeGroup(group)).values().forEach((ofBroker) ->
-                members.addAll(ofBroker.members()));
+            brokers.request((admin) -> members(admin, group)).values().forEach(members::addAll);
             if (!members.isEmpty())
             {
                 throw new CommandException(
@@ -99,6 +99,23 @@ final class GroupsCommand implements Callable<Integer>
             return options.isJson() ? new JsonText().beginObject().field("group", group).endObject().toString() :
                 "deleted " + group + (brokers.areSeveral() ? " at " + String.join(", ", changed) : "");
         });
+    }
+
+    /** None if the group is hidden: the deletion names the missing right. */
+    private static List<String> members(final Admin admin, final String group)
+    {
+        try
+        {
+            return admin.describeGroup(group).members();
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.ACCESS_DENIED != ex.code())
+            {
+                throw ex;
+            }
+            return List.of();
+        }
     }
 
     private static boolean delete(final Admin admin, final String group)

@@ -180,7 +180,7 @@ final class TopicsCommand implements Callable<Integer>
             terminal, name, (brokers) -> TopicQueues.text(brokers, name, group, options.isJson()));
     }
 
-    /** Number of queues, 0 if there is no such topic. */
+    /** Number of queues, 0 if there is no such topic. Also 0 if it is hidden: the creation names the missing right. */
     private static int queueCount(final Admin admin, final String name)
     {
         try
@@ -189,7 +189,7 @@ final class TopicsCommand implements Callable<Integer>
         }
         catch (final PerigeeException ex)
         {
-            if (ErrorCode.TOPIC_NOT_FOUND != ex.code())
+            if (ErrorCode.TOPIC_NOT_FOUND != ex.code() && ErrorCode.ACCESS_DENIED != ex.code())
             {
                 throw ex;
             }

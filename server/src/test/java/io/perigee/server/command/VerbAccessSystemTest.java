@@ -222,6 +222,17 @@ class VerbAccessSystemTest implements TransactionListener
 
     @Test
     @Order(1)
+    void shouldNameTheRightOfAChangeAndNotThatOfItsLookups()
+    {
+        assertAll(ROWS.stream().filter((row) -> "worker".equals(row.refused())).map((row) -> () ->
+        {
+            final String error = run(row + as("reader")).err();
+            assertTrue(error.contains("the right 'manage'"), row + ": " + error);
+        }));
+    }
+
+    @Test
+    @Order(1)
     @Tag("long")
     void shouldRefuseInsufficientRights()
     {

@@ -63,15 +63,13 @@ final class GroupRequests
     /** Id of a group, 0 if there is none of that name. */
     int id(final String group)
     {
-        final String name = Names.checkGroup(group);
-        return check(sender.apply(() -> requests.groupDescribe(name))
-            .ifDenied(connection.needs(Right.GROUPS, group)), group).groupId();
+        return id(group, Right.GROUPS);
     }
 
     /** Move a group in all queues of a topic. */
     void reset(final String group, final TopicInfo topic, final long[] queueOffsets)
     {
-        final int groupId = id(group);
+        final int groupId = id(group, Right.MANAGE);
         if (0 == groupId)
         {
             throw new PerigeeException(ErrorCode.GROUP_NOT_FOUND, group);
@@ -87,6 +85,13 @@ final class GroupRequests
                     concernsMembers && queueId == queueOffsets.length - 1))
                 .ifDenied(connection.needs(Right.MANAGE, group)), topic.name() + "/" + queueId);
         }
+    }
+
+    private int id(final String group, final Right needed)
+    {
+        final String name = Names.checkGroup(group);
+        return check(sender.apply(() -> requests.groupDescribe(name))
+            .ifDenied(connection.needs(needed, group)), group).groupId();
     }
 
     private Group complete(final PendingRequest first)
