@@ -176,14 +176,19 @@ public final class PolicyFile
         throw invalid(quotas.get(key), rule + ", not '" + text + "'");
     }
 
-    /** A single name needs no brackets. */
+    /** A single name needs no brackets, but {@code read = true} does not mean a topic. */
     private List<String> list(final ConfigObject parent, final String key, final Consumer<String> check)
     {
         final ConfigValue value = parent.get(key);
+        final String rule = key + " must be a list such as [\"a\", \"b\"]";
+        if (null != value && value.unwrapped() instanceof Boolean)
+        {
+            throw invalid(value, rule);
+        }
         return (value instanceof ConfigList list ? list.stream() : Stream.ofNullable(value)).map((element) ->
             at(element, () ->
             {
-                final String text = scalar(element, key + " must be a list such as [\"a\", \"b\"]");
+                final String text = scalar(element, rule);
                 check.accept(text);
                 return text;
             })).toList();

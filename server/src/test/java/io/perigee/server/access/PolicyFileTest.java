@@ -71,6 +71,8 @@ class PolicyFileTest
         users."a b" { read = [x] }      | no name of a user
         users.a = [x]                   | in braces
         users.ops.read = ["a*b"]        | '*' only at the end
+        users.a.read = true             | must be a list
+        users.a.write = false           | must be a list
         users.a.read = null             | must be a list
         users.a.monitor = ["*"]         | true or false
         users.a.quotas.waiting = -1     | must be unlimited, or a number
