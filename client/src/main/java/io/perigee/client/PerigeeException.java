@@ -2,6 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.internal.AccessRefusals;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.TransportException;
 
 /**
  * A request failed. The code has a hint for the operator.
@@ -21,8 +22,7 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail)
     {
-        super(null == detail || detail.isEmpty() ? code.sentence() :
-            detail.startsWith(code.sentence()) ? detail : code.sentence() + ": " + detail);
+        super(message(code, detail));
         this.code = code;
     }
 
@@ -35,8 +35,10 @@ public class PerigeeException extends RuntimeException
      */
     public PerigeeException(final ErrorCode code, final String detail, final Throwable cause)
     {
-        this(code, detail);
-        initCause(cause);
+        // The transport reports a bad credentials file in a whole sentence.
+        super(cause instanceof TransportException && AccessRefusals.contains(code) ? detail : message(code, detail),
+            cause);
+        this.code = code;
     }
 
     /**
@@ -60,5 +62,11 @@ public class PerigeeException extends RuntimeException
                 FILTER_INVALID, FILTER_TOO_COMPLEX, TOO_MANY_FILTERS -> true;
             default -> AccessRefusals.contains(code);
         };
+    }
+
+    private static String message(final ErrorCode code, final String detail)
+    {
+        return null == detail || detail.isEmpty() ? code.sentence() :
+            detail.startsWith(code.sentence()) ? detail : code.sentence() + ": " + detail;
     }
 }

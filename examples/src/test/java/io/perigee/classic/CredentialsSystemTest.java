@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Clients of one process with different, bad and replaced credentials, over real TLS.
@@ -110,6 +112,15 @@ class CredentialsSystemTest
         expectRefusal(ErrorCode.CREDENTIALS_FOREIGN, new TestAuthority("other").issue(directory, Kind.USER, "owner"));
         expectRefusal(ErrorCode.CREDENTIALS_EXPIRED, TestAuthority.write(
             directory.resolve("old.pem"), AUTHORITY.issue(Kind.USER, Users.OWNER, Instant.now().minusSeconds(60))));
+    }
+
+    @Test
+    void shouldSayOnceThatAFileCannotBeUsed()
+    {
+        final Path file = directory.resolve("missing.pem");
+        final String message = assertThrows(MQClientException.class, () -> producer(file)).getMessage();
+
+        assertTrue(message.startsWith("the credentials file " + file), message);
     }
 
     @Test

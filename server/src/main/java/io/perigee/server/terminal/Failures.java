@@ -29,11 +29,6 @@ public final class Failures
             return (CommandException)failure;
         }
 
-        if (failure.getCause() instanceof TransportException cause && isRefusal(cause.code()))
-        {
-            // Its message is a whole sentence, which that of the client would repeat.
-            return of(cause.code(), cause);
-        }
         if (failure instanceof PerigeeException)
         {
             return of(((PerigeeException)failure).code(), failure);
