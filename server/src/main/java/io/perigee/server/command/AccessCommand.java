@@ -101,7 +101,8 @@ final class AccessCommand implements Runnable
         @Option(names = "--dir", paramLabel = "DIR", description = DIRECTORY) final Path directory,
         @Option(names = "--policy", paramLabel = "FILE", description = "Check this file, not the brokers' policy.")
         final Path file,
-        @Parameters(index = "0", paramLabel = "USER", description = "Name of the user.") final String user,
+        @Parameters(index = "0", paramLabel = "USER", description = "Name of the user. Admins have all rights.")
+        final String user,
         @Parameters(index = "1", paramLabel = "RIGHT", description = "${COMPLETION-CANDIDATES}.") final Right right,
         @Parameters(index = "2", arity = "0..1", paramLabel = "NAME", description = "Topic or group.")
         final String name)
