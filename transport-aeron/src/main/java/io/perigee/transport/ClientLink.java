@@ -24,6 +24,15 @@ public interface ClientLink extends Link
      */
     String explanation();
 
+    /**
+     * Whether a link that is not connected yet deserves more time, because the broker has answered it. In a wave of
+     * clients, a new attempt would only repeat the work of both ends. True for a limited time. Any thread.
+     */
+    default boolean isProgressing()
+    {
+        return false;
+    }
+
     /** Whether a new link would show other credentials. Any thread; may read a file. */
     default boolean isOutdated()
     {

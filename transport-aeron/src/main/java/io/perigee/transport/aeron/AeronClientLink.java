@@ -19,6 +19,8 @@ import org.agrona.concurrent.NanoClock;
 final class AeronClientLink extends AeronLink implements ClientLink
 {
     private static final long OVERDUE_NS = 100_000_000L;
+    /** Connect timeouts that a link may take once the broker has answered it. */
+    private static final int TIMEOUTS_WITH_PROGRESS = 3;
 
     private final AeronConnection connection;
     private final LinkChannels channels;
@@ -107,6 +109,15 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
 
         return frames;
+    }
+
+    /** The stream of responses comes from the broker's acceptor, and not from its media driver alone. */
+    @Override
+    public synchronized boolean isProgressing()
+    {
+        return !isClosed() && null != subscription && !isSharedMemory() && subscription.isConnected() &&
+            (null == requests || requests.isConnected()) &&
+            nanoClock.nanoTime() - startNs <= TIMEOUTS_WITH_PROGRESS * connectTimeoutNs;
     }
 
     @Override
@@ -204,7 +215,7 @@ final class AeronClientLink extends AeronLink implements ClientLink
         }
 
         final long waitedNs = nanoClock.nanoTime() - startNs;
-        if (waitedNs > connectTimeoutNs)
+        if (waitedNs > connectTimeoutNs && !isProgressing())
         {
             onTimeout();
             return 0;

@@ -60,6 +60,12 @@ final class ClientBranch extends Branch implements ClientLink
     }
 
     @Override
+    public boolean isProgressing()
+    {
+        return trunk.isProgressing();
+    }
+
+    @Override
     public String explanation()
     {
         return explanation;

@@ -79,6 +79,11 @@ final class ClientTrunk implements FrameHandler
         return lane == otherLane && address.equals(otherAddress) && !isSilent && !link.isClosed() && !link.isOutdated();
     }
 
+    boolean isProgressing()
+    {
+        return link.isProgressing();
+    }
+
     boolean hasEnded()
     {
         return hasEnded;

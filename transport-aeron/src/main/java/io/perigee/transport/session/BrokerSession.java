@@ -371,6 +371,12 @@ public final class BrokerSession
 
     private int open(final long nowNs)
     {
+        final long handshakeNs = options.connectTimeoutNs() / 2;
+        if (State.LINKING == state && deadlineNs - nowNs < handshakeNs && !options.isReplica() && link.isProgressing())
+        {
+            deadlineNs = nowNs + handshakeNs;
+        }
+
         if (State.LINKING == state && link.isClosed() && ErrorCode.VERSION_UNSUPPORTED == link.fault())
         {
             connect(address, brokerName, nowNs); // The broker lacks trunks or TLS; the next link is a plain one.

@@ -65,6 +65,12 @@ final class TlsClientLink extends TlsLink implements ClientLink, FrameHandler
     }
 
     @Override
+    public boolean isProgressing()
+    {
+        return carrier.isProgressing();
+    }
+
+    @Override
     public String explanation()
     {
         return null == failure() ? carrier.explanation() : "at " + address + ", " + failure().getMessage();
