@@ -18,6 +18,8 @@ final class HostNames
 {
     private static final int MAX_COUNT = 32;
     private static final int MAX_LENGTH = 253;
+    /** Keeps a certificate within the length that credentials allow. */
+    private static final int MAX_TOTAL_LENGTH = 2500;
     private static final String LABEL = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
     private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
     private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)" + LABEL + "(\\." + LABEL + ")*");
@@ -34,6 +36,11 @@ final class HostNames
         {
             throw new CommandException(
                 ErrorCode.COMMAND_INVALID, "a certificate has up to " + MAX_COUNT + " hosts, not " + hosts.size());
+        }
+        if (hosts.stream().mapToInt(String::length).sum() > MAX_TOTAL_LENGTH)
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID,
+                "the hosts of a certificate have up to " + MAX_TOTAL_LENGTH + " characters together");
         }
         return Stream.concat(hosts.stream(), Stream.of("localhost", "127.0.0.1"))
             .map(TypedText::strip).distinct().map(HostNames::alternativeName).collect(Collectors.joining());

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import static io.perigee.server.access.SecretFile.read;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -49,6 +50,15 @@ class AuthorityTest
         assertEquals(364, Duration.ofMillis(admin.identity().expiryMs() - System.currentTimeMillis()).toDays());
         assertTrue(admin.certificate().getNotBefore().toInstant().isBefore(Instant.now().minusSeconds(600)));
         assertEquals("rw-------", mode(directory.resolve(Authority.KEY_FILE)));
+    }
+
+    @Test
+    void shouldRefuseHostsThatMakeACertificateTooLong()
+    {
+        final List<String> hosts = IntStream.range(0, 32).mapToObj((i) -> "host.".repeat(40) + "h" + i).toList();
+
+        assertTrue(assertThrows(CommandException.class,
+            () -> authority.issue(Principal.Kind.BROKER, "b0", 1, hosts, List.of())).getMessage().contains("together"));
     }
 
     @Test

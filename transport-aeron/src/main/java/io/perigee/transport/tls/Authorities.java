@@ -2,6 +2,7 @@ package io.perigee.transport.tls;
 
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Principal;
 import io.perigee.transport.TransportException;
 
@@ -78,7 +79,14 @@ record Authorities(List<X509Certificate> certificates)
             throw new TransportException(ErrorCode.CREDENTIALS_EXPIRED,
                 subject + " is not valid before " + certificate.getNotBefore().toInstant());
         }
-        return new Identity(principal, certificate.getSerialNumber().toString(16), expiryMs);
+        try
+        {
+            return new Identity(principal, Policy.serial(certificate.getSerialNumber().toString(16)), expiryMs);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw foreign(subject + " cannot be revoked, because its serial number is negative or too long");
+        }
     }
 
     /** Validates at the start of the certificate, so that a forged one is never reported as expired. */

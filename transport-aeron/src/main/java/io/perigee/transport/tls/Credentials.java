@@ -7,8 +7,11 @@ import org.agrona.concurrent.EpochClock;
 
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
@@ -17,6 +20,9 @@ import javax.net.ssl.SSLContext;
  */
 public final class Credentials
 {
+    /** A {@link Handshake} has room for three: the session ticket of the JDK repeats those of both ends. */
+    private static final int MAX_CERTIFICATE_KIB = 4;
+
     private final PrivateKey key;
     private final X509Certificate certificate;
     private final Authorities authorities;
@@ -37,7 +43,7 @@ public final class Credentials
         this.clock = clock;
         certificate = own.get(0);
         key = pem.key(certificate.getPublicKey().getAlgorithm());
-        checkKey();
+        checkUsable();
         authorities = new Authorities(all.stream().filter((one) -> certificate != one).toList());
         if (authorities.certificates().isEmpty())
         {
@@ -88,25 +94,39 @@ public final class Credentials
         return key;
     }
 
-    private void checkKey()
+    /** Otherwise a file would be accepted, and each handshake would fail without naming the cause. */
+    private void checkUsable()
     {
-        final String algorithm = switch (key.getAlgorithm())
+        if (!isSupported(certificate.getPublicKey()))
         {
-            case "EC" -> "SHA256withECDSA";
-            case "RSA" -> "SHA256withRSA";
-            default -> throw Pem.invalid("its key is of type " + key.getAlgorithm() + ", but must be EC or RSA");
-        };
-        if (!isKeyOfCertificate(algorithm))
+            throw Pem.invalid("its key must be EC with P-256 or P-384, or RSA with 2048 to 8192 bits");
+        }
+        if (!isKeyOfCertificate())
         {
             throw Pem.invalid("its private key belongs to another certificate");
         }
+        if (Pem.der(certificate).length > MAX_CERTIFICATE_KIB * 1024)
+        {
+            throw Pem.invalid("its certificate is longer than " + MAX_CERTIFICATE_KIB + " KiB; give it fewer names");
+        }
     }
 
-    private boolean isKeyOfCertificate(final String algorithm)
+    /** BoringSSL accepts no signature with P-521. */
+    private static boolean isSupported(final PublicKey key)
+    {
+        if (key instanceof RSAKey rsa && "RSA".equals(key.getAlgorithm()))
+        {
+            return rsa.getModulus().bitLength() >= 2048 && rsa.getModulus().bitLength() <= 8192;
+        }
+        return key instanceof ECKey ec && List.of(256, 384).contains(ec.getParams().getOrder().bitLength());
+    }
+
+    private boolean isKeyOfCertificate()
     {
         try
         {
-            final Signature signature = Signature.getInstance(algorithm);
+            final Signature signature =
+                Signature.getInstance(key instanceof ECKey ? "SHA256withECDSA" : "SHA256withRSA");
             signature.initSign(key);
             final byte[] signed = signature.sign();
             signature.initVerify(certificate.getPublicKey());

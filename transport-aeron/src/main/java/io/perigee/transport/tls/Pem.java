@@ -42,14 +42,7 @@ public final class Pem
 
     public static String encode(final X509Certificate certificate)
     {
-        try
-        {
-            return encode(CERTIFICATE, certificate.getEncoded());
-        }
-        catch (final CertificateException ex)
-        {
-            throw new IllegalArgumentException(ex);
-        }
+        return encode(CERTIFICATE, der(certificate));
     }
 
     public List<X509Certificate> certificates()
@@ -103,6 +96,18 @@ public final class Pem
         catch (final CertificateException | RuntimeException ex)
         {
             throw damaged(CERTIFICATE);
+        }
+    }
+
+    static byte[] der(final X509Certificate certificate)
+    {
+        try
+        {
+            return certificate.getEncoded();
+        }
+        catch (final CertificateException ex)
+        {
+            throw new IllegalArgumentException(ex);
         }
     }
 

@@ -32,7 +32,7 @@ public final class TestAuthority
     private static final byte[] ECDSA_WITH_SHA256 = hex("300a06082a8648ce3d040302");
     private static final byte[] IS_AUTHORITY = hex("300f0603551d130101ff040530030101ff");
     private static final byte[] ALTERNATIVE_NAMES = hex("0603551d11");
-    private static final byte[] LOOPBACK = hex("87047f000001");
+    private static final String LOOPBACK = "87047f000001";
     private static final Duration YEAR = Duration.ofDays(365);
     private static final AtomicLong SERIALS = new AtomicLong(0x1a00_0000_0000_0000L);
 
@@ -43,7 +43,7 @@ public final class TestAuthority
     public TestAuthority(final String cluster)
     {
         this.cluster = cluster;
-        certificate = sign(cluster + " authority", keys, Instant.now().plus(YEAR.multipliedBy(5)), IS_AUTHORITY);
+        certificate = sign(cluster + " authority", keys, 1, Instant.now().plus(YEAR.multipliedBy(5)), IS_AUTHORITY);
     }
 
     /** Write a file that only its owner can read. */
@@ -80,17 +80,30 @@ public final class TestAuthority
     /** The text of credentials whose validity has started a year ago. */
     public String issue(final Principal.Kind kind, final String name, final Instant expiry)
     {
-        final KeyPair own = newKeys();
-        final byte[] uri = der(0x86, new Principal(cluster, kind, name).uri().getBytes(StandardCharsets.US_ASCII));
-        final byte[] names = der(SEQUENCE, ALTERNATIVE_NAMES, der(0x04, der(SEQUENCE, uri, LOOPBACK)));
-        return Pem.encode(own.getPrivate()) + sign(name, own, expiry, names) + certificate;
+        return issue(kind, name, expiry, newKeys(), SERIALS.incrementAndGet(), 1);
     }
 
-    private String sign(final String name, final KeyPair subject, final Instant expiry, final byte[] extension)
+    /** As another authority might issue them. Each host takes 6 bytes. */
+    String issue(
+        final Principal.Kind kind,
+        final String name,
+        final Instant expiry,
+        final KeyPair own,
+        final long serial,
+        final int hostCount)
+    {
+        final byte[] hosts = hex(LOOPBACK.repeat(hostCount));
+        final byte[] uri = der(0x86, new Principal(cluster, kind, name).uri().getBytes(StandardCharsets.US_ASCII));
+        final byte[] names = der(SEQUENCE, ALTERNATIVE_NAMES, der(0x04, der(SEQUENCE, uri, hosts)));
+        return Pem.encode(own.getPrivate()) + sign(name, own, serial, expiry, names) + certificate;
+    }
+
+    private String sign(
+        final String name, final KeyPair subject, final long serial, final Instant expiry, final byte[] extension)
     {
         final byte[] body = der(SEQUENCE,
             VERSION_3,
-            der(0x02, BigInteger.valueOf(SERIALS.incrementAndGet()).toByteArray()),
+            der(0x02, BigInteger.valueOf(serial).toByteArray()),
             ECDSA_WITH_SHA256,
             new X500Principal("CN=" + cluster + " authority").getEncoded(),
             der(SEQUENCE, time(Instant.now().minus(YEAR)), time(expiry)),
