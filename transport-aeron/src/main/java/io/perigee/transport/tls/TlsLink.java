@@ -328,7 +328,6 @@ abstract class TlsLink implements Link
 
     private void onHandshakeDone()
     {
-        records.addKey(handshake.engine());
         if (null == outbox)
         {
             identity = handshake.engine().peer();
@@ -336,6 +335,8 @@ abstract class TlsLink implements Link
             // A client fills the next record while its media driver encrypts one.
             outbox = new Outbox(TlsLayout.maxPlainLength(carrier.maxFrameLengthBytes()), isServer ? 1 : 2);
         }
+        // Last: if an allocation above fails, the engine must not have two owners that free it.
+        records.addKey(handshake.engine());
         handshake = null;
     }
 
