@@ -13,6 +13,7 @@ import io.perigee.sim.SimulatedLink;
 import io.perigee.sim.SimulatedNetwork;
 import io.perigee.sim.Simulation;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HeapCounters;
 import io.perigee.transport.Lane;
 import io.perigee.transport.ServerTransport;
@@ -223,7 +224,12 @@ public final class BrokerFixture implements AutoCloseable
      */
     SimulatedLink connect(final Lane lane)
     {
-        return (SimulatedLink)clients.clientTransport().connect(transport.address(), lane);
+        return (SimulatedLink)clientTransport().connect(address(), lane);
+    }
+
+    ClientTransport clientTransport()
+    {
+        return clients.clientTransport();
     }
 
     /** Value of the only counter of a type. */

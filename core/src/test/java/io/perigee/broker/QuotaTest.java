@@ -8,7 +8,11 @@ import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Quotas;
+import io.perigee.transport.ClientLink;
+import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import io.perigee.transport.mux.MuxClientTransport;
+import io.perigee.transport.mux.MuxServerTransport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +57,29 @@ class QuotaTest extends AccessFixture
         allow(ORDINARY, "dead");
         openLinks(new Identity(BOB.principal(), "dead", Long.MAX_VALUE));
         openLinks(ANN);
+        assertEquals(OK, connect(BOB).connectStatus);
+    }
+
+    @Test
+    void shouldLimitBranchesThatNeverConnect()
+    {
+        apply(policy(ORDINARY, new Quotas(2, Quotas.UNSET, Quotas.UNSET)));
+        settings = (ctx) ->
+            ctx.transport(new MuxServerTransport(ctx.transport(), ctx.nanoClock(), fixture.errors::add));
+        restart(true);
+        use(ANN);
+        final MuxClientTransport trunks = new MuxClientTransport(fixture.clientTransport(), () -> 0);
+        final List<ClientLink> branches =
+            Stream.generate(() -> trunks.connect(fixture.address(), Lane.REQUEST)).limit(1100).toList();
+        for (int round = 0; round < 5; round++)
+        {
+            trunks.poll();
+            branches.forEach((branch) -> branch.poll((link, buffer, offset, length) -> FrameAction.CONTINUE, 1));
+            fixture.runUntilIdle();
+        }
+
+        // Beyond the quota, 32 links may get the reason of their refusal.
+        assertEquals(2 + 32, branches.stream().filter(ClientLink::isConnected).count());
         assertEquals(OK, connect(BOB).connectStatus);
     }
 

@@ -61,11 +61,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         // Half of the limit at most, so that backlogs do not starve the other links.
         int workCount = backlogged.isEmpty() ? 0 : deliverBacklogs((frameLimit + 1) / 2);
         workCount += acceptor.poll(this, frameLimit - workCount);
-        if (isAnyClosed)
-        {
-            isAnyClosed = false;
-            workCount += removeClosed();
-        }
+        workCount += isAnyClosed ? removeClosed() : 0;
         if (!trunks.isEmpty())
         {
             serveTrunks();
@@ -181,6 +177,10 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
     /** A branch beyond the limit gets no answer, like a link: the broker's limit of sessions is lower. */
     private FrameAction open(final Trunk trunk, final int branchId)
     {
+        if (isAnyClosed && branches.size() >= maxBranches)
+        {
+            removeClosed(); // The refused branches of one user must not take the places of others.
+        }
         if (branches.size() < maxBranches)
         {
             final ServerBranch branch = new ServerBranch(trunk, branchId);
@@ -226,6 +226,7 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
 
     private int removeClosed()
     {
+        isAnyClosed = false;
         int count = 0;
         for (int i = branches.size() - 1; i >= 0; i--)
         {
@@ -245,7 +246,25 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
                 }
             }
         }
+        limitLines();
         return count;
+    }
+
+    /** A removed branch stays in the line of its trunk, with its buffers, until the client reads. */
+    private void limitLines()
+    {
+        Trunk worst = null;
+        int total = 0;
+        for (int i = 0; i < trunks.size(); i++)
+        {
+            final Trunk trunk = trunks.get(i);
+            total += trunk.removedInLine();
+            worst = null == worst || trunk.removedInLine() > worst.removedInLine() ? trunk : worst;
+        }
+        if (total > maxBranches)
+        {
+            reject(worst.writer.link());
+        }
     }
 
     private void serveTrunks()
@@ -277,6 +296,12 @@ final class MuxAcceptor implements LinkAcceptor, AcceptorHandler
         {
             this.writer = new TrunkWriter(link);
             this.lastAliveNs = nowNs;
+        }
+
+        /** A lower bound. */
+        int removedInLine()
+        {
+            return writer.link().isClosed() ? 0 : Math.max(0, writer.lineLength() - branches.size());
         }
 
         /** Quotas count sessions, so a user's trunks without any must not keep the links that others need. */

@@ -5,6 +5,7 @@ import io.perigee.transport.TransportResult;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -20,6 +21,7 @@ final class TrunkWriter
     private final AtomicReference<Branch> arrived = new AtomicReference<>();
     /** Of the thread that has taken the trunk. */
     private final ArrayDeque<Branch> line = new ArrayDeque<>();
+    private final AtomicInteger lineLength = new AtomicInteger();
     private volatile boolean hasLine;
     private volatile boolean isHelloDue;
     private volatile boolean isOpen;
@@ -53,11 +55,18 @@ final class TrunkWriter
     /** Call {@link Branch#writeWaiting()} when it is the branch's turn. The branch is not in line yet. */
     void enqueue(final Branch branch)
     {
+        lineLength.incrementAndGet();
         do
         {
             branch.before = arrived.get();
         }
         while (!arrived.compareAndSet(branch.before, branch));
+    }
+
+    /** The number of branches in line, with those that have just arrived. */
+    int lineLength()
+    {
+        return lineLength.get();
     }
 
     /** Write what waits, as far as there is room. */
@@ -161,6 +170,7 @@ final class TrunkWriter
                 hasLine = true;
                 return false;
             }
+            lineLength.decrementAndGet();
             line.pollFirst().onLeftLine();
         }
         hasLine = false;

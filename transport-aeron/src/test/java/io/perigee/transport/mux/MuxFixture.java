@@ -42,6 +42,8 @@ final class MuxFixture implements AcceptorHandler
     final List<Caller> callers = new ArrayList<>();
     boolean isServerPaused;
     int serverFrames;
+    /** The number of the link that the server closes at once, counted from 1. */
+    int refusedLink;
 
     private final LinkAcceptor acceptor;
     private final RandomGenerator random;
@@ -104,6 +106,10 @@ final class MuxFixture implements AcceptorHandler
     public void onLinkOpened(final Link link)
     {
         opened.add(link);
+        if (refusedLink == opened.size())
+        {
+            link.close();
+        }
     }
 
     @Override

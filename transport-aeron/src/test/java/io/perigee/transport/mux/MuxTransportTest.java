@@ -8,6 +8,7 @@ import io.perigee.sim.SimulatedHost;
 import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
+import io.perigee.transport.Link;
 import io.perigee.transport.TransportResult;
 import io.perigee.transport.mux.MuxFixture.Caller;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -247,6 +249,41 @@ class MuxTransportTest
 
         assertTrue(link.isClosed());
         assertEquals(1, mux.errors.size());
+    }
+
+    @Test
+    void shouldEndATrunkThatEndsBranchesAndNeverReads()
+    {
+        final Caller other = mux.caller(0);
+        mux.await(() -> 1 == mux.opened.size());
+        final ClientLink link = rawTrunk();
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[TrunkLayout.HEADER_LENGTH]);
+        for (int id = 1; id < 20 * SimulatedHost.MAX_LINKS && mux.errors.isEmpty(); id++)
+        {
+            TrunkLayout.putHeader(frame, 0, id, TrunkLayout.OPEN);
+            link.offer(frame, 0, frame.capacity(), frame, 0, 0);
+            mux.run(TimeUnit.MICROSECONDS.toNanos(50));
+            mux.opened.subList(1 + mux.closed.size(), mux.opened.size()).forEach(Link::close);
+        }
+
+        assertEquals(1, mux.errors.size());
+        other.frameCount = 10;
+        mux.await(other::isDone);
+    }
+
+    @Test
+    void shouldNotCountARefusedBranchAgainstTheNextOne()
+    {
+        mux.refusedLink = SimulatedHost.MAX_LINKS;
+        IntStream.range(1, mux.refusedLink).forEach((i) -> mux.transport.connect(mux.address, Lane.REQUEST));
+        mux.await(() -> mux.refusedLink - 1 == mux.opened.size());
+        mux.isServerPaused = true;
+        final Caller refused = mux.caller(0);
+        final Caller next = mux.caller(1);
+        mux.run(TimeUnit.MILLISECONDS.toNanos(10));
+        mux.isServerPaused = false;
+
+        mux.await(() -> refused.link.isClosed() && next.isDone());
     }
 
     private ClientLink rawTrunk()
