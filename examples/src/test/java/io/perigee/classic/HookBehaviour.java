@@ -166,7 +166,7 @@ interface HookBehaviour extends Behaviour
         assertEquals(List.of("null true CONSUME_SUCCESS SUCCESS", "null true CONSUME_SUCCESS SUCCESS"), events);
     }
 
-    private static SendMessageHook sendHook(
+    static SendMessageHook sendHook(
         final Consumer<SendMessageContext> before, final Consumer<SendMessageContext> after)
     {
         return new SendMessageHook()

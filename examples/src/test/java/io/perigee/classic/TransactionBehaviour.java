@@ -143,6 +143,16 @@ interface TransactionBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldNotSendAPlainMessageWhenAHookRemovesTheGroup() throws Exception
+    {
+        final TransactionMQProducer producer = startTransactions(new Database());
+        producer.getDefaultMQProducerImpl().registerSendMessageHook(HookBehaviour.sendHook(
+            (send) -> send.getMessage().getProperties().remove(MessageConst.PROPERTY_PRODUCER_GROUP), (send) -> {}));
+
+        assertRefused("PG-2025", producer, app().newMessage());
+    }
+
+    @Test
     default void shouldRunEndHooksForLocalTransactionsAndChecks() throws Exception
     {
         final Application app = app();

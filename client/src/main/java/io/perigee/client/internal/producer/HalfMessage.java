@@ -13,11 +13,15 @@ final class HalfMessage extends Message
 {
     private static final long serialVersionUID = 1L;
 
+    /** A hook can change the property, but not this. */
+    final String group;
+
     /**
      * @param group with its namespace.
      */
     HalfMessage(final Message original, final String group) throws MQClientException
     {
+        this.group = group;
         setTopic(original.getTopic());
         setFlag(original.getFlag());
         setBody(original.getBody());

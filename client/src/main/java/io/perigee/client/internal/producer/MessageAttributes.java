@@ -46,8 +46,7 @@ final class MessageAttributes
         flag = message.getFlag();
         tagHash = null == tag ? 0 : tag.hashCode();
         keysLength = keys.length;
-        producerGroup =
-            message instanceof HalfMessage ? message.getProperty(MessageConst.PROPERTY_PRODUCER_GROUP) : null;
+        producerGroup = message instanceof HalfMessage half ? half.group : null;
         final boolean arePlain = CommonProperty.arePlain(message);
         delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
         bytes = null == compression && arePlain ?
