@@ -5,6 +5,8 @@ import io.perigee.protocol.access.Principal;
 import io.perigee.server.input.TextFile;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,8 +46,14 @@ public final class IssuedList
             Instant.ofEpochMilli(identity.expiryMs()));
         try
         {
-            Files.writeString(
-                file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+            // An editor may have saved the list in UTF-16, or without its last line end.
+            final byte[] former = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+            final Charset charset = Stream.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)
+                .filter((other) -> new String(former, other).startsWith("\ufeff"))
+                .findFirst().orElse(StandardCharsets.UTF_8);
+            final boolean isAtLineStart = 0 == former.length || new String(former, charset).endsWith("\n");
+            Files.writeString(file, isAtLineStart ? line : "\n" + line, charset,
+                StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         }
         catch (final IOException ex)
         {
