@@ -11,12 +11,9 @@ import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.testkit.process.Await;
 import io.perigee.transport.tls.Credentials;
 import io.perigee.transport.tls.TestAuthority;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("system")
 @Tag("long")
 @Timeout(180)
-class MigrationSystemTest
+class MigrationSystemTest extends SecuredFixture
 {
     private static final List<Integer> IDS = List.of(1, 2, 3);
 
@@ -51,21 +48,6 @@ class MigrationSystemTest
     private final String address = "127.0.0.1:" + port;
     private final Map<Integer, PerigeeServer> members = new HashMap<>();
     private NameServerProcess nameServer;
-    @TempDir
-    private Path directory;
-    private SecuredServers servers;
-
-    @BeforeEach
-    void open()
-    {
-        servers = new SecuredServers(directory);
-    }
-
-    @AfterEach
-    void close()
-    {
-        servers.close();
-    }
 
     @Test
     void shouldLoseNoMessageFromOffToRequired() throws Exception

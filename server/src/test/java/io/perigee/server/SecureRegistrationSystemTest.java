@@ -7,15 +7,11 @@ import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.testkit.process.Await;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.tls.TestAuthority;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -29,24 +25,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 @Tag("system")
 @Timeout(90)
-class SecureRegistrationSystemTest
+class SecureRegistrationSystemTest extends SecuredFixture
 {
     private final List<String> warnings = new CopyOnWriteArrayList<>();
-    @TempDir
-    private Path directory;
-    private SecuredServers servers;
-
-    @BeforeEach
-    void open()
-    {
-        servers = new SecuredServers(directory);
-    }
-
-    @AfterEach
-    void close()
-    {
-        servers.close();
-    }
 
     @Test
     void shouldRegisterWithNeighboursInEveryModeAndUnregister() throws IOException

@@ -3,18 +3,16 @@ package io.perigee.server.metrics;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.PerigeeServer;
+import io.perigee.server.SecuredFixture;
 import io.perigee.server.SecuredServers;
 import io.perigee.server.Servers;
 import io.perigee.testkit.process.Await;
 import io.perigee.transport.tcp.BadCredentials;
 import io.perigee.transport.tcp.TcpListener;
 import io.perigee.transport.tls.Credentials;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -34,24 +32,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(90)
-class HttpAccessSystemTest
+class HttpAccessSystemTest extends SecuredFixture
 {
-    @TempDir
-    private Path directory;
-    private SecuredServers servers;
-
-    @BeforeEach
-    void open()
-    {
-        servers = new SecuredServers(directory);
-    }
-
-    @AfterEach
-    void close()
-    {
-        servers.close();
-    }
-
     @Test
     void shouldGuardEveryRouteOfABroker() throws Exception
     {

@@ -7,6 +7,7 @@ import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.server.PerigeeServer;
+import io.perigee.server.SecuredFixture;
 import io.perigee.server.SecuredServers;
 import io.perigee.server.Servers;
 import io.perigee.server.metrics.HttpAnswer;
@@ -14,12 +15,9 @@ import io.perigee.testkit.process.Await;
 import io.perigee.transport.tcp.BadCredentials;
 import io.perigee.transport.tls.TestAuthority;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -40,7 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(120)
-class ConsoleLoginSystemTest
+class ConsoleLoginSystemTest extends SecuredFixture
 {
     private static final String TOKEN = "0123456789abcdefghij";
     private static final String QUERY = "?group=risk&topic=orders&name=orders&to=latest";
@@ -48,21 +46,6 @@ class ConsoleLoginSystemTest
     private final List<String> log = new CopyOnWriteArrayList<>();
     private ConsoleServer console;
     private SSLContext tls;
-    @TempDir
-    private Path directory;
-    private SecuredServers servers;
-
-    @BeforeEach
-    void open()
-    {
-        servers = new SecuredServers(directory);
-    }
-
-    @AfterEach
-    void close()
-    {
-        servers.close();
-    }
 
     /** It has no cluster, so a request that passes the login gets 503. */
     @Test
