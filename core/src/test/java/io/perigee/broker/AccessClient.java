@@ -1,5 +1,6 @@
 package io.perigee.broker;
 
+import io.perigee.broker.replication.FrameChecksum;
 import io.perigee.protocol.ConnectReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FrameGuard;
@@ -60,6 +61,12 @@ final class AccessClient extends TestClient
     void send(final Object encoder)
     {
         deliver((int)call(encoder, "encodedLength") + Integer.BYTES);
+    }
+
+    void sendSealed(final Object encoder, final int checksumOffset)
+    {
+        FrameChecksum.seal(buffer, 0, checksumOffset);
+        send(encoder);
     }
 
     void sendPolicy(final byte[] bytes)

@@ -36,7 +36,7 @@ abstract class AccessFixture
     final List<AuditEvent> audit = new ArrayList<>();
     /** From the next start on. */
     Consumer<BrokerContext> settings = (ctx) -> {};
-    final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> settings.accept(ctx
+    final BrokerFixture fixture = new BrokerFixture(FlushMode.SYNC, (ctx) -> settings.accept(configure(ctx)
         .securityMode(SecurityMode.REQUIRED).identity(() -> BROKER).auditHandler(audit::add).initialTopic("secret", 1)
         .set(BrokerContext.ADMIN_TOKEN, TOKEN).set(BrokerContext.AUTO_CREATE_QUEUES, 1)));
 
@@ -45,6 +45,12 @@ abstract class AccessFixture
     {
         fixture.close();
         assertEquals(List.of(), fixture.errors);
+    }
+
+    /** For every start. The first one is before the fields of a subclass are set. */
+    BrokerContext configure(final BrokerContext ctx)
+    {
+        return ctx;
     }
 
     void use(final Identity identity)

@@ -1,6 +1,5 @@
 package io.perigee.broker;
 
-import io.perigee.broker.replication.FrameChecksum;
 import io.perigee.broker.session.FrameRight;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.protocol.AccessQueryEncoder;
@@ -90,7 +89,7 @@ class AccessFramesTest extends AccessFixture
     @Test
     void shouldDeclareAndTestTheRightOfEveryFrame()
     {
-        // AccessReplicaTest has the peer lane.
+        // PeerAccessTest has the peer lane.
         final Set<String> tested = new HashSet<>(Set.of("PeerHello", "PeerMessage"));
         cases().forEach((one) -> tested.add(one.name.split(" ")[0]));
 
@@ -179,12 +178,6 @@ class AccessFramesTest extends AccessFixture
         dueMs = delayed.field("queueOffset");
         transaction = new TestTransactions(fixture, "risk").open("m");
         expect(OK, ADMIN, (admin) -> admin.joinGroup("risk")).link().close();
-    }
-
-    private static void sendSealed(final AccessClient client, final Object frame, final int field)
-    {
-        FrameChecksum.seal(client.buffer, 0, field);
-        client.send(frame);
     }
 
     private static Stream<Case> cases()
@@ -291,9 +284,9 @@ class AccessFramesTest extends AccessFixture
             new Case("SnapshotFetch", "peer", ONLY, (t, c) ->
                 c.send(c.begin(new SnapshotFetchEncoder()).formatVersion(99))),
             new Case("LogFetch", "peer", ONLY, (t, c) ->
-                sendSealed(c, c.begin(new LogFetchEncoder()).formatVersion(99)
+                c.sendSealed(c.begin(new LogFetchEncoder()).formatVersion(99)
                 .logId(t.fixture.broker().logId()), LogFetchEncoder.checksumEncodingOffset())),
             new Case("LogAck", "peer", ONLY, (t, c) ->
-                sendSealed(c, c.begin(new LogAckEncoder()), LogAckEncoder.checksumEncodingOffset())));
+                c.sendSealed(c.begin(new LogAckEncoder()), LogAckEncoder.checksumEncodingOffset())));
     }
 }

@@ -27,18 +27,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import static io.perigee.broker.TestIdentities.ADMIN;
 import static io.perigee.broker.TestIdentities.ANN;
-import static io.perigee.broker.TestIdentities.BOB;
 import static io.perigee.broker.TestIdentities.BROKER;
 import static io.perigee.broker.TestIdentities.policy;
-import static io.perigee.protocol.ErrorCode.ACCESS_DENIED;
 import static io.perigee.protocol.ErrorCode.CREDENTIALS_REVOKED;
 import static io.perigee.protocol.ErrorCode.OK;
 import static io.perigee.protocol.ErrorCode.QUOTA_EXCEEDED;
@@ -152,27 +148,6 @@ class AccessReplicaTest
             set.pass(3 * SECOND_NS);
             settle();
             set.members.forEach((member) -> assertEquals(OPEN, member.broker().policy().decode()));
-        }
-
-        @Test
-        void shouldOpenThePeerLaneOnlyToItsBrokerName()
-        {
-            startSecured();
-            apply(set, policy("", Quotas.NONE, "dead"));
-            final long term = leader.broker().term();
-            final Map<Identity, ErrorCode> results = new LinkedHashMap<>();
-            results.put(null, ErrorCode.CREDENTIALS_REQUIRED);
-            results.put(new Identity(new Principal("test", Principal.Kind.BROKER, "b0"), "1", Long.MAX_VALUE),
-                ErrorCode.CREDENTIALS_FOREIGN);
-            results.put(new Identity(BROKER.principal(), "1", 1), ErrorCode.CREDENTIALS_EXPIRED);
-            results.put(new Identity(BROKER.principal(), "dead", Long.MAX_VALUE), CREDENTIALS_REVOKED);
-            results.put(TestIdentities.of(Principal.Kind.BROKER, "b1", "1"), ACCESS_DENIED);
-            results.put(ADMIN, ACCESS_DENIED);
-            results.put(BOB, ACCESS_DENIED);
-            results.put(BROKER, OK);
-
-            results.forEach((who, result) -> assertEquals(result, connect(set, who, leader, Lane.PEER).endCode()));
-            assertEquals(term, leader.broker().term());
         }
 
         @Test
