@@ -164,7 +164,8 @@ public final class DeadLetterResend
         }
         if (ErrorCode.OK != status)
         {
-            throw new PerigeeException(status, detail);
+            throw new PerigeeException(
+                status, ErrorCode.ACCESS_DENIED == status ? publisher.topic().explanation(status) : detail);
         }
         resent++;
     }
