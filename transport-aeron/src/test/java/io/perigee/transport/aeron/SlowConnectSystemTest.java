@@ -1,5 +1,7 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.testkit.process.Deadline;
+import io.perigee.transport.ClientLink;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.session.BrokerSession;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
+import java.time.Duration;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +23,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("system")
 class SlowConnectSystemTest
 {
+    private static final Duration THREE_SETUP_INTERVALS = Duration.ofMillis(300);
+
     private final CachedNanoClock clock = new CachedNanoClock();
     private final TransportPair pair = new TransportPair(ChannelPreference.UDP);
     private final long timeoutNs = pair.clientContext.get(AeronClientContext.CONNECT_TIMEOUT);
@@ -78,6 +83,25 @@ class SlowConnectSystemTest
         awaitAcceptance();
         pollAfter(3 * timeoutNs + 1);
         assertTrue(session.isIdle());
+    }
+
+    @Test
+    void shouldLeaveNoStreamAtTheBrokerForAnAbandonedLink()
+    {
+        // Nothing listens on this lane yet, and the links of the test pass the media driver in order.
+        try (ClientLink abandoned = pair.client.connect(pair.server.address(), Lane.PEER))
+        {
+            final int[] steps = { 0 };
+            pair.await("its subscription and publication", () ->
+            {
+                steps[0] += abandoned.poll(TransportPair.IGNORE, 1);
+                return 4 == steps[0];
+            });
+        }
+        pair.connect(Lane.REQUEST);
+
+        pair.server.listen(Lane.PEER);
+        assertFalse(Deadline.after(THREE_SETUP_INTERVALS).await(() -> pair.logs("images") > 2));
     }
 
     /** The answer to the session's link comes before a later link has finished its handshake. */

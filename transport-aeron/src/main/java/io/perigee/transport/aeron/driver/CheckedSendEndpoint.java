@@ -7,7 +7,10 @@ import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
 import io.aeron.protocol.HeaderFlyweight;
+import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import org.agrona.collections.Hashing;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
@@ -22,6 +25,8 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private static final int MANY_STREAMS = 32;
 
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
+    private final SetupFlyweight setup = new SetupFlyweight();
+    private final LongHashSet abandoned = new LongHashSet();
     private final LastDatagrams lastDatagrams = new LastDatagrams();
     private final AtomicCounter invalidPackets;
     /** Null if the socket is read in each step. */
@@ -108,12 +113,17 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     {
         super.unregisterForSend(publication);
         streamCount--;
+        abandoned.remove(Hashing.compoundKey(publication.sessionId(), publication.streamId()));
         lastDatagrams.close(publication.sessionId(), publication.streamId());
     }
 
     @Override
     public int send(final ByteBuffer datagram)
     {
+        if (!abandoned.isEmpty() && isAbandonedSetup(datagram))
+        {
+            return datagram.remaining();
+        }
         lastDatagrams.onSend(datagram);
         return super.send(datagram);
     }
@@ -123,6 +133,22 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     {
         lastDatagrams.onSend(datagram);
         return super.send(datagram, address);
+    }
+
+    /**
+     * A stream was closed before it had a receiver. Aeron repeats its setup for seconds, and each such stream would
+     * take one of the few places that a broker has for new links.
+     */
+    void onAbandoned(final int sessionId, final int streamId)
+    {
+        abandoned.add(Hashing.compoundKey(sessionId, streamId));
+    }
+
+    private boolean isAbandonedSetup(final ByteBuffer datagram)
+    {
+        setup.wrap(datagram, datagram.position(), datagram.remaining());
+        return HeaderFlyweight.HDR_TYPE_SETUP == setup.headerType() &&
+            abandoned.contains(Hashing.compoundKey(setup.sessionId(), setup.streamId()));
     }
 
     LastDatagrams lastDatagrams()

@@ -13,6 +13,7 @@ import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.BufferUtil;
+import org.agrona.concurrent.status.CountersManager;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ import java.util.concurrent.TimeUnit;
  * round trip of the NAK. Receivers of every version understand both.
  * <p>
  * Aeron's sender calls the flow control of a stream in each cycle in which that has nothing to send, so each probe is
- * part of one.
+ * part of one. Only that call shows the end of a stream, so it also reports abandoned streams to their socket.
  */
 final class TailProbes implements FlowControlSupplier
 {
@@ -78,7 +79,7 @@ final class TailProbes implements FlowControlSupplier
     {
         private final SendChannelEndpoint endpoint;
         private final boolean isResponse;
-        /** Null until the first status message, which has the other fields, too. */
+        /** Null until the first status message. */
         private InetSocketAddress receiver;
         private int sessionId;
         private int streamId;
@@ -95,6 +96,24 @@ final class TailProbes implements FlowControlSupplier
         }
 
         @Override
+        public void initialize(
+            final MediaDriver.Context context,
+            final CountersManager counters,
+            final UdpChannel channel,
+            final int newStreamId,
+            final int newSessionId,
+            final long registrationId,
+            final int firstTermId,
+            final int termLength)
+        {
+            super.initialize(
+                context, counters, channel, newStreamId, newSessionId, registrationId, firstTermId, termLength);
+            sessionId = newSessionId;
+            streamId = newStreamId;
+            initialTermId = firstTermId;
+        }
+
+        @Override
         public long onStatusMessage(
             final StatusMessageFlyweight status,
             final InetSocketAddress source,
@@ -104,9 +123,6 @@ final class TailProbes implements FlowControlSupplier
             final long nowNs)
         {
             receiver = source;
-            sessionId = status.sessionId();
-            streamId = status.streamId();
-            initialTermId = firstTermId;
             termBits = positionBitsToShift;
 
             return super.onStatusMessage(status, source, senderLimit, firstTermId, positionBitsToShift, nowNs);
@@ -127,6 +143,10 @@ final class TailProbes implements FlowControlSupplier
                 send();
             }
 
+            else if (isEos && null == receiver && endpoint instanceof CheckedSendEndpoint checked)
+            {
+                checked.onAbandoned(sessionId, streamId);
+            }
             return super.onIdle(nowNs, senderLimit, senderPosition, isEos);
         }
 
