@@ -1,23 +1,14 @@
 package io.perigee.faultlab.group;
 
+import io.perigee.client.AccessStatus;
 import io.perigee.client.Admin;
-import io.perigee.client.AdminRequest;
 import io.perigee.client.BrokerInfo;
-import io.perigee.client.ClientContext;
-import io.perigee.client.PerigeeClient;
 import io.perigee.faultlab.experiment.ExperimentRun;
-import io.perigee.faultlab.load.LoadSetup;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Principal.Kind;
-import io.perigee.transport.Lane;
-import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
-import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -26,20 +17,15 @@ import java.util.concurrent.TimeUnit;
  */
 @Command(
     name = "connects",
-    description = "Connect many clients at once to the leader of a Raft group under load. Each has its own link, " +
-    "with --secure also its own TLS handshake, and must get the answer to a request. An election fails the run." +
+    description = "Connect many publishers at once to a Raft group under load. Each has a link to each member, " +
+    "with --secure a TLS handshake for each link, and must store a message. An election fails the run." +
     GroupFaultCommand.CHECKS,
     mixinStandardHelpOptions = true)
 public final class ConnectsCommand extends GroupFaultCommand
 {
     /** Leaves some of a broker's sessions to the load. */
     private static final int MAX_CLIENTS = 900;
-    /** A cycle of a media driver visits all its streams, so one driver for all clients would be the bottleneck. */
-    private static final int CLIENTS_OF_A_DRIVER = 100;
-    /** With the default, 500 links would take 6 GiB of this host's shared memory. */
-    private static final int TERM_LENGTH = 128 * 1024;
-    /** The clients share a thread, and the cores of the members, so they get more time than a single one. */
-    private static final long CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final long QUERY_INTERVAL_MS = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @Option(names = "--runs", paramLabel = "N", defaultValue = "5",
@@ -49,6 +35,10 @@ public final class ConnectsCommand extends GroupFaultCommand
     @Option(names = "--clients", paramLabel = "N", defaultValue = "500",
         description = "clients of a wave (default: ${DEFAULT-VALUE})")
     private int clients;
+
+    @Option(names = "--leader-only",
+        description = "connect admins without links to the followers, for a host with few cores")
+    private boolean isLeaderOnly;
 
     @Override
     protected long count()
@@ -61,33 +51,33 @@ public final class ConnectsCommand extends GroupFaultCommand
     public List<String> jvmOptions()
     {
         // The heap of a real server: to grow a smaller one takes full collections.
-        return List.of("-Xms256m", "-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + TERM_LENGTH);
+        return List.of("-Xms256m", "-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + Wave.TERM_LENGTH);
     }
 
     @Override
     public void inject(final GroupRig rig, final ExperimentRun run)
     {
         final long term = rig.leader().term();
-        final List<PerigeeClient> drivers = new ArrayList<>();
-        final List<Admin> wave = new ArrayList<>();
-        try (Admin admin = rig.client().admin())
+        try (Admin admin = rig.client().admin(GroupRig.NAME); Wave wave = new Wave())
         {
-            final BrokerInfo leader = admin.replicas("").stream()
+            admin.createTopic(Wave.TOPIC, 1);
+            final List<BrokerInfo> members = admin.replicas("");
+            final BrokerInfo leader = members.stream()
                 .filter((member) -> rig.leader().memberId() == member.memberId()).findAny().orElseThrow();
-            for (int i = 0; i < clients; i++)
+            wave.prepare(rig, leader, clients, isLeaderOnly);
+
+            final long startNs = System.nanoTime();
+            wave.start(rig.load()::onError);
+            rig.await(TIMEOUT, () -> clients == wave.served() || rig.load().term() > term);
+            final long durationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+            if (wave.served() < clients)
             {
-                if (0 == i % CLIENTS_OF_A_DRIVER)
-                {
-                    drivers.add(newDriver(rig, leader));
-                }
-                wave.add(drivers.get(drivers.size() - 1).admin(leader));
+                throw new AssertionError("only " + wave.served() + " of " + clients + " clients were served in " +
+                    durationMs + " ms, with " + (rig.load().term() > term ? "an" : "no") + " election");
             }
-            connect(wave, rig, run);
-        }
-        finally
-        {
-            CloseHelper.closeAll(wave);
-            CloseHelper.closeAll(drivers);
+            run.counts().add("clients served", clients);
+            run.counts().add("ms in waves", durationMs);
+            (isLeaderOnly ? List.of(leader) : members).forEach((member) -> awaitSessions(rig, member));
         }
 
         rig.awaitRecovery();
@@ -97,34 +87,16 @@ public final class ConnectsCommand extends GroupFaultCommand
         }
     }
 
-    private static PerigeeClient newDriver(final GroupRig rig, final BrokerInfo leader)
+    private void awaitSessions(final GroupRig rig, final BrokerInfo member)
     {
-        final AeronClientContext aeron = new AeronClientContext()
-            .set(AeronClientContext.SEND_TERM_LENGTH, TERM_LENGTH)
-            .set(AeronClientContext.CONNECT_TIMEOUT, CONNECT_TIMEOUT_NS);
-        final PerigeeClient client = PerigeeClient.connect(
-            rig.newContext(Kind.USER, aeron).set(ClientContext.CONNECT_TIMEOUT, CONNECT_TIMEOUT_NS));
-        // The first link launches the driver, which would spread the wave over seconds.
-        client.context().transport().connect(leader.address(), Lane.REQUEST).close();
-        return client;
-    }
-
-    private void connect(final List<Admin> wave, final GroupRig rig, final ExperimentRun run)
-    {
-        final long startNs = System.nanoTime();
-        final List<AdminRequest> requests = wave.stream().map((admin) -> admin.requestTopic(LoadSetup.TOPIC)).toList();
-        rig.await(TIMEOUT, () ->
+        try (Admin admin = rig.client().admin(member).timeout(TIMEOUT))
         {
-            wave.forEach(Admin::poll);
-            return requests.stream().allMatch(AdminRequest::isDone);
-        });
-
-        final long served = requests.stream().filter((one) -> one.isDone() && ErrorCode.OK == one.status()).count();
-        run.counts().add("clients served", served);
-        run.counts().add("ms in waves", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs));
-        if (served < clients)
-        {
-            throw new AssertionError("only " + served + " of " + clients + " clients were served");
+            rig.await(() ->
+            {
+                rig.hold(QUERY_INTERVAL_MS);
+                final AccessStatus status = admin.accessStatus();
+                return status.plainSessions() + status.secureSessions() > clients;
+            }, "the clients do not reach member " + member.memberId());
         }
     }
 }

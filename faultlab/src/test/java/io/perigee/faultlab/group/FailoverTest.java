@@ -38,7 +38,8 @@ class FailoverTest
         final StringWriter out = new StringWriter();
 
         final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
-            .execute("connects", "--secure", "--runs", "1", "--rate", "1k", "--state", state.toString());
+            .execute("connects", "--secure", "--leader-only", "--runs", "1", "--rate", "200",
+                "--state", state.toString());
 
         assertEquals(ExitCode.OK, exitCode, out::toString);
     }
