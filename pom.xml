@@ -25,7 +25,9 @@
     <module>transport-aeron</module>
     <module>core</module>
     <module>client</module>
+    <module>gateway</module>
     <module>server</module>
+    <module>gateway-tests</module>
     <module>testkit</module>
     <module>examples</module>
     <module>faultlab</module>
@@ -49,6 +51,8 @@
     <zstd.version>1.5.7-28</zstd.version>
     <!-- BoringSslEngine calls its internal package, which may change in any version. -->
     <tcnative.version>2.0.86.Final</tcnative.version>
+    <netty.version>4.2.21.Final</netty.version>
+    <rocketmq.version>5.3.3</rocketmq.version>
     <opentracing.version>0.33.0</opentracing.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
@@ -200,6 +204,26 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-handler</artifactId>
+        <version>${netty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-handler-proxy</artifactId>
+        <version>${netty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-classes-epoll</artifactId>
+        <version>${netty.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>tools.jackson.core</groupId>

@@ -29,7 +29,7 @@ public final class Sessions
             context.connectTimeoutNs(), context.keepAliveIntervalNs(), false), lane, handler);
     }
 
-    static NameServerQuery<BrokerInfo> newQuery(final ClientContext context, final int scope)
+    public static NameServerQuery<BrokerInfo> newQuery(final ClientContext context, final int scope)
     {
         return newQuery(context, context.nameServerAddresses(), scope);
     }

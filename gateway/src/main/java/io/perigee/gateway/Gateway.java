@@ -1,0 +1,89 @@
+package io.perigee.gateway;
+
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.cluster.Ports;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Server;
+import io.perigee.transport.HostPort;
+import org.agrona.CloseHelper;
+
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Serves unmodified RocketMQ clients: they use {@link #address()} as their NameServer. Thread-safe.
+ */
+public final class Gateway implements AutoCloseable
+{
+    private final Loop loop;
+    private final String address;
+
+    /**
+     * Runs on the loop.
+     */
+    private Gateway(final GatewayContext context, final Loop loop)
+    {
+        this.loop = loop;
+        final PerigeeClient client = PerigeeClient.connect(context.client());
+        loop.onClose(client::close);
+
+        final Ports ports = context.newPorts();
+        final ServerSocketChannel nameServer = ports.bind(context.get(GatewayContext.PORT));
+        loop.onClose(() -> CloseHelper.quietClose(nameServer));
+        final InetSocketAddress advertised = ports.addressOf(nameServer);
+        address = HostPort.text(advertised.getHostString(), advertised.getPort());
+
+        final Cluster cluster = new Cluster(loop, client, ports, address);
+        final Features features = new Features(context, loop, cluster);
+        final Server server =
+            new Server(loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
+        features.requests.serve(server, nameServer, null);
+        cluster.onBroker(
+            (broker) -> broker.sockets().forEach((socket) -> features.requests.serve(server, socket, broker)));
+    }
+
+    /**
+     * Start to listen. The NameServers and brokers may start later.
+     *
+     * @throws IllegalArgumentException if a setting is not valid.
+     * @throws PerigeeException         if the port is taken, or the client cannot be set up.
+     */
+    public static Gateway launch(final GatewayContext context)
+    {
+        final ClientContext client = context.conclude().client();
+        final Loop loop =
+            new Loop(client.nanoClock(), client.epochClock(), context.errorHandler(), context.noticeHandler());
+        loop.start();
+        try
+        {
+            return CompletableFuture.supplyAsync(() -> new Gateway(context, loop), loop).join();
+        }
+        catch (final CompletionException ex)
+        {
+            loop.close();
+            throw ex.getCause() instanceof final RuntimeException cause ? cause : ex;
+        }
+    }
+
+    /**
+     * HOST:PORT of the gateway as a NameServer.
+     */
+    public String address()
+    {
+        return address;
+    }
+
+    /**
+     * Close all connections and sessions. Idempotent.
+     */
+    @Override
+    public void close()
+    {
+        loop.close();
+    }
+}

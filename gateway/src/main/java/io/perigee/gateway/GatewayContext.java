@@ -1,0 +1,119 @@
+package io.perigee.gateway;
+
+import io.perigee.client.ClientContext;
+import io.perigee.gateway.cluster.Ports;
+import io.perigee.settings.Setting;
+import io.perigee.settings.Settings;
+import org.agrona.ErrorHandler;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * What a {@link Gateway} is launched with.
+ */
+public final class GatewayContext extends Settings<GatewayContext>
+{
+    public static final Setting<String> HOST = Setting.text(
+        "perigee.gateway.host", "127.0.0.1", "Address on which the gateway listens.");
+    public static final Setting<String> ADVERTISED_HOST = Setting.text(
+        "perigee.gateway.advertised.host", "", "Address of the gateway in routes and message ids, if it is another.");
+    public static final Setting<Integer> PORT = Setting.count(
+        "perigee.gateway.port", 19876, 0, 65_535,
+        "TCP port that RocketMQ clients use as their NameServer; 0 for free ports, also for the brokers.");
+    public static final Setting<Integer> BROKER_PORT = Setting.count(
+        "perigee.gateway.broker.port", 19911, 3, 65_535,
+        "TCP port for the first broker; further brokers follow 4 apart, and each also takes the port 2 below its own.");
+    public static final Setting<String> BROKERS = Setting.list(
+        "perigee.gateway.brokers", "",
+        "Names of brokers in the order of their ports, which then stay over restarts; others follow by name.");
+    public static final Setting<Integer> MAX_CONNECTIONS = Setting.count(
+        "perigee.gateway.max.connections", 16_384, 1, 1_000_000, "Connections of RocketMQ clients, on all ports.");
+    public static final Setting<Long> MAX_BUFFERED = Setting.longSize(
+        "perigee.gateway.max.buffered", "96m", "48m", "64g",
+        "Memory for the requests and responses of all connections; beyond it, those that hold the most are closed.");
+
+    private ClientContext client;
+    private InetAddress advertisedAddress;
+    private ErrorHandler errorHandler = Throwable::printStackTrace;
+    private Consumer<String> noticeHandler = (notice) -> {};
+
+    /**
+     * Check all settings and fill in what was not set.
+     *
+     * @throws IllegalArgumentException if a setting is not valid.
+     */
+    public GatewayContext conclude()
+    {
+        checkSettings();
+        final InetAddress bound = resolve(HOST);
+        advertisedAddress = get(ADVERTISED_HOST).isEmpty() ? bound : resolve(ADVERTISED_HOST);
+        require(!advertisedAddress.isAnyLocalAddress(),
+            "the gateway listens on all addresses: set " + ADVERTISED_HOST + " to the one that clients connect to");
+        client = null == client ? new ClientContext() : client;
+        if (null == client.clientId())
+        {
+            client.clientId("gateway-" + ProcessHandle.current().pid());
+        }
+        return this;
+    }
+
+    /**
+     * The NameServers and credentials with which the gateway reaches the brokers; not concluded yet.
+     */
+    public GatewayContext client(final ClientContext client)
+    {
+        this.client = client;
+        return this;
+    }
+
+    public ClientContext client()
+    {
+        return client;
+    }
+
+    /**
+     * Receives unexpected errors, after which the gateway goes on.
+     */
+    public GatewayContext errorHandler(final ErrorHandler errorHandler)
+    {
+        this.errorHandler = errorHandler;
+        return this;
+    }
+
+    public ErrorHandler errorHandler()
+    {
+        return errorHandler;
+    }
+
+    /**
+     * Receives events for the operator's log.
+     */
+    public GatewayContext noticeHandler(final Consumer<String> noticeHandler)
+    {
+        this.noticeHandler = noticeHandler;
+        return this;
+    }
+
+    public Consumer<String> noticeHandler()
+    {
+        return noticeHandler;
+    }
+
+    Ports newPorts()
+    {
+        final List<String> brokers =
+            Stream.of(get(BROKERS).split("[,;\\s]+")).filter((name) -> !name.isEmpty()).toList();
+        return new Ports(get(HOST), advertisedAddress, 0 == get(PORT) ? 0 : get(BROKER_PORT), brokers);
+    }
+
+    private InetAddress resolve(final Setting<String> host)
+    {
+        final InetAddress address = new InetSocketAddress(get(host), 0).getAddress();
+        require(null != address, host, "an IP address or a known host name");
+        return address;
+    }
+}

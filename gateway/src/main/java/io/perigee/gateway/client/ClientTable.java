@@ -1,0 +1,124 @@
+package io.perigee.gateway.client;
+
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.access.Right;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Serves heartbeats, and lists the producers and consumers at each broker, sorted by client id.
+ */
+public final class ClientTable
+{
+    private static final int MAX_CLIENT_ID_LENGTH = 255;
+
+    private final List<Listener> listeners = new ArrayList<>();
+    private final GroupTable producers;
+    private final GroupTable consumers;
+
+    /**
+     * Follows the consumer groups.
+     */
+    @FunctionalInterface
+    public interface Listener
+    {
+        /**
+         * A member has joined, left, or changed its subscriptions.
+         */
+        void onConsumersChanged(Broker broker, String group);
+    }
+
+    public ClientTable(final Loop loop)
+    {
+        producers = new GroupTable(loop, (broker, group) -> {});
+        consumers = new GroupTable(
+            loop, (broker, group) -> listeners.forEach((listener) -> listener.onConsumersChanged(broker, group)));
+    }
+
+    public void addRequests(final RequestTable requests)
+    {
+        requests.atBroker(RequestCode.HEART_BEAT, Need.USER, this::onHeartbeat);
+        requests.atBroker(RequestCode.UNREGISTER_CLIENT, Need.USER, this::onUnregister);
+    }
+
+    public void listen(final Listener listener)
+    {
+        listeners.add(listener);
+    }
+
+    public Collection<Member> consumers(final Broker broker, final String group)
+    {
+        return consumers.members(broker, group);
+    }
+
+    /**
+     * Includes producers without the right to the group, which only transactions need.
+     */
+    public Collection<Member> producers(final Broker broker, final String group)
+    {
+        return producers.members(broker, group);
+    }
+
+    public Set<String> consumerGroups(final Broker broker)
+    {
+        return consumers.groups(broker);
+    }
+
+    public Set<String> producerGroups(final Broker broker)
+    {
+        return producers.groups(broker);
+    }
+
+    /**
+     * A refused group fails the response, but does not keep the client out of its other groups.
+     */
+    private void onHeartbeat(final Request request)
+    {
+        final JsonObject heartbeat = request.command().json();
+        final String clientId = heartbeat.text("clientID");
+        if (clientId.length() > MAX_CLIENT_ID_LENGTH)
+        {
+            throw Refusal.invalid("clientID has more than " + MAX_CLIENT_ID_LENGTH + " characters");
+        }
+
+        for (final JsonObject data : heartbeat.objects("producerDataSet"))
+        {
+            request.attempt(() -> producers.join(request.broker(), groupOf(data), Member.of(request, clientId, data)));
+        }
+        for (final JsonObject data : heartbeat.objects("consumerDataSet"))
+        {
+            request.attempt(() ->
+            {
+                request.caller().require(Right.GROUPS, groupOf(data));
+                consumers.join(request.broker(), groupOf(data), Member.of(request, clientId, data));
+            });
+        }
+        request.reply(Command.success());
+    }
+
+    private void onUnregister(final Request request)
+    {
+        final Command command = request.command();
+        final String clientId = command.text("clientID");
+        producers.leave(request.broker(), command.text("producerGroup", ""), clientId, request.caller());
+        consumers.leave(request.broker(), command.text("consumerGroup", ""), clientId, request.caller());
+        request.reply(Command.success());
+    }
+
+    private static String groupOf(final JsonObject data)
+    {
+        return Names.checkGroup(data.text("groupName"));
+    }
+}

@@ -1,0 +1,132 @@
+package io.perigee.gateway.client;
+
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Caller;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * The members of the groups of one kind. A member leaves when it unregisters, when the connection of its heartbeats
+ * closes, or after a silence. Its memory counts against that connection.
+ */
+final class GroupTable
+{
+    private static final long TIMEOUT_NS = SECONDS.toNanos(120);
+    private static final long CHECK_INTERVAL_MS = 10_000;
+
+    private final Map<Group, Map<String, Member>> membersByGroup = new HashMap<>();
+    private final Map<Connection, Map<Seat, Long>> heartbeatsNs = new HashMap<>();
+    private final Loop loop;
+    private final BiConsumer<Broker, String> onChange;
+
+    GroupTable(final Loop loop, final BiConsumer<Broker, String> onChange)
+    {
+        this.loop = loop;
+        this.onChange = onChange;
+        loop.every(CHECK_INTERVAL_MS, this::expire);
+    }
+
+    Collection<Member> members(final Broker broker, final String group)
+    {
+        return membersByGroup.getOrDefault(new Group(broker, group), Map.of()).values();
+    }
+
+    Set<String> groups(final Broker broker)
+    {
+        return membersByGroup.keySet().stream().filter((group) -> broker == group.broker).map(Group::name)
+            .collect(Collectors.toSet());
+    }
+
+    void join(final Broker broker, final String group, final Member member)
+    {
+        final Seat seat = new Seat(new Group(broker, group), member.clientId());
+        final Member former = find(seat, member.caller());
+        if (null != former)
+        {
+            release(seat, former);
+        }
+        membersByGroup.computeIfAbsent(seat.group, (key) -> new TreeMap<>()).put(seat.clientId, member);
+        heartbeatsNs.computeIfAbsent(member.connection(), this::watch).put(seat, loop.nowNs());
+        member.connection().hold(member.footprintBytes());
+        if (null == former || !former.filters().equals(member.filters()))
+        {
+            onChange.accept(broker, group);
+        }
+    }
+
+    void leave(final Broker broker, final String group, final String clientId, final Caller caller)
+    {
+        final Seat seat = new Seat(new Group(broker, group), clientId);
+        if (null != find(seat, caller))
+        {
+            remove(seat);
+        }
+    }
+
+    private Member find(final Seat seat, final Caller caller)
+    {
+        final Member member = membersByGroup.getOrDefault(seat.group, Map.of()).get(seat.clientId);
+        if (null != member && !member.caller().name().equals(caller.name()))
+        {
+            throw new Refusal(ResultCode.NO_PERMISSION,
+                "Another user has the client id " + seat.clientId + ": set another instanceName");
+        }
+        return member;
+    }
+
+    private Map<Seat, Long> watch(final Connection connection)
+    {
+        connection.onClose(() ->
+        {
+            List.copyOf(heartbeatsNs.get(connection).keySet()).forEach(this::remove);
+            heartbeatsNs.remove(connection);
+        });
+        return new HashMap<>();
+    }
+
+    private void expire()
+    {
+        final long nowNs = loop.nowNs();
+        heartbeatsNs.values().stream().flatMap((seats) -> seats.entrySet().stream())
+            .filter((heartbeat) -> nowNs - heartbeat.getValue() > TIMEOUT_NS).map(Map.Entry::getKey).toList()
+            .forEach(this::remove);
+    }
+
+    private void remove(final Seat seat)
+    {
+        final Map<String, Member> members = membersByGroup.get(seat.group);
+        release(seat, members.remove(seat.clientId));
+        if (members.isEmpty())
+        {
+            membersByGroup.remove(seat.group);
+        }
+        onChange.accept(seat.group.broker, seat.group.name);
+    }
+
+    private void release(final Seat seat, final Member member)
+    {
+        heartbeatsNs.get(member.connection()).remove(seat);
+        member.connection().hold(-member.footprintBytes());
+    }
+
+    private record Group(Broker broker, String name)
+    {
+    }
+
+    private record Seat(Group group, String clientId)
+    {
+    }
+}

@@ -1,0 +1,95 @@
+package io.perigee.gateway.client;
+
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.request.Request;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A client in a group, as of its last heartbeat. The last four components describe consumers only.
+ *
+ * @param clientId         that the client has chosen.
+ * @param connection       of the heartbeat.
+ * @param caller           of the heartbeat.
+ * @param language         of the client.
+ * @param version          of the client.
+ * @param consumeType      CONSUME_ACTIVELY (pull), CONSUME_PASSIVELY (push) or CONSUME_POP.
+ * @param messageModel     BROADCASTING or CLUSTERING.
+ * @param consumeFromWhere such as CONSUME_FROM_LAST_OFFSET.
+ * @param subscriptions    by topic.
+ */
+public record Member(
+    String clientId,
+    Connection connection,
+    Caller caller,
+    String language,
+    int version,
+    String consumeType,
+    String messageModel,
+    String consumeFromWhere,
+    Map<String, Selector> subscriptions)
+{
+    private static final int OBJECT_BYTES = 512;
+    private static final List<String> TYPES = List.of("CONSUME_ACTIVELY", "CONSUME_PASSIVELY", "CONSUME_POP");
+    private static final List<String> MODELS = List.of("BROADCASTING", "CLUSTERING");
+    private static final List<String> STARTS = List.of(
+        "CONSUME_FROM_LAST_OFFSET", "CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST", "CONSUME_FROM_MIN_OFFSET",
+        "CONSUME_FROM_MAX_OFFSET", "CONSUME_FROM_FIRST_OFFSET", "CONSUME_FROM_TIMESTAMP");
+
+    static Member of(final Request heartbeat, final String clientId, final JsonObject data)
+    {
+        final Map<String, Selector> subscriptions = new HashMap<>();
+        for (final JsonObject item : data.objects("subscriptionDataSet"))
+        {
+            subscriptions.put(item.text("topic"), new Selector(
+                item.text("expressionType", "TAG"), item.text("subString", "*"), item.longValue("subVersion", 0)));
+        }
+        return new Member(
+            clientId,
+            heartbeat.connection(),
+            heartbeat.caller(),
+            heartbeat.command().language(),
+            heartbeat.command().version(),
+            constant(data.text("consumeType", ""), TYPES, "CONSUME_PASSIVELY"),
+            constant(data.text("messageModel", ""), MODELS, "CLUSTERING"),
+            constant(data.text("consumeFromWhere", ""), STARTS, "CONSUME_FROM_LAST_OFFSET"),
+            subscriptions);
+    }
+
+    public boolean isBroadcasting()
+    {
+        return "BROADCASTING".equals(messageModel);
+    }
+
+    /**
+     * The subscriptions without their versions.
+     */
+    Set<List<String>> filters()
+    {
+        return subscriptions.entrySet().stream()
+            .map((entry) -> List.of(entry.getKey(), entry.getValue().type(), entry.getValue().expression()))
+            .collect(Collectors.toSet());
+    }
+
+    long footprintBytes()
+    {
+        return OBJECT_BYTES * (2L + subscriptions.size()) +
+            filters().stream().flatMap(List::stream).mapToLong(String::length).sum();
+    }
+
+    /**
+     * The C++ client sends ordinals, and the Go client mixed case.
+     */
+    private static String constant(final String text, final List<String> names, final String defaultName)
+    {
+        return names.stream()
+            .filter((name) -> name.equalsIgnoreCase(text) || Integer.toString(names.indexOf(name)).equals(text))
+            .findFirst().orElse(defaultName);
+    }
+}

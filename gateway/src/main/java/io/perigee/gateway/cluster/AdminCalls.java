@@ -1,0 +1,110 @@
+package io.perigee.gateway.cluster;
+
+import io.perigee.client.Admin;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * Lends the {@link Admin} of a broker to a worker for one blocking call after the other. Between calls the loop keeps
+ * its session alive.
+ */
+final class AdminCalls
+{
+    private static final int MAX_WAITING = 1024;
+    /** No client waits longer for its response. */
+    private static final long MAX_WAIT_NS = SECONDS.toNanos(10);
+    private static final long POLL_INTERVAL_MS = 100;
+
+    /** The first one is running. */
+    private final ArrayDeque<Runnable> calls = new ArrayDeque<>();
+    private final Loop loop;
+    private final Admin admin;
+
+    AdminCalls(final Loop loop, final Admin admin)
+    {
+        this.loop = loop;
+        this.admin = admin;
+        loop.every(POLL_INTERVAL_MS, this::keepAlive);
+        loop.onClose(admin::close);
+    }
+
+    <T> void add(final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
+    {
+        if (calls.size() >= MAX_WAITING)
+        {
+            onDone.accept(null, busy());
+            return;
+        }
+
+        final long deadlineNs = loop.nowNs() + MAX_WAIT_NS;
+        calls.add(() -> run(call, onDone, deadlineNs));
+        if (1 == calls.size())
+        {
+            startFirst();
+        }
+    }
+
+    private <T> void run(
+        final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone, final long deadlineNs)
+    {
+        try
+        {
+            if (loop.nowNs() - deadlineNs > 0)
+            {
+                throw busy();
+            }
+            final T result = call.apply(admin);
+            loop.execute(() -> onDone.accept(result, null));
+        }
+        catch (final RuntimeException ex)
+        {
+            loop.execute(() -> onDone.accept(null, ex));
+        }
+        finally
+        {
+            loop.execute(this::startNext);
+        }
+    }
+
+    private void startNext()
+    {
+        calls.remove();
+        if (!calls.isEmpty())
+        {
+            startFirst();
+        }
+    }
+
+    private void startFirst()
+    {
+        try
+        {
+            loop.workers().execute(calls.element());
+        }
+        catch (final RejectedExecutionException ex)
+        {
+            loop.after(POLL_INTERVAL_MS, this::startFirst);
+        }
+    }
+
+    private void keepAlive()
+    {
+        if (calls.isEmpty())
+        {
+            admin.poll();
+        }
+    }
+
+    private static Refusal busy()
+    {
+        return new Refusal(ResultCode.SYSTEM_BUSY, "Too many requests wait for the broker: try again later");
+    }
+}

@@ -1,0 +1,100 @@
+package io.perigee.gateway.cluster;
+
+import io.perigee.client.Admin;
+import io.perigee.client.BrokerInfo;
+import io.perigee.transport.HostPort;
+
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/**
+ * A broker name, with its port at the gateway. It stays the same object when the broker restarts or changes its leader.
+ */
+public final class Broker
+{
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private final InetSocketAddress address;
+    private final List<ServerSocketChannel> sockets;
+    private final AdminCalls adminCalls;
+    private final String idPrefix;
+    private BrokerInfo info;
+    private String routeAddress;
+
+    Broker(
+        final BrokerInfo info,
+        final InetSocketAddress address,
+        final List<ServerSocketChannel> sockets,
+        final AdminCalls adminCalls)
+    {
+        this.info = info;
+        this.address = address;
+        this.sockets = sockets;
+        this.adminCalls = adminCalls;
+        this.idPrefix = HEX.formatHex(address.getAddress().getAddress()) + HEX.toHexDigits(address.getPort());
+        this.routeAddress = HostPort.text(address.getHostString(), address.getPort());
+    }
+
+    public String name()
+    {
+        return info.name();
+    }
+
+    public BrokerInfo info()
+    {
+        return info;
+    }
+
+    /**
+     * Of this broker's port at the gateway.
+     */
+    public InetSocketAddress address()
+    {
+        return address;
+    }
+
+    public List<ServerSocketChannel> sockets()
+    {
+        return sockets;
+    }
+
+    /**
+     * The HOST:PORT in routes: that of {@link #address()}, unless another gateway serves the broker.
+     */
+    public String routeAddress()
+    {
+        return routeAddress;
+    }
+
+    public void routeAddress(final String routeAddress)
+    {
+        this.routeAddress = routeAddress;
+    }
+
+    /**
+     * RocketMQ's offset message id for a position of the log.
+     */
+    public String messageId(final long position)
+    {
+        return idPrefix + HEX.toHexDigits(position);
+    }
+
+    /**
+     * Make a blocking call on a worker, after the earlier calls to this broker.
+     *
+     * @param onDone runs on the loop, with the result or else the failure.
+     */
+    public <T> void admin(final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
+    {
+        adminCalls.add(call, onDone);
+    }
+
+    void info(final BrokerInfo info)
+    {
+        this.info = info;
+    }
+}

@@ -1,0 +1,162 @@
+package io.perigee.gateway.cluster;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.protocol.ClusterName;
+import io.perigee.protocol.ErrorCode;
+
+import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The brokers that are registered at the NameServers. Each gets its ports when it is first seen, and keeps them.
+ */
+public final class Cluster
+{
+    private static final String ALL_BROKERS = "";
+    private static final int MAX_TOPIC_LENGTH = 255;
+    private static final long REFRESH_INTERVAL_MS = 1_000;
+
+    private final Map<String, Broker> brokerByName = new TreeMap<>();
+    private final Set<String> withoutPort = new HashSet<>();
+    private final List<Consumer<Broker>> listeners = new ArrayList<>();
+    private final Loop loop;
+    private final PerigeeClient client;
+    private final Ports ports;
+    private final String nameServerAddress;
+    private final RouteLookups lookups;
+    private List<Broker> registered = List.of();
+
+    public Cluster(final Loop loop, final PerigeeClient client, final Ports ports, final String nameServerAddress)
+    {
+        this.loop = loop;
+        this.client = client;
+        this.ports = ports;
+        this.nameServerAddress = nameServerAddress;
+        this.lookups = new RouteLookups(loop, client.context());
+        loop.add(lookups);
+        refresh();
+    }
+
+    public PerigeeClient client()
+    {
+        return client;
+    }
+
+    /**
+     * The cluster of the first broker.
+     */
+    public String name()
+    {
+        return registered.isEmpty() ? ClusterName.DEFAULT : registered.get(0).info().cluster();
+    }
+
+    /**
+     * HOST:PORT of the gateway as a NameServer.
+     */
+    public String nameServerAddress()
+    {
+        return nameServerAddress;
+    }
+
+    /**
+     * The brokers in the last answer of the NameServers, sorted by name.
+     */
+    public Collection<Broker> brokers()
+    {
+        return registered;
+    }
+
+    /**
+     * Null if no broker ever had that name.
+     */
+    public Broker broker(final String name)
+    {
+        return brokerByName.get(name);
+    }
+
+    /**
+     * Report each broker once: the known ones now, and others when they are found.
+     */
+    public void onBroker(final Consumer<Broker> listener)
+    {
+        listeners.add(listener);
+        brokerByName.values().forEach(listener);
+    }
+
+    /**
+     * Query the NameServers for the brokers of a topic. Each broker of the answer is known to {@link #broker}.
+     *
+     * @param topic empty for all brokers.
+     */
+    public void route(final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        if (topic.length() > MAX_TOPIC_LENGTH)
+        {
+            onRoute.accept(ErrorCode.TOPIC_NOT_FOUND, List.of());
+            return;
+        }
+
+        lookups.add(topic, (code, route) ->
+        {
+            if (ErrorCode.OK == code && ALL_BROKERS.equals(topic))
+            {
+                route.forEach(this::update);
+                registered = served(route).stream().map((info) -> broker(info.name())).toList();
+            }
+            else if (served(route).size() < route.size())
+            {
+                // Ports are given in the order of all brokers, whichever topic is queried first.
+                route(ALL_BROKERS, (ignore, all) -> onRoute.accept(code, served(route)));
+                return;
+            }
+            onRoute.accept(code, served(route));
+        });
+    }
+
+    private void refresh()
+    {
+        route(ALL_BROKERS, (code, route) -> loop.after(REFRESH_INTERVAL_MS, this::refresh));
+    }
+
+    private List<BrokerInfo> served(final List<BrokerInfo> route)
+    {
+        return route.stream().filter((info) -> brokerByName.containsKey(info.name())).toList();
+    }
+
+    private void update(final BrokerInfo info)
+    {
+        if (brokerByName.containsKey(info.name()))
+        {
+            broker(info.name()).info(info);
+            return;
+        }
+
+        try
+        {
+            final List<ServerSocketChannel> sockets = ports.bindBroker(info.name());
+            final Broker broker = new Broker(
+                info, ports.addressOf(sockets.get(0)), sockets, new AdminCalls(loop, client.admin(info.name())));
+            brokerByName.put(info.name(), broker);
+            loop.notice("serving broker " + info.name() + " at " + broker.routeAddress());
+            listeners.forEach((listener) -> listener.accept(broker));
+        }
+        catch (final PerigeeException ex)
+        {
+            if (withoutPort.add(info.name()))
+            {
+                loop.onError(ex);
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.perigee.gateway.cluster;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.ClientContext;
+import io.perigee.client.internal.session.Sessions;
+import io.perigee.gateway.loop.Duty;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.RouteScope;
+import io.perigee.transport.session.NameServerQuery;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * Queries the NameServers for routes, several at a time. Callers that wait for the same topic share a query. Nothing
+ * is cached, because a client keeps each answer for 30 s.
+ */
+final class RouteLookups implements Duty
+{
+    private static final int MAX_QUERIES = 16;
+    /** A route is partial while its topic is being created, and after the start of the NameServers. */
+    private static final long PARTIAL_WAIT_NS = SECONDS.toNanos(1);
+    private static final long PARTIAL_RETRY_MS = 20;
+
+    private final Map<String, List<Waiter>> waitersByTopic = new LinkedHashMap<>();
+    private final ArrayDeque<NameServerQuery<BrokerInfo>> idle = new ArrayDeque<>();
+    private final ArrayDeque<Lookup> running = new ArrayDeque<>();
+    private final Loop loop;
+
+    RouteLookups(final Loop loop, final ClientContext context)
+    {
+        this.loop = loop;
+        for (int i = 0; i < MAX_QUERIES; i++)
+        {
+            idle.add(Sessions.newQuery(context, RouteScope.REPLICAS));
+        }
+        loop.onClose(() -> running.forEach((lookup) -> lookup.query.close()));
+    }
+
+    void add(final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        enqueue(topic, new Waiter(onRoute, loop.nowNs()));
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        while (!waitersByTopic.isEmpty() && !idle.isEmpty())
+        {
+            final String topic = waitersByTopic.keySet().iterator().next();
+            idle.element().begin(topic, nowNs);
+            running.add(new Lookup(topic, idle.pop(), waitersByTopic.remove(topic)));
+        }
+
+        int workCount = 0;
+        for (int i = running.size(); i > 0; i--)
+        {
+            final Lookup lookup = running.remove();
+            running.add(lookup);
+            workCount += lookup.query.poll(nowNs);
+            if (!lookup.query.isPending())
+            {
+                idle.push(running.removeLast().query);
+                finish(lookup, nowNs);
+            }
+        }
+        return workCount;
+    }
+
+    private void enqueue(final String topic, final Waiter waiter)
+    {
+        waitersByTopic.computeIfAbsent(topic, (key) -> new ArrayList<>()).add(waiter);
+    }
+
+    private void finish(final Lookup lookup, final long nowNs)
+    {
+        final ErrorCode code = lookup.query.result();
+        final boolean isPartial = lookup.query.isPartial() || ErrorCode.ROUTE_INCOMPLETE == code;
+        final List<BrokerInfo> brokers = BrokerInfo.onePerName(lookup.query.brokers()).stream()
+            .sorted(Comparator.comparing(BrokerInfo::name)).toList();
+        for (final Waiter waiter : lookup.waiters)
+        {
+            if (isPartial && nowNs - waiter.sinceNs < PARTIAL_WAIT_NS)
+            {
+                loop.after(PARTIAL_RETRY_MS, () -> enqueue(lookup.topic, waiter));
+            }
+            else
+            {
+                loop.execute(() -> waiter.onRoute.accept(code, brokers));
+            }
+        }
+    }
+
+    private record Waiter(BiConsumer<ErrorCode, List<BrokerInfo>> onRoute, long sinceNs)
+    {
+    }
+
+    private record Lookup(String topic, NameServerQuery<BrokerInfo> query, List<Waiter> waiters)
+    {
+    }
+}

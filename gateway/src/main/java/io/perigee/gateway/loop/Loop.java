@@ -1,0 +1,261 @@
+package io.perigee.gateway.loop;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.ManualIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.Future;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.ArrayUtil;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * The thread that owns all state of the gateway. A cycle reads the sockets, steps the sessions with the brokers, and
+ * writes the responses, so a message meets no other thread and no lock.
+ * <p>
+ * Other threads may call {@link #execute} and {@link #close}.
+ */
+public final class Loop implements Executor, AutoCloseable
+{
+    /** The loop polls this long after work, because waking it takes longer than a message through the broker. */
+    private static final long POLL_NS = MICROSECONDS.toNanos(250);
+    private static final long EXPECTING_NS = MILLISECONDS.toNanos(20);
+    private static final long EXPECTING_PARK_NS = MICROSECONDS.toNanos(20);
+    /** Frames of brokers do not end a wait in the selector. */
+    private static final long SELECT_NS = MILLISECONDS.toNanos(1);
+    private static final int WORKER_COUNT = 8;
+    private static final int MAX_WORKER_TASKS = 16 * 1024;
+    private static final long CLOSE_TIMEOUT_S = 10;
+
+    private final Thread thread = new DefaultThreadFactory("perigee-gateway").newThread(this::run);
+    private final ManualIoEventLoop sockets = new ManualIoEventLoop(thread, NioIoHandler.newFactory());
+    private final ExecutorService workers = new ThreadPoolExecutor(WORKER_COUNT, WORKER_COUNT, 0, SECONDS,
+        new ArrayBlockingQueue<>(MAX_WORKER_TASKS), new DefaultThreadFactory("perigee-gateway-worker", true));
+    private final ArrayDeque<Runnable> endOfCycle = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> closeActions = new ArrayDeque<>();
+    private final NanoClock nanoClock;
+    private final EpochClock epochClock;
+    private final ErrorHandler errorHandler;
+    private final Consumer<String> noticeHandler;
+    private Duty[] duties = {};
+    private long lastWorkNs;
+    private boolean isExpecting;
+    private volatile boolean isClosed;
+
+    public Loop(
+        final NanoClock nanoClock,
+        final EpochClock epochClock,
+        final ErrorHandler errorHandler,
+        final Consumer<String> noticeHandler)
+    {
+        this.nanoClock = nanoClock;
+        this.epochClock = epochClock;
+        this.errorHandler = errorHandler;
+        this.noticeHandler = noticeHandler;
+    }
+
+    public void start()
+    {
+        thread.start();
+    }
+
+    public long nowNs()
+    {
+        return nanoClock.nanoTime();
+    }
+
+    public long epochMs()
+    {
+        return epochClock.time();
+    }
+
+    public EventLoop sockets()
+    {
+        return sockets;
+    }
+
+    /**
+     * Threads for calls that block. They reject a task if too many wait.
+     */
+    public Executor workers()
+    {
+        return workers;
+    }
+
+    public void add(final Duty duty)
+    {
+        duties = ArrayUtil.add(duties, duty);
+    }
+
+    /**
+     * Takes effect in the next cycle.
+     */
+    public void remove(final Duty duty)
+    {
+        duties = ArrayUtil.remove(duties, duty);
+    }
+
+    /**
+     * A broker is about to answer, so the pause after this cycle must be short.
+     */
+    public void expectAnswer()
+    {
+        isExpecting = true;
+    }
+
+    public void every(final long periodMs, final Runnable task)
+    {
+        sockets.scheduleWithFixedDelay(() -> attempt(task), periodMs, periodMs, MILLISECONDS);
+    }
+
+    public Future<?> after(final long delayMs, final Runnable task)
+    {
+        return sockets.schedule(() -> attempt(task), delayMs, MILLISECONDS);
+    }
+
+    public void atEndOfCycle(final Runnable task)
+    {
+        endOfCycle.add(task);
+    }
+
+    @Override
+    public void execute(final Runnable task)
+    {
+        sockets.execute(() -> attempt(task));
+    }
+
+    /**
+     * The actions run in reverse order, after the workers have ended and the sockets are closed.
+     */
+    public void onClose(final Runnable action)
+    {
+        closeActions.push(action);
+    }
+
+    public void onError(final Throwable error)
+    {
+        errorHandler.onError(error);
+    }
+
+    /**
+     * Report an event to the operator.
+     */
+    public void notice(final String text)
+    {
+        noticeHandler.accept(text);
+    }
+
+    @Override
+    public void close()
+    {
+        isClosed = true;
+        try
+        {
+            thread.join();
+        }
+        catch (final InterruptedException ex)
+        {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run()
+    {
+        final Runnable cycle = this::cycle;
+        while (!isClosed)
+        {
+            attempt(cycle);
+        }
+
+        stopWorkers();
+        sockets.shutdownGracefully(0, CLOSE_TIMEOUT_S, SECONDS);
+        while (!sockets.isTerminated())
+        {
+            sockets.runNow();
+        }
+        closeActions.forEach(this::attempt);
+    }
+
+    private void cycle()
+    {
+        int workCount = pollSockets();
+        final long nowNs = nowNs();
+        isExpecting = false;
+        for (final Duty duty : duties)
+        {
+            try
+            {
+                workCount += duty.perform(nowNs);
+            }
+            catch (final RuntimeException ex)
+            {
+                onError(ex);
+            }
+        }
+        while (!endOfCycle.isEmpty())
+        {
+            endOfCycle.remove().run();
+        }
+
+        if (workCount > 0)
+        {
+            lastWorkNs = nowNs();
+        }
+        else
+        {
+            Thread.yield();
+        }
+    }
+
+    private int pollSockets()
+    {
+        final long idleNs = nowNs() - lastWorkNs;
+        if (idleNs >= (isExpecting ? EXPECTING_NS : POLL_NS))
+        {
+            return sockets.run(SELECT_NS);
+        }
+        if (idleNs >= POLL_NS)
+        {
+            LockSupport.parkNanos(EXPECTING_PARK_NS);
+        }
+        return sockets.runNow();
+    }
+
+    private void stopWorkers()
+    {
+        workers.shutdownNow();
+        try
+        {
+            workers.awaitTermination(CLOSE_TIMEOUT_S, SECONDS);
+        }
+        catch (final InterruptedException ex)
+        {
+            onError(ex);
+        }
+    }
+
+    private void attempt(final Runnable task)
+    {
+        try
+        {
+            task.run();
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            onError(ex);
+        }
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The thread of the gateway.
+ */
+package io.perigee.gateway.loop;

@@ -1,0 +1,316 @@
+package io.perigee.gateway.remoting;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
+import io.netty.handler.codec.DecoderException;
+import io.netty.util.concurrent.Future;
+import io.perigee.gateway.loop.Loop;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The TCP connection of a client. Its output is written once in a cycle. It takes no requests while the client does
+ * not read the responses, and holds no buffer while it is idle.
+ */
+public final class Connection
+{
+    private static final int MAX_UNSENT_BYTES = 1024 * 1024;
+
+    private final Map<Integer, Consumer<Command>> calls = new HashMap<>();
+    private final List<Runnable> closeActions = new ArrayList<>();
+    private final Server server;
+    private final Loop loop;
+    private final Channel channel;
+    private final InetSocketAddress remoteAddress;
+    private final BiConsumer<Connection, Command> handler;
+    private ByteBuf input = Unpooled.EMPTY_BUFFER;
+    private ByteBuf output;
+    private long unsentBytes;
+    private long heldBytes;
+    private long lastFrameNs;
+    private int lastOpaque;
+    private boolean isPaused;
+    private boolean isOpen = true;
+
+    Connection(
+        final Server server, final Loop loop, final Channel channel, final BiConsumer<Connection, Command> handler)
+    {
+        this.server = server;
+        this.loop = loop;
+        this.channel = channel;
+        this.remoteAddress = (InetSocketAddress)channel.remoteAddress();
+        this.handler = handler;
+        this.lastFrameNs = loop.nowNs();
+        channel.pipeline().addLast(new Events());
+    }
+
+    public Channel channel()
+    {
+        return channel;
+    }
+
+    public InetSocketAddress remoteAddress()
+    {
+        return remoteAddress;
+    }
+
+    public boolean isOpen()
+    {
+        return isOpen;
+    }
+
+    /**
+     * Whether the client keeps up with the output.
+     */
+    public boolean isWritable()
+    {
+        return isOpen && unsentBytes < MAX_UNSENT_BYTES;
+    }
+
+    /**
+     * Has no effect on a closed connection.
+     */
+    public void send(final Command command)
+    {
+        if (isOpen)
+        {
+            if (null == output)
+            {
+                output = channel.alloc().ioBuffer();
+                loop.atEndOfCycle(this::flush);
+            }
+            final int start = output.writerIndex();
+            FrameCodec.encode(command, output);
+            unsentBytes += output.writerIndex() - start;
+            hold(output.writerIndex() - start);
+        }
+    }
+
+    public void sendOneWay(final Command request)
+    {
+        request.flags = Command.ONE_WAY_FLAG;
+        request.opaque = ++lastOpaque;
+        send(request);
+    }
+
+    /**
+     * Send a request to the client.
+     *
+     * @param onResponse gets null after the timeout.
+     */
+    public void call(final Command request, final long timeoutMs, final Consumer<Command> onResponse)
+    {
+        final int opaque = ++lastOpaque;
+        final Future<?> timeout = loop.after(timeoutMs, () -> endCall(opaque, null));
+        calls.put(opaque, (response) ->
+        {
+            timeout.cancel(false);
+            onResponse.accept(response);
+        });
+        request.flags = 0;
+        request.opaque = opaque;
+        send(request);
+    }
+
+    /**
+     * Take no requests until {@link #resume()}, so that TCP slows the client down.
+     */
+    public void pause()
+    {
+        isPaused = true;
+    }
+
+    public void resume()
+    {
+        isPaused = false;
+        readSoon();
+    }
+
+    /**
+     * Count memory that is kept for this client against the limit of the {@link Server}.
+     *
+     * @param bytes negative when it is released.
+     */
+    public void hold(final long bytes)
+    {
+        if (isOpen)
+        {
+            heldBytes += bytes;
+            server.hold(bytes);
+        }
+    }
+
+    /**
+     * The action runs in a task of its own, never inside {@link #send} or {@link #close}.
+     */
+    public void onClose(final Runnable action)
+    {
+        if (isOpen)
+        {
+            closeActions.add(action);
+        }
+        else
+        {
+            loop.execute(action);
+        }
+    }
+
+    public void close()
+    {
+        if (isOpen)
+        {
+            hold(-heldBytes);
+            isOpen = false;
+            server.remove(this);
+            releaseInput();
+            flush();
+            channel.close();
+            closeActions.forEach(loop::execute);
+            closeActions.clear();
+        }
+    }
+
+    long heldBytes()
+    {
+        return heldBytes;
+    }
+
+    /**
+     * When the last complete frame was taken.
+     */
+    long lastFrameNs()
+    {
+        return lastFrameNs;
+    }
+
+    private void append(final ByteBuf bytes)
+    {
+        final int capacity = input.capacity();
+        input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), input, bytes);
+        hold(input.capacity() - capacity);
+    }
+
+    private void read()
+    {
+        Command command;
+        while (isReading() && null != (command = FrameCodec.decode(input)))
+        {
+            lastFrameNs = loop.nowNs();
+            if (command.isResponse())
+            {
+                endCall(command.opaque, command);
+            }
+            else
+            {
+                handler.accept(this, command);
+            }
+        }
+
+        if (isOpen && input.isReadable())
+        {
+            input.discardSomeReadBytes();
+        }
+        else
+        {
+            releaseInput();
+        }
+        channel.config().setAutoRead(isReading());
+    }
+
+    private void readSoon()
+    {
+        if (isReading() && !channel.config().isAutoRead())
+        {
+            loop.execute(() -> channel.pipeline().fireUserEventTriggered(this));
+        }
+    }
+
+    private boolean isReading()
+    {
+        return !isPaused && isWritable();
+    }
+
+    private void releaseInput()
+    {
+        hold(-input.capacity());
+        input.release();
+        input = Unpooled.EMPTY_BUFFER;
+    }
+
+    private void flush()
+    {
+        final ByteBuf bytes = output;
+        if (null != bytes)
+        {
+            output = null;
+            final int length = bytes.readableBytes();
+            channel.writeAndFlush(bytes).addListener((written) ->
+            {
+                unsentBytes -= length;
+                hold(-length);
+                readSoon();
+            });
+        }
+    }
+
+    private void endCall(final int opaque, final Command response)
+    {
+        final Consumer<Command> call = calls.remove(opaque);
+        if (null != call)
+        {
+            call.accept(response);
+        }
+    }
+
+    private final class Events extends ChannelInboundHandlerAdapter
+    {
+        @Override
+        public void channelRead(final ChannelHandlerContext context, final Object bytes)
+        {
+            append((ByteBuf)bytes);
+            read();
+        }
+
+        @Override
+        public void userEventTriggered(final ChannelHandlerContext context, final Object event)
+        {
+            if (Connection.this == event)
+            {
+                read();
+            }
+        }
+
+        @Override
+        public void channelInactive(final ChannelHandlerContext context)
+        {
+            close();
+        }
+
+        @Override
+        public void exceptionCaught(final ChannelHandlerContext context, final Throwable cause)
+        {
+            if (cause instanceof DecoderException)
+            {
+                server.drop(Connection.this,
+                    cause instanceof CorruptedFrameException ? cause.getMessage() : "its TLS has failed");
+            }
+            else if (!(cause instanceof IOException))
+            {
+                loop.onError(cause);
+            }
+            close();
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.perigee.gateway.remoting;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.perigee.gateway.loop.Loop;
+
+import java.nio.channels.ServerSocketChannel;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * Accepts connections on any number of ports, and limits their number and their memory together.
+ */
+public final class Server
+{
+    /** Four heartbeats, as in RocketMQ. */
+    private static final long IDLE_TIMEOUT_NS = SECONDS.toNanos(120);
+    private static final long IDLE_CHECK_INTERVAL_MS = 10_000;
+    private static final long NOTICE_INTERVAL_NS = SECONDS.toNanos(10);
+
+    private final Set<Connection> connections = new HashSet<>();
+    private final Loop loop;
+    private final int maxConnections;
+    private final long maxHeldBytes;
+    private long heldBytes;
+    private long nextNoticeNs;
+
+    /**
+     * Create without ports.
+     *
+     * @param maxHeldBytes of partial frames, unanswered requests and unsent responses.
+     */
+    public Server(final Loop loop, final int maxConnections, final long maxHeldBytes)
+    {
+        this.loop = loop;
+        this.maxConnections = maxConnections;
+        this.maxHeldBytes = maxHeldBytes;
+        this.nextNoticeNs = loop.nowNs();
+        loop.every(IDLE_CHECK_INTERVAL_MS, this::closeIdle);
+    }
+
+    /**
+     * Serve a bound socket, until the loop closes it.
+     *
+     * @param initializer adds the handlers that come before the frames, such as TLS.
+     */
+    public void listen(
+        final ServerSocketChannel socket,
+        final Consumer<ChannelPipeline> initializer,
+        final BiConsumer<Connection, Command> handler)
+    {
+        final ChannelFactory<ServerChannel> factory = () -> new NioServerSocketChannel(socket);
+        final ChannelInitializer<Channel> acceptor = new ChannelInitializer<>()
+        {
+            @Override
+            protected void initChannel(final Channel channel)
+            {
+                initializer.accept(channel.pipeline());
+                add(new Connection(Server.this, loop, channel, handler));
+            }
+        };
+        new ServerBootstrap().group(loop.sockets()).channelFactory(factory).childHandler(acceptor)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+            .register();
+    }
+
+    public int connectionCount()
+    {
+        return connections.size();
+    }
+
+    void remove(final Connection connection)
+    {
+        connections.remove(connection);
+    }
+
+    /**
+     * Above the limit, closes the connections that have held the most memory for the longest time.
+     */
+    void hold(final long bytes)
+    {
+        heldBytes += bytes;
+        while (bytes > 0 && heldBytes > maxHeldBytes)
+        {
+            final long nowNs = loop.nowNs();
+            final Comparator<Connection> byBurden = Comparator.comparingDouble((connection) ->
+                connection.heldBytes() * (double)(SECONDS.toNanos(1) + nowNs - connection.lastFrameNs()));
+            drop(Collections.max(connections, byBurden),
+                "all connections hold more than " + maxHeldBytes + " bytes (perigee.gateway.max.buffered)");
+        }
+    }
+
+    void drop(final Connection connection, final String reason)
+    {
+        if (loop.nowNs() - nextNoticeNs >= 0)
+        {
+            nextNoticeNs = loop.nowNs() + NOTICE_INTERVAL_NS;
+            loop.notice("closed a connection from " + connection.remoteAddress().getHostString() + ": " + reason);
+        }
+        connection.close();
+    }
+
+    private void add(final Connection connection)
+    {
+        connections.add(connection);
+        if (connections.size() > maxConnections)
+        {
+            drop(connection, "there are " + maxConnections + " others (perigee.gateway.max.connections)");
+        }
+    }
+
+    private void closeIdle()
+    {
+        final long nowNs = loop.nowNs();
+        connections.stream().filter((connection) -> nowNs - connection.lastFrameNs() > IDLE_TIMEOUT_NS).toList()
+            .forEach(Connection::close);
+    }
+}

@@ -1,0 +1,141 @@
+package io.perigee.gateway.request;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeException;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A command of a client that waits for its response. Until then it counts against the memory of its connection.
+ */
+public final class Request
+{
+    private final Loop loop;
+    private final Connection connection;
+    private final Command command;
+    private final Broker broker;
+    private final int heldBytes;
+    private Caller caller;
+    private boolean isAnswered;
+
+    Request(final Loop loop, final Connection connection, final Command command, final Broker broker)
+    {
+        this.loop = loop;
+        this.connection = connection;
+        this.command = command;
+        this.broker = broker;
+        this.heldBytes = command.footprintBytes();
+        connection.hold(heldBytes);
+    }
+
+    public Command command()
+    {
+        return command;
+    }
+
+    public Connection connection()
+    {
+        return connection;
+    }
+
+    /**
+     * The broker of the port; null for the NameServer's.
+     */
+    public Broker broker()
+    {
+        return broker;
+    }
+
+    public Caller caller()
+    {
+        return caller;
+    }
+
+    /**
+     * End the request; further calls have no effect. A one-way request needs this too, but nothing is sent for it.
+     */
+    public void reply(final Command response)
+    {
+        if (!isAnswered)
+        {
+            isAnswered = true;
+            connection.hold(-heldBytes);
+            if (!command.isOneWay())
+            {
+                connection.send(response.answering(command));
+            }
+        }
+    }
+
+    public void refuse(final int resultCode, final String remark)
+    {
+        reply(Command.response(resultCode, remark));
+    }
+
+    public void refuse(final ErrorCode code, final String detail)
+    {
+        fail(Refusals.of(code, detail));
+    }
+
+    /**
+     * Run a step of serving the request. An exception becomes the response.
+     */
+    public void attempt(final Runnable step)
+    {
+        try
+        {
+            step.run();
+        }
+        catch (final RuntimeException ex)
+        {
+            fail(ex);
+        }
+    }
+
+    /**
+     * Make a blocking call to the broker on a worker, and go on with its result. A failure becomes the response.
+     */
+    public <T> void admin(final Function<Admin, T> call, final Consumer<T> onResult)
+    {
+        broker.admin(call, (result, failure) ->
+        {
+            if (null == failure)
+            {
+                attempt(() -> onResult.accept(result));
+            }
+            else
+            {
+                fail(failure);
+            }
+        });
+    }
+
+    public void fail(final RuntimeException failure)
+    {
+        if (failure instanceof final Refusal refusal)
+        {
+            refuse(refusal.code(), refusal.getMessage());
+        }
+        else if (failure instanceof final PerigeeException error)
+        {
+            fail(Refusals.of(error));
+        }
+        else
+        {
+            loop.onError(failure);
+            refuse(ErrorCode.INTERNAL, "see the log of the gateway");
+        }
+    }
+
+    void authenticate(final Access access)
+    {
+        caller = access.authenticate(connection, command, broker);
+    }
+}

@@ -1,0 +1,85 @@
+package io.perigee.gateway.request;
+
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.remoting.Server;
+
+import java.nio.channels.ServerSocketChannel;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The handler of each request code, and the rights that it needs. No handler runs before they are checked.
+ */
+public final class RequestTable
+{
+    private final Map<Integer, Entry> atNameServer = new HashMap<>();
+    private final Map<Integer, Entry> atBroker = new HashMap<>();
+    private final Loop loop;
+    private final Access access;
+    private long requestCount;
+
+    public RequestTable(final Loop loop, final Access access)
+    {
+        this.loop = loop;
+        this.access = access;
+    }
+
+    public void atNameServer(final int code, final Need need, final Handler handler)
+    {
+        add(atNameServer, code, new Entry(need, handler));
+    }
+
+    public void atBroker(final int code, final Need need, final Handler handler)
+    {
+        add(atBroker, code, new Entry(need, handler));
+    }
+
+    /**
+     * Serve the requests that arrive at a port.
+     *
+     * @param broker of the port; null for the NameServer's.
+     */
+    public void serve(final Server server, final ServerSocketChannel socket, final Broker broker)
+    {
+        server.listen(socket, access::initChannel, (connection, command) ->
+        {
+            requestCount++;
+            final Request request = new Request(loop, connection, command, broker);
+            request.attempt(() -> dispatch(request));
+        });
+    }
+
+    public long requestCount()
+    {
+        return requestCount;
+    }
+
+    private void dispatch(final Request request)
+    {
+        final int code = request.command().code();
+        final Entry entry = (null == request.broker() ? atNameServer : atBroker).get(code);
+        if (null == entry)
+        {
+            throw new Refusal(ResultCode.REQUEST_CODE_NOT_SUPPORTED, "Perigee's gateway does not serve request " +
+                code + " at the port of a " + (null == request.broker() ? "NameServer" : "broker"));
+        }
+        request.authenticate(access);
+        entry.need.check(request);
+        entry.handler.handle(request);
+    }
+
+    private static void add(final Map<Integer, Entry> entries, final int code, final Entry entry)
+    {
+        if (null != entries.putIfAbsent(code, entry))
+        {
+            throw new IllegalStateException("request " + code + " has two handlers");
+        }
+    }
+
+    private record Entry(Need need, Handler handler)
+    {
+    }
+}

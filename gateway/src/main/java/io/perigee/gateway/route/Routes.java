@@ -1,0 +1,100 @@
+package io.perigee.gateway.route;
+
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.SystemTopics;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Answers the queries for routes and brokers. Every broker appears as one master at its port of the gateway, so a
+ * failover changes no route.
+ */
+public final class Routes
+{
+    private final Cluster cluster;
+
+    public Routes(final Cluster cluster)
+    {
+        this.cluster = cluster;
+    }
+
+    public void addRequests(final RequestTable requests)
+    {
+        requests.atNameServer(RequestCode.GET_ROUTEINFO_BY_TOPIC, Need.USER, this::onRoute);
+        requests.atNameServer(RequestCode.GET_BROKER_CLUSTER_INFO, Need.USER, this::onClusterInfo);
+    }
+
+    private void onRoute(final Request request)
+    {
+        final String topic = Names.checkTopic(request.command().text("topic"));
+        cluster.route(topic, (code, route) ->
+        {
+            final Map<String, Object> queuesByBroker = new TreeMap<>();
+            cluster.brokers().stream().filter((broker) -> isImplied(topic, broker)).forEach((broker) ->
+                queuesByBroker.put(broker.name(), queueData(broker.name(), 1, 1, Permission.READ_WRITE)));
+            route.forEach((info) -> queuesByBroker.put(info.name(),
+                queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission())));
+            if (queuesByBroker.isEmpty())
+            {
+                request.refuse(ErrorCode.OK == code ? ErrorCode.NO_BROKER : code, topic);
+                return;
+            }
+            request.reply(Command.success().json(Map.of(
+                "brokerDatas", queuesByBroker.keySet().stream().map(cluster::broker).map(Routes::brokerData).toList(),
+                "queueDatas", queuesByBroker.values(),
+                "filterServerTable", Map.of())));
+        });
+    }
+
+    private void onClusterInfo(final Request request)
+    {
+        cluster.route("", (code, route) ->
+        {
+            final Map<String, Object> brokers = new TreeMap<>();
+            final Map<String, List<String>> clusters = new TreeMap<>();
+            for (final Broker broker : cluster.brokers())
+            {
+                brokers.put(broker.name(), brokerData(broker));
+                clusters.computeIfAbsent(broker.info().cluster(), (name) -> new ArrayList<>()).add(broker.name());
+            }
+            request.reply(Command.success().json(Map.of("brokerAddrTable", brokers, "clusterAddrTable", clusters)));
+        });
+    }
+
+    /**
+     * Whether clients expect a topic at a broker without creating it. It has one queue until it exists.
+     */
+    private static boolean isImplied(final String topic, final Broker broker)
+    {
+        final String clusterName = broker.info().cluster();
+        return topic.startsWith(SystemTopics.RETRY_PREFIX) || topic.equals(broker.name()) ||
+            topic.equals(clusterName) || topic.equals(clusterName + "_REPLY_TOPIC");
+    }
+
+    private static Object brokerData(final Broker broker)
+    {
+        return Map.of(
+            "cluster", broker.info().cluster(),
+            "brokerName", broker.name(),
+            "brokerAddrs", Map.of(0, broker.routeAddress()));
+    }
+
+    private static Object queueData(
+        final String brokerName, final int readCount, final int writeCount, final int permission)
+    {
+        return Map.of("brokerName", brokerName, "readQueueNums", readCount, "writeQueueNums", writeCount,
+            "perm", permission, "topicSysFlag", 0);
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * The gateway as a NameServer.
+ */
+package io.perigee.gateway.route;
