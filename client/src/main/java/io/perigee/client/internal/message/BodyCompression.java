@@ -1,23 +1,32 @@
 package io.perigee.client.internal.message;
 
 import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.perigee.common.compression.CompressionType;
 import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4FrameInputStream;
+import net.jpountz.xxhash.XXHashFactory;
 
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 
 /**
  * Compresses and restores message bodies. A compressed body needs a mark, which names the algorithm and the original
- * length, as in {@code LZ4:12345}.
+ * length, as in {@code LZ4:12345}. RocketMQ's clients give no length, and write LZ4 frames
+ * instead of blocks; their mark is like {@code LZ4:stream}.
  */
 public final class BodyCompression
 {
     /** Longest body that any broker accepts. */
     public static final int MAX_LENGTH = 64 * 1024 * 1024;
     private static final char SEPARATOR = ':';
+    private static final String STREAM = "stream";
 
     private BodyCompression()
     {
@@ -47,6 +56,14 @@ public final class BodyCompression
     }
 
     /**
+     * The mark of a body that a client of RocketMQ has compressed.
+     */
+    public static String streamMark(final CompressionType type)
+    {
+        return type.name() + SEPARATOR + STREAM;
+    }
+
+    /**
      * Restore a body. Safe for arbitrary input.
      *
      * @return null if body and mark do not fit, or a library is missing.
@@ -67,6 +84,10 @@ public final class BodyCompression
         try
         {
             final CompressionType type = CompressionType.valueOf(mark.substring(0, separator));
+            if (streamMark(type).equals(mark))
+            {
+                return restoreStream(new ByteArrayInputStream(compressed), type, maxLength);
+            }
             final int length = Integer.parseInt(mark.substring(separator + 1));
             if (length < 1 || length > maxLength)
             {
@@ -82,7 +103,7 @@ public final class BodyCompression
             };
             return length == restoredLength ? body : null;
         }
-        catch (final DataFormatException | RuntimeException | LinkageError ex)
+        catch (final DataFormatException | IOException | RuntimeException | LinkageError ex)
         {
             return null; // each library has exceptions of its own
         }
@@ -130,6 +151,24 @@ public final class BodyCompression
         finally
         {
             deflater.end();
+        }
+    }
+
+    private static byte[] restoreStream(final InputStream compressed, final CompressionType type, final int maxLength)
+        throws IOException
+    {
+        // The casts keep the verifier from loading a library that may be missing.
+        final InputStream stream = switch (type)
+        {
+            case LZ4 -> InputStream.class.cast(new LZ4FrameInputStream(
+                compressed, LZ4Factory.safeInstance().safeDecompressor(), XXHashFactory.safeInstance().hash32()));
+            case ZSTD -> InputStream.class.cast(new ZstdInputStreamNoFinalizer(compressed));
+            case ZLIB -> new InflaterInputStream(compressed);
+        };
+        try (stream)
+        {
+            final byte[] body = stream.readNBytes(maxLength);
+            return stream.read() < 0 ? body : null;
         }
     }
 

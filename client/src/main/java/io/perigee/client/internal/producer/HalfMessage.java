@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** The copy of a message that is sent in a transaction. The original stays a plain message. */
-final class HalfMessage extends Message
+public final class HalfMessage extends Message
 {
     private static final long serialVersionUID = 1L;
 
@@ -17,9 +17,11 @@ final class HalfMessage extends Message
     final String group;
 
     /**
+     * Copy a message.
+     *
      * @param group with its namespace.
      */
-    HalfMessage(final Message original, final String group) throws MQClientException
+    public HalfMessage(final Message original, final String group) throws MQClientException
     {
         this.group = group;
         setTopic(original.getTopic());

@@ -21,7 +21,7 @@ import java.util.function.BiConsumer;
 /**
  * All of a message but its topic and body, as it is sent: flag, tag, keys and properties.
  */
-final class MessageAttributes
+public final class MessageAttributes
 {
     private static final byte[] NONE = {};
     private static final byte[] TAG_NAME = utf8(MessageConst.PROPERTY_TAGS);
@@ -36,10 +36,12 @@ final class MessageAttributes
     private final MessageDelay delay;
 
     /**
-     * @param message     with its unique id.
+     * Encode a message.
+     *
+     * @param message     with its unique id, if it has one.
      * @param compression mark of a compressed body; null if it is not compressed.
      */
-    MessageAttributes(final Message message, final String compression) throws MQClientException
+    public MessageAttributes(final Message message, final String compression) throws MQClientException
     {
         final String tag = message.getTags();
         final byte[] keys = utf8(message.getKeys());
@@ -49,7 +51,7 @@ final class MessageAttributes
         producerGroup = message instanceof HalfMessage half ? half.group : null;
         final boolean arePlain = CommonProperty.arePlain(message);
         delay = arePlain ? MessageDelay.NONE : MessageDelay.of(message);
-        bytes = null == compression && arePlain ?
+        bytes = null == compression && arePlain && null != CommonProperty.UNIQ_KEY.of(message) ?
             encodePlain(keys, tag, CommonProperty.UNIQ_KEY.of(message)) :
             new Encoder(keys).encode(MessageAccessor.properties(message), compression);
         if (bytes.length > PropertiesCodec.MAX_LENGTH)
@@ -75,9 +77,11 @@ final class MessageAttributes
     }
 
     /**
+     * Set the attributes of a message that has its queue.
+     *
      * @param buffer to be wrapped around keys and properties.
      */
-    OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
+    public OutgoingMessage applyTo(final OutgoingMessage message, final UnsafeBuffer buffer)
     {
         buffer.wrap(bytes);
         if (null != producerGroup)

@@ -200,6 +200,22 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         return sends.lastBornTimestampMs();
     }
 
+    /**
+     * Give the next offer before a poll the born time of the producer that it is relayed for.
+     */
+    public void nextBornTimestampMs(final long timestampMs)
+    {
+        sends.nextBornTimestampMs(timestampMs);
+    }
+
+    /**
+     * Stop looking a topic up. It takes no more offers, and its name can be added again.
+     */
+    public void removeTopic(final PublishedTopic target)
+    {
+        topics.remove(own(target));
+    }
+
     @Override
     public void giveUp(final long sequence)
     {

@@ -411,6 +411,12 @@ final class SendProxy
         return bornTimestampMs;
     }
 
+    void nextBornTimestampMs(final long timestampMs)
+    {
+        bornTimestampMs = timestampMs;
+        sendsLeftWithTimestamp = 1;
+    }
+
     /** One reading of the clock is enough for messages that follow each other without a poll. */
     private long bornTimestampMs()
     {

@@ -63,6 +63,18 @@ final class TopicLookups
         return topic;
     }
 
+    void remove(final TopicLookup topic)
+    {
+        byName.remove(topic.name(), topic);
+        topics.remove(topic);
+        due.remove(topic);
+        failed.remove(topic);
+        requested.remove(topic.requestSequence());
+        topic.onSessionEnded();
+        cursor = 0;
+        staleCount = staleCount > 0 ? topics.size() : 0;
+    }
+
     Connection connection()
     {
         return connection;
