@@ -5,6 +5,10 @@ import io.perigee.broker.config.FlushMode;
 import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.client.internal.message.MessageReader;
+import io.perigee.common.message.MessageExt;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -20,6 +24,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -181,6 +186,24 @@ public final class GatewayFixture implements AutoCloseable
             producer.start();
         }
         return producer;
+    }
+
+    /**
+     * Wait for the first messages of a topic, as Perigee's consumers get them.
+     */
+    public List<MessageExt> readNatively(final String topic, final int count)
+    {
+        final List<MessageExt> messages = new ArrayList<>();
+        final MessageReader reader = new MessageReader();
+        try (Subscriber subscriber = client.addSubscriber(new Subscription().topic(topic).fromEarliest()))
+        {
+            Await.until(() ->
+            {
+                subscriber.poll((record) -> messages.add(reader.read(record, topic, subscriber.broker())), count);
+                return messages.size() >= count;
+            });
+        }
+        return messages;
     }
 
     public RawClient rawNameServer()

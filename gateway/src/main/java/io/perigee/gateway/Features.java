@@ -4,6 +4,7 @@ import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.produce.Producing;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.route.Routes;
 
@@ -23,5 +24,6 @@ final class Features
         clients.addRequests(requests);
 
         new Routes(cluster).addRequests(requests);
+        new Producing(loop, cluster, clients, (request, message, send) -> send.accept(message)).addRequests(requests);
     }
 }

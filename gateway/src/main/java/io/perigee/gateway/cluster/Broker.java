@@ -76,6 +76,14 @@ public final class Broker
     }
 
     /**
+     * The topic to which RocketMQ's clients address replies.
+     */
+    public String replyTopic()
+    {
+        return info.cluster() + "_REPLY_TOPIC";
+    }
+
+    /**
      * RocketMQ's offset message id for a position of the log.
      */
     public String messageId(final long position)

@@ -23,6 +23,10 @@ import java.util.function.Consumer;
  */
 public final class Cluster
 {
+    /** A producer takes the route of this topic for one that is missing, and its first send may create that one. */
+    public static final String DEFAULT_TOPIC = "TBW102";
+    public static final int DEFAULT_QUEUE_COUNT = 4;
+
     private static final String ALL_BROKERS = "";
     private static final int MAX_TOPIC_LENGTH = 255;
     private static final long REFRESH_INTERVAL_MS = 1_000;

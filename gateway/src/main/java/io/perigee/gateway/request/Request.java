@@ -134,6 +134,18 @@ public final class Request
         }
     }
 
+    /**
+     * A copy whose responses are discarded.
+     */
+    public Request silentCopy()
+    {
+        final Request copy = new Request(loop, connection, command, broker);
+        copy.caller = caller;
+        copy.isAnswered = true;
+        connection.hold(-heldBytes);
+        return copy;
+    }
+
     void authenticate(final Access access)
     {
         caller = access.authenticate(connection, command, broker);

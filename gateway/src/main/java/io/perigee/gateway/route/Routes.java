@@ -39,11 +39,12 @@ public final class Routes
     private void onRoute(final Request request)
     {
         final String topic = Names.checkTopic(request.command().text("topic"));
+        final int count = Cluster.DEFAULT_TOPIC.equals(topic) ? Cluster.DEFAULT_QUEUE_COUNT : 1;
         cluster.route(topic, (code, route) ->
         {
             final Map<String, Object> queuesByBroker = new TreeMap<>();
             cluster.brokers().stream().filter((broker) -> isImplied(topic, broker)).forEach((broker) ->
-                queuesByBroker.put(broker.name(), queueData(broker.name(), 1, 1, Permission.READ_WRITE)));
+                queuesByBroker.put(broker.name(), queueData(broker.name(), count, count, Permission.READ_WRITE)));
             route.forEach((info) -> queuesByBroker.put(info.name(),
                 queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission())));
             if (queuesByBroker.isEmpty())
@@ -74,13 +75,13 @@ public final class Routes
     }
 
     /**
-     * Whether clients expect a topic at a broker without creating it. It has one queue until it exists.
+     * Whether clients expect a topic at a broker without creating it.
      */
     private static boolean isImplied(final String topic, final Broker broker)
     {
-        final String clusterName = broker.info().cluster();
         return topic.startsWith(SystemTopics.RETRY_PREFIX) || topic.equals(broker.name()) ||
-            topic.equals(clusterName) || topic.equals(clusterName + "_REPLY_TOPIC");
+            topic.equals(broker.info().cluster()) || topic.equals(broker.replyTopic()) ||
+            Cluster.DEFAULT_TOPIC.equals(topic);
     }
 
     private static Object brokerData(final Broker broker)

@@ -1,0 +1,99 @@
+package io.perigee.gateway;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Publisher;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.protocol.HalfSend;
+import org.apache.rocketmq.client.producer.LocalTransactionState;
+import org.apache.rocketmq.client.producer.TransactionListener;
+import org.apache.rocketmq.client.producer.TransactionMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+@Tag("system")
+@Timeout(60)
+class TransactionTest implements TransactionListener
+{
+    private final List<MessageExt> checked = new CopyOnWriteArrayList<>();
+
+    @Test
+    void shouldDeliverOnlyCommittedMessagesOfNewTopic() throws Exception
+    {
+        try (GatewayFixture fixture =
+            new GatewayFixture((server) -> server.set(BrokerContext.AUTO_CREATE_QUEUES, 1), (gateway) -> {}))
+        {
+            final TransactionMQProducer producer = fixture.configure(new TransactionMQProducer("payments"));
+            producer.setTransactionListener(this);
+            producer.setSendMsgTimeout(30_000);
+            producer.start();
+            try
+            {
+                for (final String state : List.of("ROLLBACK_MESSAGE", "COMMIT_MESSAGE", "UNKNOW"))
+                {
+                    final Message message = new Message("orders", state, new byte[10_000]);
+                    message.putUserProperty("CHECK_IMMUNITY_TIME_IN_SECONDS", "UNKNOW".equals(state) ? "1" : "60");
+                    producer.sendMessageInTransaction(message, null);
+                }
+
+                assertEquals(List.of("COMMIT_MESSAGE", "UNKNOW"),
+                    fixture.readNatively("orders", 2).stream().map((message) -> message.getTags()).toList());
+                assertEquals("orders", checked.get(0).getTopic());
+                assertArrayEquals(new byte[10_000], checked.get(0).getBody());
+                assertEquals(List.of(), fixture.admin((admin) -> admin.listTransactions("", 10)));
+            }
+            finally
+            {
+                producer.shutdown();
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldCheckTransactionThatBeganElsewhere()
+    {
+        final GatewayFixture fixture = GatewayFixture.shared();
+        final String topic = fixture.newTopic(1);
+        try (Publisher publisher = fixture.client().addIdempotentPublisher(topic, "", 0);
+            RawClient raw = fixture.rawBroker())
+        {
+            publisher.awaitConnected(Duration.ofSeconds(30));
+            publisher.offer(new OutgoingMessage().queueId(HalfSend.mark(0))
+                .property(HalfSend.GROUP, topic).property(HalfSend.IMMUNITY, "1"));
+            raw.call(Command.request(RequestCode.HEART_BEAT)
+                .json(Map.of("clientID", "heir", "producerDataSet", List.of(Map.of("groupName", topic)))));
+
+            final Command end = Command.request(RequestCode.END_TRANSACTION)
+                .with("tranStateTableOffset", raw.nextRequest().text("tranStateTableOffset"));
+            raw.call(end.with("producerGroup", topic).with("commitOrRollback", 8));
+
+            assertEquals(topic, fixture.readNatively(topic, 1).get(0).getProperty(HalfSend.GROUP));
+        }
+    }
+
+    @Override
+    public LocalTransactionState executeLocalTransaction(final Message message, final Object argument)
+    {
+        return LocalTransactionState.valueOf(message.getTags());
+    }
+
+    @Override
+    public LocalTransactionState checkLocalTransaction(final MessageExt message)
+    {
+        checked.add(message);
+        return LocalTransactionState.COMMIT_MESSAGE;
+    }
+}

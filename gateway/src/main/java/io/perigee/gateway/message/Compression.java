@@ -1,0 +1,89 @@
+package io.perigee.gateway.message;
+
+import io.perigee.client.internal.message.BodyCompression;
+import io.perigee.common.compression.CompressionType;
+import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.remoting.FrameCodec;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+
+import java.util.Map;
+
+/**
+ * Translates between RocketMQ's compression flags and Perigee's mark. Compressed bytes pass unchanged, except for
+ * the LZ4 blocks of Perigee's client, which RocketMQ's cannot read.
+ */
+public final class Compression
+{
+    private static final int COMPRESSED = 1;
+    private static final int TYPE_MASK = 0x700;
+    private static final int LZ4 = 0x100;
+    private static final int ZSTD = 0x200;
+    private static final int ZLIB = 0x300;
+    private static final int MAX_RESTORED_LENGTH = FrameCodec.MAX_FRAME_LENGTH / 2;
+
+    /**
+     * A body for a client of RocketMQ.
+     *
+     * @param sysFlag with the compression flags.
+     * @param bytes   of the body.
+     */
+    public record Body(int sysFlag, byte[] bytes)
+    {
+    }
+
+    private Compression()
+    {
+    }
+
+    /**
+     * Convert a stored body, and remove its mark from the properties. A body that cannot be converted keeps its mark.
+     */
+    public static Body outwards(final Map<String, String> properties, final byte[] stored)
+    {
+        final String mark = properties.get(MessageConst.PROPERTY_COMPRESSED);
+        final Body body = null == mark ? null : convert(mark, stored);
+        if (null == body)
+        {
+            return new Body(0, stored);
+        }
+        properties.remove(MessageConst.PROPERTY_COMPRESSED);
+        return body;
+    }
+
+    /**
+     * Add the mark for the flags of a send to its properties.
+     */
+    static void inwards(final Map<String, String> properties, final int sysFlag)
+    {
+        if (0 != (sysFlag & COMPRESSED))
+        {
+            final CompressionType type = switch (sysFlag & TYPE_MASK)
+            {
+                case 0, ZLIB -> CompressionType.ZLIB;
+                case LZ4 -> CompressionType.LZ4;
+                case ZSTD -> CompressionType.ZSTD;
+                default -> throw new Refusal(ResultCode.MESSAGE_ILLEGAL, "Compress with ZLIB, LZ4 or ZSTD");
+            };
+            properties.put(MessageConst.PROPERTY_COMPRESSED, BodyCompression.streamMark(type));
+        }
+    }
+
+    private static Body convert(final String mark, final byte[] stored)
+    {
+        if (mark.startsWith(CompressionType.ZLIB.name()))
+        {
+            return new Body(COMPRESSED | ZLIB, stored);
+        }
+        if (mark.startsWith(CompressionType.ZSTD.name()))
+        {
+            return new Body(COMPRESSED | ZSTD, stored);
+        }
+        if (mark.equals(BodyCompression.streamMark(CompressionType.LZ4)))
+        {
+            return new Body(COMPRESSED | LZ4, stored);
+        }
+        final byte[] restored = BodyCompression.restore(stored, mark, MAX_RESTORED_LENGTH);
+        return null == restored ? null : new Body(0, restored);
+    }
+}

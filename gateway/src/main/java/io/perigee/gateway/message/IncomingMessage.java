@@ -1,0 +1,215 @@
+package io.perigee.gateway.message;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Names;
+import io.perigee.client.internal.producer.HalfMessage;
+import io.perigee.client.internal.producer.MessageAttributes;
+import io.perigee.common.message.Message;
+import io.perigee.common.message.MessageAccessor;
+import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.protocol.Delay;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.Map;
+import java.util.function.Consumer;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The message or batch of a send request. It is stored as Perigee's own producer would store it.
+ */
+public final class IncomingMessage
+{
+    private static final int MAX_RECONSUME_TIMES_DEFAULT = 16;
+    /** Size, magic and checksum at the start of an entry of a batch, which RocketMQ does not read either. */
+    private static final int ENTRY_PREFIX_LENGTH = 12;
+
+    private final Command command;
+    private final Map<String, String> properties;
+    private final String topic;
+    private final int queueId;
+
+    private IncomingMessage(
+        final Command command, final Map<String, String> properties, final String topic, final int queueId)
+    {
+        this.command = command;
+        this.properties = properties;
+        this.topic = topic;
+        this.queueId = queueId;
+    }
+
+    public static IncomingMessage of(final Command send)
+    {
+        final Map<String, String> properties = parse(send.text(field(send, "i", "properties"), ""));
+        Compression.inwards(properties, send.intValue(field(send, "f", "sysFlag"), 0));
+        return new IncomingMessage(send, properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
+    }
+
+    public static String topicOf(final Command send)
+    {
+        return Names.checkTopic(send.text(field(send, "b", "topic")));
+    }
+
+    /**
+     * The same message, with the same map of properties, for another queue.
+     */
+    public IncomingMessage to(final String otherTopic, final int otherQueueId)
+    {
+        return new IncomingMessage(command, properties, otherTopic, otherQueueId);
+    }
+
+    public String topic()
+    {
+        return topic;
+    }
+
+    /**
+     * Negative for any queue.
+     */
+    public int queueId()
+    {
+        return queueId;
+    }
+
+    /**
+     * Can be changed. Includes the mark of a compressed body.
+     */
+    public Map<String, String> properties()
+    {
+        return properties;
+    }
+
+    public byte[] body()
+    {
+        return command.body();
+    }
+
+    public int flag()
+    {
+        return command.intValue(field(command, "h", "flag"), 0);
+    }
+
+    public long bornTimestampMs()
+    {
+        return command.longValue(field(command, "g", "bornTimestamp"), 0);
+    }
+
+    public int reconsumeTimes()
+    {
+        return command.intValue(field(command, "j", "reconsumeTimes"), 0);
+    }
+
+    public int maxReconsumeTimes()
+    {
+        return command.intValue(field(command, "l", "maxReconsumeTimes"), MAX_RECONSUME_TIMES_DEFAULT);
+    }
+
+    public boolean isBatch()
+    {
+        return RequestCode.SEND_BATCH_MESSAGE == command.code() || command.isTrue(field(command, "m", "batch"));
+    }
+
+    /**
+     * The producer group of a half message; null for other messages.
+     */
+    public String transactionGroup()
+    {
+        return Boolean.parseBoolean(properties.get(MessageConst.PROPERTY_TRANSACTION_PREPARED)) ?
+            Names.checkGroup(properties.get(MessageConst.PROPERTY_PRODUCER_GROUP)) : null;
+    }
+
+    /**
+     * Encode a single message, without its topic and queue.
+     */
+    public OutgoingMessage toOutgoing()
+    {
+        return encode(properties, flag(), transactionGroup()).body(new UnsafeBuffer(body()), 0, body().length);
+    }
+
+    /**
+     * Encode each message of a batch. Safe for arbitrary input.
+     * <pre>
+     * entry  prefix, i32 flag, body (i32 length), properties (i16 length)
+     * </pre>
+     */
+    public void forEachOfBatch(final Consumer<OutgoingMessage> consumer)
+    {
+        if (null != transactionGroup() || properties.containsKey(MessageConst.PROPERTY_COMPRESSED))
+        {
+            throw illegal("A batch cannot be compressed or in a transaction: send its messages one by one");
+        }
+
+        final ByteBuf entries = Unpooled.wrappedBuffer(body());
+        do
+        {
+            final OutgoingMessage message = readEntry(entries);
+            if (Delay.NONE != message.delayKind())
+            {
+                throw illegal("A delayed message cannot be in a batch: send it by itself");
+            }
+            consumer.accept(message);
+        }
+        while (entries.isReadable());
+    }
+
+    private OutgoingMessage readEntry(final ByteBuf entries)
+    {
+        try
+        {
+            final int flag = entries.skipBytes(ENTRY_PREFIX_LENGTH).readInt();
+            final int bodyLength = entries.readInt();
+            final int bodyOffset = entries.readerIndex();
+            final String text = entries.skipBytes(bodyLength).readSlice(entries.readShort()).toString(UTF_8);
+            return encode(parse(text), flag, null).body(new UnsafeBuffer(body()), bodyOffset, bodyLength);
+        }
+        catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
+        {
+            throw illegal("The lengths in the batch disagree");
+        }
+    }
+
+    private static OutgoingMessage encode(final Map<String, String> properties, final int flag, final String group)
+    {
+        final Message message = new Message();
+        message.setFlag(flag);
+        MessageAccessor.properties(message).putAll(properties);
+        try
+        {
+            return new MessageAttributes(null == group ? message : new HalfMessage(message, group), null)
+                .applyTo(new OutgoingMessage(), new UnsafeBuffer());
+        }
+        catch (final MQClientException ex)
+        {
+            throw illegal(ex.getErrorMessage());
+        }
+    }
+
+    private static Map<String, String> parse(final String text)
+    {
+        if (text.length() > Short.MAX_VALUE)
+        {
+            throw illegal("The properties of the message take more than " + Short.MAX_VALUE + " bytes");
+        }
+        return PropertyText.parse(text);
+    }
+
+    /**
+     * Newer requests shorten the names of their fields to letters.
+     */
+    private static String field(final Command send, final String letter, final String name)
+    {
+        return send.fields().containsKey(letter) ? letter : name;
+    }
+
+    private static Refusal illegal(final String remark)
+    {
+        return new Refusal(ResultCode.MESSAGE_ILLEGAL, remark);
+    }
+}

@@ -1,0 +1,56 @@
+package io.perigee.gateway.produce;
+
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PublishedTopic;
+import io.perigee.client.internal.producer.RecallHandle;
+import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.request.Request;
+import io.perigee.protocol.Delay;
+import io.perigee.protocol.HalfSend;
+
+/**
+ * A plain, delayed or half message.
+ */
+final class MessageSend extends Send
+{
+    private final OutgoingMessage message;
+    private final long bornTimestampMs;
+    private final String uniqueId;
+    private final boolean isHalf;
+
+    MessageSend(final Request request, final IncomingMessage incoming)
+    {
+        super(request, incoming.topic(), incoming.queueId());
+        message = incoming.toOutgoing();
+        bornTimestampMs = incoming.bornTimestampMs();
+        uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
+        isHalf = null != incoming.transactionGroup();
+    }
+
+    @Override
+    long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
+    {
+        publisher.nextBornTimestampMs(bornTimestampMs);
+        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(toQueueId) : toQueueId));
+    }
+
+    @Override
+    void describe(final Command response, final long queueOffset, final long position)
+    {
+        final Broker broker = request.broker();
+        response.with("msgId", broker.messageId(position)).with("transactionId", uniqueId);
+        if (Delay.NONE == message.delayKind())
+        {
+            response.with("queueOffset", queueOffset);
+        }
+        else
+        {
+            response.with("queueOffset", 0).with("recallHandle", Recall.text(
+                new RecallHandle(topic, broker.name(), queueOffset, position, null == uniqueId ? "" : uniqueId)));
+        }
+    }
+}

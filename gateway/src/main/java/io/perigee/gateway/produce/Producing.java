@@ -1,0 +1,111 @@
+package io.perigee.gateway.produce;
+
+import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.client.ClientTable;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The requests of producers.
+ */
+public final class Producing
+{
+    private final Map<Broker, BrokerSends> sends = new HashMap<>();
+    private final Map<Broker, Transactions> transactions = new HashMap<>();
+    private final RequestReply requestReply;
+    private final GroupTopics groupTopics;
+
+    /**
+     * Takes the messages that consumers send to the retries or dead letters of their group.
+     */
+    @FunctionalInterface
+    public interface GroupTopics
+    {
+        /**
+         * Pass the message on to its queue, now or later, or answer the request.
+         */
+        void accept(Request request, IncomingMessage message, Consumer<IncomingMessage> send);
+    }
+
+    public Producing(final Loop loop, final Cluster cluster, final ClientTable clients, final GroupTopics groupTopics)
+    {
+        this.groupTopics = groupTopics;
+        this.requestReply = new RequestReply(loop, cluster, sends::get);
+        cluster.onBroker((broker) ->
+        {
+            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker));
+            transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker));
+        });
+    }
+
+    public void addRequests(final RequestTable requests)
+    {
+        final Need write =
+            (request) -> request.caller().require(Right.WRITE, IncomingMessage.topicOf(request.command()));
+        final Need reply = (request) -> request.caller().require(Right.WRITE, SystemTopics.REPLY);
+        requests.atBroker(RequestCode.SEND_MESSAGE, write, this::onSend);
+        requests.atBroker(RequestCode.SEND_MESSAGE_V2, write, this::onSend);
+        requests.atBroker(RequestCode.SEND_BATCH_MESSAGE, write, this::onSend);
+        requests.atBroker(RequestCode.SEND_REPLY_MESSAGE, reply, requestReply::onReply);
+        requests.atBroker(RequestCode.SEND_REPLY_MESSAGE_V2, reply, requestReply::onReply);
+        requests.atBroker(RequestCode.RECALL_MESSAGE, Need.right(Right.WRITE, "topic"), this::onRecall);
+        requests.atBroker(RequestCode.END_TRANSACTION, Need.right(Right.GROUPS, "producerGroup"),
+            (request) -> transactions.get(request.broker()).onEnd(request));
+    }
+
+    private void onSend(final Request request)
+    {
+        final IncomingMessage message = IncomingMessage.of(request.command());
+        final int lengthBytes = request.command().body().length;
+        if (message.isBatch())
+        {
+            final BatchSend batch = new BatchSend(request, message);
+            request.caller().charge(batch.messageCount(), lengthBytes);
+            add(batch);
+            return;
+        }
+
+        request.caller().charge(1, lengthBytes);
+        if (SystemTopics.groupStart(message.topic()) > 0)
+        {
+            message.properties().remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
+            groupTopics.accept(request, message, (routed) -> add(new MessageSend(request, routed)));
+        }
+        else if (null != message.transactionGroup())
+        {
+            transactions.get(request.broker()).onHalf(request, message.transactionGroup());
+            add(new MessageSend(request, message));
+        }
+        else if (RequestReply.isRequest(message))
+        {
+            requestReply.onRequest(request, message);
+        }
+        else
+        {
+            add(new MessageSend(request, message));
+        }
+    }
+
+    private void onRecall(final Request request)
+    {
+        request.caller().charge(1, 0);
+        add(new Recall(request));
+    }
+
+    private void add(final Send send)
+    {
+        sends.get(send.request.broker()).add(send);
+    }
+}

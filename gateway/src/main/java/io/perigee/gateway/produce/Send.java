@@ -1,0 +1,42 @@
+package io.perigee.gateway.produce;
+
+import io.perigee.client.PublishedTopic;
+import io.perigee.client.Publisher;
+import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.request.Request;
+
+/**
+ * A message, batch or recall on its way to a broker.
+ */
+abstract class Send
+{
+    final Request request;
+    final String topic;
+    /** Negative for any queue. */
+    final int queueId;
+
+    /** The state of {@link BrokerSends}. */
+    long startNs;
+    boolean isRepeated;
+    boolean pausesClient;
+
+    Send(final Request request, final String topic, final int queueId)
+    {
+        this.request = request;
+        this.topic = topic;
+        this.queueId = queueId;
+    }
+
+    /**
+     * Returns a sequence, or a negative result of {@link Publisher}.
+     */
+    abstract long offer(BrokerPublisher publisher, PublishedTopic target, int toQueueId);
+
+    /**
+     * Add the fields of a stored send to its response.
+     *
+     * @param queueOffset or the due time of a delayed message, or the id of a transaction.
+     */
+    abstract void describe(Command response, long queueOffset, long position);
+}

@@ -1,0 +1,4 @@
+/**
+ * Serves producers: sends, recalls, transactions, requests and replies.
+ */
+package io.perigee.gateway.produce;

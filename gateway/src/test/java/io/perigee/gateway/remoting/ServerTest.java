@@ -1,0 +1,94 @@
+package io.perigee.gateway.remoting;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.perigee.gateway.loop.Loop;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Timeout(60)
+class ServerTest
+{
+    private static final int RESPONSE_LENGTH = 1024 * 1024;
+
+    private final BlockingQueue<Object> reports = new LinkedBlockingQueue<>();
+    private final Loop loop = new Loop(System::nanoTime, System::currentTimeMillis, reports::add, reports::add);
+    private final AtomicInteger requestCount = new AtomicInteger();
+    private final ServerSocketChannel port = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
+    private final Command response = Command.success().body(new byte[RESPONSE_LENGTH]);
+
+    ServerTest() throws IOException
+    {
+        loop.start();
+        loop.execute(() -> new Server(loop, 2, 8 * RESPONSE_LENGTH).listen(port, (pipeline) -> {}, this::onRequest));
+    }
+
+    @AfterEach
+    void close()
+    {
+        loop.close();
+    }
+
+    @Test
+    void shouldTakeNoRequestsOfClientUntilItReads() throws IOException
+    {
+        final long length = frames(response, 1).length;
+        try (Socket slow = request(100); Socket other = request(20))
+        {
+            other.getInputStream().skipNBytes(20 * length);
+            assertTrue(requestCount.get() < 60);
+
+            slow.getInputStream().skipNBytes(100 * length);
+            assertEquals(120, requestCount.get());
+            assertNull(reports.peek());
+        }
+    }
+
+    @Test
+    void shouldCloseConnectionBeyondLimit() throws Exception
+    {
+        try (Socket first = request(1); Socket second = request(1); Socket third = request(0))
+        {
+            assertEquals(-1, third.getInputStream().read());
+            assertEquals(0, first.getInputStream().read());
+            assertEquals(0, second.getInputStream().read());
+            assertTrue(reports.take().toString().contains("perigee.gateway.max.connections"));
+        }
+    }
+
+    private void onRequest(final Connection connection, final Command request)
+    {
+        requestCount.incrementAndGet();
+        connection.send(response);
+    }
+
+    private Socket request(final int count) throws IOException
+    {
+        final Socket socket = new Socket("127.0.0.1", port.socket().getLocalPort());
+        socket.setSoTimeout(30_000);
+        socket.getOutputStream().write(frames(Command.request(RequestCode.PULL_MESSAGE), count));
+        return socket;
+    }
+
+    private static byte[] frames(final Command command, final int count)
+    {
+        final ByteBuf frames = Unpooled.buffer();
+        IntStream.range(0, count).forEach((i) -> FrameCodec.encode(command, frames));
+        return ByteBufUtil.getBytes(frames);
+    }
+}
