@@ -451,6 +451,12 @@
     <data name="groupName" id="3" type="text"/>
   </sbe:message>
 
+  <sbe:message name="GroupLeave" id="56" sinceVersion="12" description="The only member of a group leaves it, and keeps its session; answered by GroupReply">
+    <field name="sessionId" id="1" type="int64"/>
+    <field name="sequence" id="2" type="int64"/>
+    <data name="groupName" id="3" type="text"/>
+  </sbe:message>
+
   <!-- Delivery lane. -->
   <sbe:message name="Pull" id="40" description="Requests the records of one queue, for as long as there is credit">
     <field name="sessionId" id="1" type="int64"/>

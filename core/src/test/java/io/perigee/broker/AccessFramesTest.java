@@ -9,6 +9,7 @@ import io.perigee.protocol.DirectReportEncoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.FilterPartEncoder;
 import io.perigee.protocol.GroupDeleteEncoder;
+import io.perigee.protocol.GroupLeaveEncoder;
 import io.perigee.protocol.GroupPollEncoder;
 import io.perigee.protocol.GroupQueryEncoder;
 import io.perigee.protocol.GroupStartEncoder;
@@ -231,6 +232,8 @@ class AccessFramesTest extends AccessFixture
     {
         return Stream.of(
             new Case("GroupJoin", "groups:risk", ONLY, (t, c) -> c.joinGroup("risk")),
+            new Case("GroupLeave", "groups:risk", ONLY, (t, c) ->
+                c.send(c.begin(new GroupLeaveEncoder()).groupName("risk"))),
             new Case("GroupDescribe", "groups:risk", ANY, (t, c) -> c.describeGroup("risk")),
             new Case("GroupQuery", "manage:risk", ANY, (t, c) ->
                 c.send(c.begin(new GroupQueryEncoder()).groupName("risk"))),

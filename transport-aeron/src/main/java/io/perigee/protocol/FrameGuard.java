@@ -76,6 +76,7 @@ public final class FrameGuard
         texts(GroupStartDecoder.TEMPLATE_ID, GroupStartDecoder.BLOCK_LENGTH, 0);
         texts(GroupStartReplyDecoder.TEMPLATE_ID, GroupStartReplyDecoder.BLOCK_LENGTH, 0);
         texts(GroupDeleteDecoder.TEMPLATE_ID, GroupDeleteDecoder.BLOCK_LENGTH, 1);
+        texts(GroupLeaveDecoder.TEMPLATE_ID, GroupLeaveDecoder.BLOCK_LENGTH, 1);
         texts(TransactionEndDecoder.TEMPLATE_ID, TransactionEndDecoder.BLOCK_LENGTH, 1);
         texts(TransactionReadDecoder.TEMPLATE_ID, TransactionReadDecoder.BLOCK_LENGTH, 0);
         bytes(TransactionReplyDecoder.TEMPLATE_ID, TransactionReplyDecoder.BLOCK_LENGTH);

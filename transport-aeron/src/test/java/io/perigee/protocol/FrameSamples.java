@@ -132,6 +132,7 @@ final class FrameSamples
         add(begin(new GroupStartEncoder()), new GroupStartDecoder());
         add(begin(new GroupStartReplyEncoder()), new GroupStartReplyDecoder());
         add(begin(new GroupDeleteEncoder()).groupName("group"), new GroupDeleteDecoder());
+        add(begin(new GroupLeaveEncoder()).groupName("group"), new GroupLeaveDecoder());
         final GroupMembersEncoder members = begin(new GroupMembersEncoder());
         members.membersCount(2).next().clientId("one").next().clientId("two");
         add(members, new GroupMembersDecoder());

@@ -75,6 +75,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     {
         requests.add(() -> new GroupJoinRequest(this));
         requests.add(() -> new GroupLeaveRequest(this));
+        requests.add(() -> new SessionEndRequest(this));
         requests.add(() -> new GroupDeleteRequest(this));
         requests.add(() -> new GroupDescribeRequest(this));
         requests.add(() -> new GroupQueryRequest(this, delayed));

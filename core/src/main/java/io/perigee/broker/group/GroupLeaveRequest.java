@@ -1,79 +1,54 @@
 package io.perigee.broker.group;
 
-import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
-import io.perigee.protocol.CloseSessionDecoder;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupLeaveDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
-import org.agrona.collections.IntHashSet;
 
 /**
- * Ends the memberships of a session that is over, with or without a last frame. A member that may still be alive keeps
- * its queues until its lease has ended. The answer is dropped.
+ * Ends the membership of a group's only member, if the session has it. A member with leases ends its session instead.
  */
 final class GroupLeaveRequest extends GroupRequest
 {
+    private final GroupLeaveDecoder frame = new GroupLeaveDecoder();
+    private String name;
+
     GroupLeaveRequest(final GroupCoordinator coordinator)
     {
-        super(CloseSessionDecoder.TEMPLATE_ID, coordinator);
+        super(GroupLeaveDecoder.TEMPLATE_ID, coordinator);
     }
 
     @Override
     public RequestKind decode(final DirectBuffer buffer, final int offset, final MessageHeaderDecoder header)
     {
-        return RequestKind.CLOSE;
+        name = frame.wrapAndApplyHeader(buffer, offset, header).groupName();
+        return RequestKind.GROUP_LEAVE;
+    }
+
+    @Override
+    public String groupName()
+    {
+        return name;
     }
 
     @Override
     public boolean serve(final Server server, final long nowNs)
     {
-        if (RecordWriter.NOT_READY == coordinator.appendChanged())
+        final GroupMembers.Member member = find(name) ? members.find(session, groupId) : null;
+        if (null == member)
         {
-            return false;
+            return true;
         }
-        final IntHashSet.IntIterator joined = session.groupIds.iterator();
-        while (joined.hasNext())
+        if (0 != member.memberId())
         {
-            groupId = joined.nextValue();
-            final Group group = groups.byId(groupId);
-            if (null != group && !leaveQueues(group, nowNs))
-            {
-                return false;
-            }
-            final GroupMembers.Member member = members.find(session, groupId);
-            if (null != member)
-            {
-                final boolean isLost = session.leaseEndNs - nowNs > 0 || ErrorCode.OK != session.closeStatus;
-                coordinator.onRebalance(groupId, members.name(groupId, session) +
-                    (isLost ? " was disconnected" : " left"), isLost ? member.memberId() : GroupMembers.NO_MEMBER);
-            }
-            members.leave(session, groupId);
-            notice = new MembersNotice(groupId, members.of(groupId), null);
-        }
-        session.groupIds.clear();
-
-        return true;
-    }
-
-    private boolean leaveQueues(final Group group, final long nowNs)
-    {
-        for (final CommittedOffset offset : group.offsets())
-        {
-            if (null != offset.owner && offset.owner.isIn(session))
-            {
-                if (session.leaseEndNs - nowNs > 0)
-                {
-                    offset.owner.onLost(session.leaseEndNs);
-                }
-                else if (!coordinator.release(offset, nowNs))
-                {
-                    return false;
-                }
-            }
+            return finish(ErrorCode.REQUEST_INVALID);
         }
 
+        coordinator.onRebalance(groupId, members.name(groupId, session) + " left", GroupMembers.NO_MEMBER);
+        members.leave(session, groupId);
+        session.groupIds.remove(groupId);
         return true;
     }
 }

@@ -33,6 +33,7 @@ public enum RequestKind
     GROUP_DESCRIBE(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
     GROUP_QUERY(ServedBy.NOT_FOLLOWERS, RequestRight.SEE_GROUP, Quorum.CONFIRMS),
     GROUP_JOIN(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
+    GROUP_LEAVE(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.NONE),
     GROUP_POLL(ServedBy.COORDINATORS, RequestRight.CONSUME, Quorum.CONFIRMS),
     GROUP_DELETE(ServedBy.WRITERS, RequestRight.MANAGE_GROUP, Quorum.CONFIRMS),
     GROUP_START_READ(ServedBy.ALL, RequestRight.SEE_GROUP, Quorum.CONFIRMS),

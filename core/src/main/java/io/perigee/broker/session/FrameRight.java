@@ -11,6 +11,7 @@ import io.perigee.protocol.FilterPartDecoder;
 import io.perigee.protocol.GroupDeleteDecoder;
 import io.perigee.protocol.GroupDescribeDecoder;
 import io.perigee.protocol.GroupJoinDecoder;
+import io.perigee.protocol.GroupLeaveDecoder;
 import io.perigee.protocol.GroupPollDecoder;
 import io.perigee.protocol.GroupQueryDecoder;
 import io.perigee.protocol.GroupStartDecoder;
@@ -78,7 +79,7 @@ public enum FrameRight
         OffsetResetDecoder.TEMPLATE_ID, SendBackDecoder.TEMPLATE_ID, MessageQueryDecoder.TEMPLATE_ID,
         TransactionEndDecoder.TEMPLATE_ID, TransactionReadDecoder.TEMPLATE_ID, TransactionQueryDecoder.TEMPLATE_ID,
         LatencyQueryDecoder.TEMPLATE_ID, ReplicaRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.TEMPLATE_ID,
-        PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID),
+        PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID, GroupLeaveDecoder.TEMPLATE_ID),
     /** Needs the certificate of a broker with the name of this one. */
     PEER(LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID, SnapshotFetchDecoder.TEMPLATE_ID,
         PeerHelloDecoder.TEMPLATE_ID, PeerMessageDecoder.TEMPLATE_ID);
