@@ -3,7 +3,10 @@ package io.perigee.gateway;
 import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.consume.Consuming;
+import io.perigee.gateway.consume.Retries;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.pop.Popping;
 import io.perigee.gateway.produce.Producing;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.route.Routes;
@@ -24,6 +27,10 @@ final class Features
         clients.addRequests(requests);
 
         new Routes(cluster).addRequests(requests);
-        new Producing(loop, cluster, clients, (request, message, send) -> send.accept(message)).addRequests(requests);
+
+        final Consuming consuming = new Consuming(loop, cluster, clients);
+        consuming.addRequests(requests);
+        new Popping(loop, cluster, consuming, (broker, group) -> Retries.MAX_RETRIES).addRequests(requests);
+        new Producing(loop, cluster, clients, consuming.retries()::route).addRequests(requests);
     }
 }

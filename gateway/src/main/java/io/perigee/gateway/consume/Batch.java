@@ -1,0 +1,76 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.StoredMessage;
+import io.perigee.gateway.message.StoredFormat;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Request;
+import io.perigee.journal.record.RecordView;
+
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The messages of one response.
+ */
+public final class Batch
+{
+    private static final int MAX_BYTES = 256 * 1024;
+    /** RocketMQ's longest frame, less the other messages and the header. */
+    private static final int MAX_MESSAGE_BYTES = 16 * 1024 * 1024 - 2 * MAX_BYTES;
+
+    private final List<byte[]> messages = new ArrayList<>();
+    private final InetSocketAddress host;
+    private final Map<String, String> addedProperties;
+    private final int maxCount;
+    private final int maxBytes;
+    private int lengthBytes;
+
+    public Batch(final Request request, final String clusterName)
+    {
+        host = request.broker().address();
+        // A reply to the message needs it.
+        addedProperties = Map.of("CLUSTER", clusterName);
+        maxCount = Math.max(1, request.command().intValue("maxMsgNums"));
+        maxBytes = Math.min(MAX_BYTES, request.command().intValue("maxMsgBytes", MAX_BYTES));
+    }
+
+    public boolean isEmpty()
+    {
+        return messages.isEmpty();
+    }
+
+    /** The last message may exceed the limit of bytes. */
+    public boolean hasRoom()
+    {
+        return isEmpty() || messages.size() < maxCount && lengthBytes < maxBytes;
+    }
+
+    /** @param redeliveries that the record does not count. */
+    public void add(final StoredMessage message, final int redeliveries)
+    {
+        final RecordView record = message.record();
+        final byte[] encoded = StoredFormat.encode(record, message.topic(), host, addedProperties, 0,
+            StoredFormat.reconsumeTimes(record, message.topic()) + redeliveries);
+        if (encoded.length > MAX_MESSAGE_BYTES)
+        {
+            throw new Refusal(ResultCode.SYSTEM_ERROR, "message " + record.queueOffset() + " of queue " +
+                record.queueId() + " is too long for RocketMQ's protocol: read it with Perigee's client, or skip it");
+        }
+        messages.add(encoded);
+        lengthBytes += encoded.length;
+    }
+
+    public Command toResponse()
+    {
+        return Command.response(ResultCode.SUCCESS, "FOUND").body(StoredFormat.join(messages));
+    }
+
+    int maxCount()
+    {
+        return maxCount;
+    }
+}

@@ -1,0 +1,152 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.ClientContext;
+import io.perigee.gateway.client.ClientTable;
+import io.perigee.gateway.client.Member;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.session.GroupSession;
+import io.perigee.gateway.session.QueueName;
+import io.perigee.gateway.session.QueueReaders;
+import io.perigee.gateway.session.ReadAhead;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The groups that the gateway serves at one broker, and the sessions that they share. It joins a group at its first
+ * pull or commit, and leaves when the group has no more clients, so that native members can take over.
+ */
+public final class BrokerGroups
+{
+    private static final long COMMIT_INTERVAL_MS = 100;
+    private static final long FILTER_SCAN_INTERVAL_MS = 1000;
+    private static final long YOUNG_QUEUE_MS = TimeUnit.MINUTES.toMillis(10);
+    private static final int MAX_QUEUES = 64 * 1024;
+
+    private final Loop loop;
+    private final Broker broker;
+    private final ClientTable clients;
+    private final GroupSession session;
+    private final QueueReaders readers;
+    private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
+    private int queueCount;
+
+    BrokerGroups(
+        final Loop loop,
+        final ClientContext context,
+        final Broker broker,
+        final ClientTable clients,
+        final ReadAhead memory)
+    {
+        this.loop = loop;
+        this.broker = broker;
+        this.clients = clients;
+        session = new GroupSession(context, broker.name(), this::onSessionOpen);
+        readers = new QueueReaders(context, session, memory);
+        loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
+        loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
+        loop.every(FILTER_SCAN_INTERVAL_MS, readers::closeUnusedFilters);
+        loop.onClose(readers::close);
+        loop.onClose(session::close);
+    }
+
+    public GroupSession session()
+    {
+        return session;
+    }
+
+    public QueueReaders readers()
+    {
+        return readers;
+    }
+
+    public GroupQueue queue(final String group, final QueueName name)
+    {
+        GroupQueue queue = find(group, name);
+        if (null == queue)
+        {
+            if (queueCount >= MAX_QUEUES)
+            {
+                throw new Refusal(ResultCode.SYSTEM_BUSY, "the gateway's groups consume " + MAX_QUEUES + " queues");
+            }
+            queue = new GroupQueue(session, group, name);
+            groups.computeIfAbsent(group, (ignored) -> new HashMap<>()).put(name, queue);
+            queueCount++;
+        }
+        return queue;
+    }
+
+    /**
+     * Whether a new group reads a queue from offset 0 whatever its settings. A client finds a new topic up to 30 s
+     * late, and would skip its first messages. RocketMQ does the same while the first message is in memory.
+     */
+    public CompletableFuture<Boolean> isYoung(final QueueName queue)
+    {
+        return session.offsetAt(queue, loop.epochMs() - YOUNG_QUEUE_MS).thenApply((offset) -> 0 == offset);
+    }
+
+    /** Null unless the gateway serves the group in this queue. */
+    GroupQueue find(final String group, final QueueName name)
+    {
+        return groups.getOrDefault(group, Map.of()).get(name);
+    }
+
+    Collection<Member> members(final String group)
+    {
+        return clients.consumers(broker, group);
+    }
+
+    /** Whether the group has members that share its offsets. Broadcasting members keep their own. */
+    boolean isClustering(final String group)
+    {
+        for (final Member member : members(group))
+        {
+            if (!member.isBroadcasting())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    CompletableFuture<?> release(final String group)
+    {
+        if (!groups.containsKey(group) || isClustering(group))
+        {
+            return CompletableFuture.completedFuture(null);
+        }
+        final Collection<GroupQueue> queues = groups.remove(group).values();
+        queueCount -= queues.size();
+        return CompletableFuture.allOf(queues.stream().map(GroupQueue::close).toArray(CompletableFuture<?>[]::new))
+            .thenCompose((ignored) -> session.leave(group));
+    }
+
+    /** A reset ends the session too. */
+    private void onSessionOpen()
+    {
+        groups.values().forEach((queues) -> queues.values().forEach(GroupQueue::reload));
+    }
+
+    private void commitAndLeave()
+    {
+        for (final String group : List.copyOf(groups.keySet()))
+        {
+            final Collection<GroupQueue> queues = groups.get(group).values();
+            queues.forEach(GroupQueue::flush);
+            queueCount -= queues.size();
+            queues.removeIf(GroupQueue::isRefused);
+            queueCount += queues.size();
+            if (queues.stream().noneMatch(GroupQueue::isInUse))
+            {
+                release(group);
+            }
+        }
+    }
+}

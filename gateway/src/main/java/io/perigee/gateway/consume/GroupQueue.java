@@ -1,0 +1,192 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.MessageLocation;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.session.GroupOffset;
+import io.perigee.gateway.session.GroupSession;
+import io.perigee.gateway.session.QueueName;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import static io.perigee.gateway.session.GroupOffset.NONE;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+/**
+ * A group's offset in one queue. Reads and commits reach the broker one after the other.
+ * <p>
+ * RocketMQ's commits have no epoch. So after a reset they are ignored until a client reads at the new offset.
+ */
+public final class GroupQueue
+{
+    private static final int MAX_STEPS = 256;
+
+    private final GroupSession session;
+    private final String group;
+    private final QueueName name;
+    private CompletableFuture<?> lastStep = completedFuture(null);
+    private int stepCount;
+    private int holdCount;
+    /** The broker's last answer; null before the first. */
+    private GroupOffset stored;
+    private boolean isCurrent;
+    private boolean isClosed;
+    private long unsentOffset = NONE;
+    private long resetOffset = NONE;
+
+    GroupQueue(final GroupSession session, final String group, final QueueName name)
+    {
+        this.session = session;
+        this.group = group;
+        this.name = name;
+    }
+
+    /** Whether the gateway is the group's member and has its offset, as of the last request. */
+    public boolean isCurrent()
+    {
+        return isCurrent;
+    }
+
+    /** Join the group if necessary, and return its offset after all earlier commits. */
+    public CompletableFuture<GroupOffset> load()
+    {
+        sendUnsent();
+        return enqueue(() -> isCurrent ? completedFuture(stored) : fetch());
+    }
+
+    /** Move the offset forward, with the next periodic commit. */
+    public void advance(final long queueOffset)
+    {
+        if (NONE == resetOffset)
+        {
+            unsentOffset = Math.max(unsentOffset, queueOffset);
+        }
+    }
+
+    /** The offset of a reset that the caller must follow now; negative for none. */
+    public long takeReset()
+    {
+        final long offset = resetOffset;
+        resetOffset = NONE;
+        return offset;
+    }
+
+    /** Where a reader at this offset must continue because of a reset; negative if it may read on. */
+    long redirect(final long queueOffset)
+    {
+        resetOffset = queueOffset == resetOffset ? NONE : resetOffset;
+        return resetOffset;
+    }
+
+    /** @param delayLevel 0 for the next one, negative for a dead letter. */
+    public CompletableFuture<?> sendBack(final MessageLocation message, final int delayLevel, final int maxRetries)
+    {
+        hold();
+        return session.sendBack(group, message, delayLevel, maxRetries).whenComplete((ignored, failure) -> letGo());
+    }
+
+    /** Keep the group joined without members, until {@link #letGo()}. */
+    public void hold()
+    {
+        holdCount++;
+    }
+
+    public void letGo()
+    {
+        holdCount--;
+    }
+
+    /** Whether the gateway has left the group. */
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    CompletableFuture<GroupOffset> commit(final long queueOffset, final boolean mayMoveBack)
+    {
+        unsentOffset = mayMoveBack ? NONE : unsentOffset;
+        return NONE != resetOffset ? completedFuture(stored) : enqueue(() ->
+            (isCurrent && (stored.queue().exists() || 0 == queueOffset) ? completedFuture(stored) : fetch())
+            .thenCompose((last) -> NONE != resetOffset || !last.queue().exists() || queueOffset == last.queueOffset() ?
+            completedFuture(last) : session.commit(group, last, queueOffset, mayMoveBack)));
+    }
+
+    void flush()
+    {
+        if (0 == stepCount)
+        {
+            sendUnsent();
+        }
+    }
+
+    /** Rejoin and reread the offset. */
+    public void reload()
+    {
+        isCurrent = false;
+        load();
+    }
+
+    boolean isInUse()
+    {
+        return stepCount + holdCount > 0;
+    }
+
+    /** Whether the broker has never reported an offset, for example because the queue does not exist. */
+    boolean isRefused()
+    {
+        return null == stored && !isInUse();
+    }
+
+    /** Completes when the last request is answered. */
+    CompletableFuture<?> close()
+    {
+        isClosed = true;
+        sendUnsent();
+        return lastStep;
+    }
+
+    private void sendUnsent()
+    {
+        if (NONE != unsentOffset)
+        {
+            commit(unsentOffset, false);
+            unsentOffset = NONE;
+        }
+    }
+
+    private CompletableFuture<GroupOffset> fetch()
+    {
+        return session.join(group).thenCompose((member) -> session.committed(group, name)).thenApply((fetched) ->
+        {
+            // The clients' offsets also mean nothing in another log, or in a recreated topic.
+            if (null != stored && (fetched.resetEpoch() > stored.resetEpoch() ||
+                stored.queue().exists() && !stored.queue().equals(fetched.queue())))
+            {
+                resetOffset = Math.max(0, fetched.queueOffset());
+                unsentOffset = NONE;
+            }
+            return fetched;
+        });
+    }
+
+    private CompletableFuture<GroupOffset> enqueue(final Supplier<CompletableFuture<GroupOffset>> step)
+    {
+        if (stepCount >= MAX_STEPS)
+        {
+            return CompletableFuture.failedFuture(
+                new Refusal(ResultCode.SYSTEM_BUSY, MAX_STEPS + " requests of the group wait for " + name));
+        }
+
+        stepCount++;
+        final CompletableFuture<GroupOffset> result =
+            lastStep.thenCompose((ignored) -> step.get()).whenComplete((answer, failure) ->
+            {
+                stepCount--;
+                isCurrent = null == failure;
+                stored = isCurrent ? answer : stored;
+            });
+        lastStep = result.exceptionally((failure) -> null);
+        return result;
+    }
+}

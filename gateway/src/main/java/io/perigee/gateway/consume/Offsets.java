@@ -1,0 +1,104 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.GroupOffset;
+import io.perigee.gateway.session.GroupSession;
+import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.access.Right;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+import static io.perigee.gateway.consume.Requests.then;
+
+/**
+ * Serves the offsets of groups and of queues.
+ */
+final class Offsets
+{
+    private static final Need SEE_TOPIC = (request) ->
+    {
+        final String topic = request.command().text("topic");
+        if (!request.caller().seesTopic(topic))
+        {
+            request.caller().require(Right.READ, topic);
+        }
+    };
+
+    private final Function<Broker, BrokerGroups> brokers;
+
+    Offsets(final Function<Broker, BrokerGroups> brokers)
+    {
+        this.brokers = brokers;
+    }
+
+    void addRequests(final RequestTable requests)
+    {
+        requests.atBroker(RequestCode.QUERY_CONSUMER_OFFSET, Consuming.CONSUME, this::query);
+        requests.atBroker(RequestCode.UPDATE_CONSUMER_OFFSET, Consuming.CONSUME, this::commit);
+        requests.atBroker(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, SEE_TOPIC, this::search);
+        requests.atBroker(RequestCode.GET_MIN_OFFSET, SEE_TOPIC, (request) ->
+            then(request, range(request), (range) -> reply(request, range.minOffset())));
+        requests.atBroker(RequestCode.GET_MAX_OFFSET, SEE_TOPIC, (request) ->
+            then(request, range(request), (range) -> reply(request, range.maxOffset())));
+    }
+
+    private void query(final Request request)
+    {
+        final BrokerGroups groups = brokers.apply(request.broker());
+        final String group = Requests.group(request);
+        final QueueName name = Requests.queue(request);
+        final boolean mayAssumeZero = !"false".equals(request.command().text("setZeroIfNotFound", ""));
+        final boolean isServed = null != groups.find(group, name) || groups.isClustering(group);
+        then(request, isServed ? groups.queue(group, name).load() : groups.session().committed(group, name), (stored) ->
+        {
+            if (GroupOffset.NONE == stored.queueOffset() && mayAssumeZero)
+            {
+                then(request, groups.isYoung(name), (isYoung) -> reply(request, isYoung ? 0 : GroupOffset.NONE));
+            }
+            else
+            {
+                reply(request, stored.queueOffset());
+            }
+        });
+    }
+
+    /** A push consumer cannot seek: its lower offset is a late commit, which must not move the group back. */
+    private void commit(final Request request)
+    {
+        final BrokerGroups groups = brokers.apply(request.broker());
+        final String group = Requests.group(request);
+        final long offset = request.command().longValue("commitOffset");
+        final boolean maySeek =
+            groups.members(group).stream().noneMatch((member) -> "CONSUME_PASSIVELY".equals(member.consumeType()));
+        then(request, groups.queue(group, Requests.queue(request)).commit(offset, maySeek),
+            (stored) -> request.reply(Command.success()));
+    }
+
+    /** The upper boundary is the last message of a time or before it. */
+    private void search(final Request request)
+    {
+        final int upper = "upper".equalsIgnoreCase(request.command().text("boundaryType", "")) ? 1 : 0;
+        final long timestampMs = Math.min(request.command().longValue("timestamp"), Long.MAX_VALUE - 1);
+        then(request, brokers.apply(request.broker()).session().offsetAt(Requests.queue(request), timestampMs + upper),
+            (offset) -> reply(request, Math.max(0, offset - upper)));
+    }
+
+    private CompletableFuture<GroupSession.Range> range(final Request request)
+    {
+        return brokers.apply(request.broker()).session().range(Requests.queue(request));
+    }
+
+    private static void reply(final Request request, final long offset)
+    {
+        request.reply(GroupOffset.NONE == offset ?
+            Command.response(ResultCode.QUERY_NOT_FOUND, "the group has no offset in this queue") :
+            Command.success().with("offset", offset));
+    }
+}

@@ -1,0 +1,233 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.StoredMessage;
+import io.perigee.gateway.client.Member;
+import io.perigee.gateway.client.Selector;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Filter;
+import io.perigee.gateway.session.GroupOffset;
+import io.perigee.gateway.session.QueueReader;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One pull of a client. It waits for its subscription, for the gateway to join its group, and for messages.
+ */
+final class Pull
+{
+    private static final int COMMITS = 1;
+    private static final int WAITS = 2;
+    private static final int HAS_SUBSCRIPTION = 4;
+    /** A client starts to pull before it sends the heartbeat with its new subscription. */
+    private static final long HEARTBEAT_WAIT_MS = 1000;
+    /** For more messages that are on their way. */
+    private static final long FILL_WAIT_MS = 20;
+    /** Until the client gets the offset after messages that do not match, so that it can commit it. */
+    private static final long SKIP_WAIT_MS = 1000;
+    /** For the broker, in a pull that does not wait for new messages. */
+    private static final long BROKER_WAIT_MS = 5000;
+    private static final long MAX_WAIT_MS = 60_000;
+
+    private final Pulls pulls;
+    private final BrokerGroups groups;
+    private final Request request;
+    private final Pulls.Key key;
+    private final Batch batch;
+    private final int flags;
+    private final long offset;
+    private final long startNs;
+    private final long waitMs;
+    private Filter filter;
+    /** Null if the client keeps its offsets itself. */
+    private GroupQueue groupQueue;
+    private QueueReader reader;
+    /** Of the queue when the pull came, unless it waits for new messages. */
+    private long endOffset = Long.MAX_VALUE;
+    private boolean awaitsBroker;
+    private boolean isOver;
+
+    Pull(final Pulls pulls, final BrokerGroups groups, final Request request)
+    {
+        final Command command = request.command();
+        this.pulls = pulls;
+        this.groups = groups;
+        this.request = request;
+        key = new Pulls.Key(request.connection(), Requests.group(request), Requests.queue(request));
+        batch = new Batch(request, pulls.cluster.name());
+        flags = command.intValue("sysFlag");
+        offset = command.longValue("queueOffset");
+        startNs = pulls.loop.nowNs();
+        waitMs = has(WAITS) ? Math.min(MAX_WAIT_MS, command.longValue("suspendTimeoutMillis", 0)) : 0;
+    }
+
+    /** Answer if that is possible now. */
+    void serve()
+    {
+        if (isOver || awaitsBroker)
+        {
+            return;
+        }
+        try
+        {
+            if (!key.connection().isOpen())
+            {
+                end();
+            }
+            else if ((null != reader || begin()) && key.connection().isWritable())
+            {
+                read();
+            }
+        }
+        catch (final RuntimeException ex)
+        {
+            fail(ex);
+        }
+    }
+
+    private boolean begin()
+    {
+        final Command command = request.command();
+        filter = has(HAS_SUBSCRIPTION) ?
+            Filter.of(command.text("expressionType", ""), command.text("subscription", "")) : subscribedFilter();
+        if (null == filter)
+        {
+            return false;
+        }
+
+        if (has(COMMITS) || groups.isClustering(key.group()))
+        {
+            groupQueue = groups.queue(key.group(), key.queue());
+            groupQueue.advance(has(COMMITS) ? command.longValue("commitOffset") : GroupOffset.NONE);
+        }
+        reader = pulls.takeReader(key, filter, offset);
+        reader = null != reader ? reader : groups.readers().open(key.queue(), filter, offset);
+        reader.listen(this::serve);
+        return true;
+    }
+
+    /** The newest subscription of the group, as in RocketMQ; null while its heartbeat may still come. */
+    private Filter subscribedFilter()
+    {
+        Selector newest = null;
+        for (final Member member : groups.members(key.group()))
+        {
+            final Selector selector = member.subscriptions().get(key.queue().topic());
+            newest = null != selector && (null == newest || selector.version() > newest.version()) ? selector : newest;
+        }
+
+        if (null != newest && newest.version() >= request.command().longValue("subVersion", 0))
+        {
+            return Filter.of(newest.type(), newest.expression());
+        }
+        if (hasWaited(HEARTBEAT_WAIT_MS))
+        {
+            throw new Refusal(null == newest ? ResultCode.SUBSCRIPTION_NOT_EXIST : ResultCode.SUBSCRIPTION_NOT_LATEST,
+                "no heartbeat of group '" + key.group() + "' has brought this subscription yet");
+        }
+        return null;
+    }
+
+    private void read()
+    {
+        if (null != groupQueue && !groupQueue.isCurrent() && !groupQueue.isClosed())
+        {
+            await(groupQueue.load());
+            return;
+        }
+
+        final long resetOffset = null == groupQueue ? GroupOffset.NONE : groupQueue.redirect(offset);
+        final long movedOffset = resetOffset >= 0 ? resetOffset : reader.movedOffset();
+        if (movedOffset >= 0)
+        {
+            reply(Command.response(ResultCode.PULL_OFFSET_MOVED, "the offset has moved"), movedOffset);
+        }
+        else if (null == reader.peek())
+        {
+            awaitMessages();
+        }
+        else if (!reader.isFilling(batch.maxCount()) || hasWaited(FILL_WAIT_MS))
+        {
+            // The policy may have changed while the pull was held.
+            Consuming.CONSUME.check(request);
+            for (StoredMessage message = reader.peek(); null != message && batch.hasRoom(); message = reader.advance())
+            {
+                batch.add(message, 0);
+            }
+            reply(batch.toResponse(), reader.offset());
+        }
+    }
+
+    private void awaitMessages()
+    {
+        final boolean isAtEnd = offset <= endOffset && reader.offset() >= endOffset;
+        final boolean hasSkipped = reader.offset() > offset;
+        if (waitMs <= 0 && Long.MAX_VALUE == endOffset)
+        {
+            await(groups.session().range(key.queue()).thenAccept((range) -> endOffset = range.maxOffset()));
+        }
+        else if (isAtEnd || hasWaited(waitMs > 0 ? waitMs : BROKER_WAIT_MS) || hasSkipped && hasWaited(SKIP_WAIT_MS))
+        {
+            reply(hasSkipped ? Command.response(ResultCode.PULL_RETRY_IMMEDIATELY, "no message matches") :
+                Command.response(ResultCode.PULL_NOT_FOUND, "no new message"), reader.offset());
+        }
+    }
+
+    private void await(final CompletableFuture<?> answer)
+    {
+        awaitsBroker = true;
+        answer.whenComplete((ignored, failure) ->
+        {
+            awaitsBroker = false;
+            if (null == failure)
+            {
+                serve();
+            }
+            else
+            {
+                fail(failure);
+            }
+        });
+    }
+
+    private void reply(final Command response, final long nextOffset)
+    {
+        request.reply(response.with("nextBeginOffset", nextOffset).with("suggestWhichBrokerId", 0)
+            .with("minOffset", reader.minOffset()).with("maxOffset", reader.maxOffset()));
+        if (ResultCode.PULL_OFFSET_MOVED != response.code())
+        {
+            pulls.keepReader(key, filter, reader);
+            reader = null;
+        }
+        end();
+    }
+
+    private void fail(final Throwable failure)
+    {
+        end();
+        Requests.fail(request, failure);
+    }
+
+    private void end()
+    {
+        isOver = true;
+        pulls.onEnd(key.connection(), this);
+        if (null != reader)
+        {
+            reader.close();
+        }
+    }
+
+    private boolean has(final int flag)
+    {
+        return 0 != (flags & flag);
+    }
+
+    private boolean hasWaited(final long timeMs)
+    {
+        return pulls.loop.nowNs() - startNs >= TimeUnit.MILLISECONDS.toNanos(timeMs);
+    }
+}

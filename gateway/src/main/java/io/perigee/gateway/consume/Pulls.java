@@ -1,0 +1,135 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.Filter;
+import io.perigee.gateway.session.QueueName;
+import io.perigee.gateway.session.QueueReader;
+import io.perigee.protocol.access.Right;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Holds pulls until they can be answered, and keeps the reader of each for the client's next pull.
+ */
+final class Pulls
+{
+    private static final long SCAN_INTERVAL_MS = 50;
+    private static final long IDLE_READER_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int MAX_HELD = 16 * 1024;
+    private static final int MAX_HELD_PER_CONNECTION = 2048;
+
+    final Loop loop;
+    final Cluster cluster;
+
+    private final Function<Broker, BrokerGroups> brokers;
+    private final Map<Connection, Set<Pull>> held = new HashMap<>();
+    private final Map<Key, IdleReader> idle = new HashMap<>();
+    private int heldCount;
+
+    Pulls(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
+    {
+        this.loop = loop;
+        this.cluster = cluster;
+        this.brokers = brokers;
+        loop.every(SCAN_INTERVAL_MS, this::scan);
+    }
+
+    void addRequests(final RequestTable requests)
+    {
+        requests.atBroker(RequestCode.PULL_MESSAGE, Consuming.CONSUME, this::pull);
+        requests.atBroker(RequestCode.LITE_PULL_MESSAGE, Consuming.CONSUME, this::pull);
+        requests.atBroker(RequestCode.CHECK_CLIENT_CONFIG,
+            (request) -> request.caller().require(Right.READ, subscription(request).text("topic")), this::checkFilter);
+    }
+
+    /** The reader of the client's last pull, if that has ended at this offset; otherwise null. */
+    QueueReader takeReader(final Key key, final Filter filter, final long offset)
+    {
+        final IdleReader last = idle.get(key);
+        return null != last && offset == last.offset && filter.equals(last.filter) ? idle.remove(key).reader : null;
+    }
+
+    void keepReader(final Key key, final Filter filter, final QueueReader reader)
+    {
+        reader.listen(null);
+        final IdleReader replaced = idle.put(key, new IdleReader(reader, filter, reader.offset(), loop.nowNs()));
+        if (null != replaced)
+        {
+            replaced.reader.close();
+        }
+    }
+
+    void onEnd(final Connection connection, final Pull pull)
+    {
+        held.get(connection).remove(pull);
+        heldCount--;
+    }
+
+    private void pull(final Request request)
+    {
+        final Set<Pull> ofConnection = held.computeIfAbsent(request.connection(), (ignored) -> new HashSet<>());
+        if (heldCount >= MAX_HELD || ofConnection.size() >= MAX_HELD_PER_CONNECTION)
+        {
+            throw new Refusal(ResultCode.SYSTEM_BUSY,
+                "the gateway holds " + MAX_HELD + " pulls, and " + MAX_HELD_PER_CONNECTION + " of one connection");
+        }
+
+        final Pull pull = new Pull(this, brokers.apply(request.broker()), request);
+        ofConnection.add(pull);
+        heldCount++;
+        pull.serve();
+    }
+
+    private void checkFilter(final Request request)
+    {
+        final JsonObject subscription = subscription(request);
+        final Filter filter = Filter.of(subscription.text("expressionType", ""), subscription.text("subString", ""));
+        Requests.then(request, brokers.apply(request.broker()).readers().check(filter),
+            (ignored) -> request.reply(Command.success()));
+    }
+
+    private void scan()
+    {
+        held.values().stream().flatMap(Set::stream).toList().forEach(Pull::serve);
+        held.values().removeIf(Set::isEmpty);
+        idle.entrySet().removeIf((entry) ->
+        {
+            final boolean isOver =
+                !entry.getKey().connection.isOpen() || loop.nowNs() - entry.getValue().sinceNs >= IDLE_READER_NS;
+            if (isOver)
+            {
+                entry.getValue().reader.close();
+            }
+            return isOver;
+        });
+    }
+
+    private static JsonObject subscription(final Request request)
+    {
+        return request.command().json().object("subscriptionData");
+    }
+
+    /** The pulls of one consumer in one queue. */
+    record Key(Connection connection, String group, QueueName queue)
+    {
+    }
+
+    private record IdleReader(QueueReader reader, Filter filter, long offset, long sinceNs)
+    {
+    }
+}

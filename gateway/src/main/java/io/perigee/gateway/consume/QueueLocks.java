@@ -1,0 +1,111 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.access.Right;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The locks of orderly consumers. A lock outlasts its connection, because its client trusts it for 30 s.
+ */
+final class QueueLocks
+{
+    private static final long LIFETIME_NS = TimeUnit.SECONDS.toNanos(60);
+    private static final long SCAN_INTERVAL_MS = 1000;
+    private static final int MAX_LOCKS = 32 * 1024;
+    private static final int MAX_CLIENT_ID_LENGTH = 255;
+
+    private final Loop loop;
+    private final Map<Key, Lock> locks = new HashMap<>();
+
+    QueueLocks(final Loop loop)
+    {
+        this.loop = loop;
+        loop.every(SCAN_INTERVAL_MS, () -> locks.values().removeIf((lock) -> loop.nowNs() - lock.endNs >= 0));
+    }
+
+    void addRequests(final RequestTable requests)
+    {
+        final Need need =
+            (request) -> request.caller().require(Right.GROUPS, request.command().json().text(Consuming.GROUP));
+        requests.atBroker(RequestCode.LOCK_BATCH_MQ, need, this::lock);
+        requests.atBroker(RequestCode.UNLOCK_BATCH_MQ, need, this::unlock);
+    }
+
+    boolean hasLocks(final String group)
+    {
+        return locks.keySet().stream().anyMatch((key) -> group.equals(key.group));
+    }
+
+    private void lock(final Request request)
+    {
+        final JsonObject body = request.command().json();
+        final Lock wanted = new Lock(owner(request, body), loop.nowNs() + LIFETIME_NS);
+        final List<Map<String, Object>> granted = new ArrayList<>();
+        for (final Key key : keys(request, body))
+        {
+            final Lock held = locks.get(key);
+            if (request.caller().may(Right.READ, key.topic) &&
+                (null == held ? locks.size() < MAX_LOCKS : held.owner.equals(wanted.owner)))
+            {
+                locks.put(key, wanted);
+                granted.add(Map.of("topic", key.topic, "brokerName", key.broker.name(), "queueId", key.queueId));
+            }
+        }
+        request.reply(Command.success().json(Map.of("lockOKMQSet", granted)));
+    }
+
+    private void unlock(final Request request)
+    {
+        final JsonObject body = request.command().json();
+        final Owner owner = owner(request, body);
+        for (final Key key : keys(request, body))
+        {
+            locks.computeIfPresent(key, (ignored, held) -> held.owner.equals(owner) ? null : held);
+        }
+        request.reply(Command.success());
+    }
+
+    private static Owner owner(final Request request, final JsonObject body)
+    {
+        final String clientId = body.text("clientId");
+        if (clientId.length() > MAX_CLIENT_ID_LENGTH)
+        {
+            throw new Refusal(ResultCode.SYSTEM_ERROR, "a client id may have " + MAX_CLIENT_ID_LENGTH + " characters");
+        }
+        return new Owner(request.caller().name(), clientId);
+    }
+
+    private static List<Key> keys(final Request request, final JsonObject body)
+    {
+        final String group = Names.checkGroup(body.text(Consuming.GROUP));
+        return body.objects("mqSet").stream().map((queue) -> new Key(
+            request.broker(), group, Names.checkTopic(queue.text("topic")), queue.longValue("queueId", 0))).toList();
+    }
+
+    private record Key(Broker broker, String group, String topic, long queueId)
+    {
+    }
+
+    private record Owner(String user, String clientId)
+    {
+    }
+
+    private record Lock(Owner owner, long endNs)
+    {
+    }
+}

@@ -1,0 +1,107 @@
+package io.perigee.gateway.consume;
+
+import io.perigee.client.Admin;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.TopicInfo;
+import io.perigee.client.internal.Names;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.message.StoredFormat;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
+
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import static io.perigee.gateway.consume.Requests.then;
+
+/**
+ * Takes back the messages that consumers have failed on.
+ */
+public final class Retries
+{
+    /** RocketMQ's default. */
+    public static final int MAX_RETRIES = 16;
+
+    private final Function<Broker, BrokerGroups> brokers;
+    private final QueueLocks locks;
+
+    Retries(final Function<Broker, BrokerGroups> brokers, final QueueLocks locks)
+    {
+        this.brokers = brokers;
+        this.locks = locks;
+    }
+
+    /**
+     * Choose the topic for a copy that a consumer sends to its retry topic itself. An orderly consumer does that after
+     * its last attempt, and others when a send-back has failed.
+     */
+    public void route(final Request request, final IncomingMessage message, final Consumer<IncomingMessage> send)
+    {
+        if (!message.topic().startsWith(SystemTopics.RETRY_PREFIX))
+        {
+            send.accept(message);
+            return;
+        }
+
+        final String group = message.topic().substring(SystemTopics.RETRY_PREFIX.length());
+        final boolean isDead = message.reconsumeTimes() > message.maxReconsumeTimes() || locks.hasLocks(group);
+        final String topic = isDead ? SystemTopics.DEAD_LETTER_PREFIX + group : message.topic();
+        request.caller().require(Right.GROUPS, group);
+        message.properties().put(StoredFormat.RECONSUME_TIME, Integer.toString(message.reconsumeTimes()));
+        // The copy has the properties of the first delivery, which may have been delayed too.
+        message.properties().keySet()
+            .removeIf((name) -> name.startsWith("TIMER_DEL") || isDead && "DELAY".equals(name));
+        request.admin((admin) -> findOrCreate(admin, topic), (ignored) -> send.accept(message.to(topic, 0)));
+    }
+
+    void addRequests(final RequestTable requests)
+    {
+        requests.atBroker(RequestCode.CONSUMER_SEND_MSG_BACK, Need.right(Right.GROUPS, "group"), this::sendBack);
+    }
+
+    private void sendBack(final Request request)
+    {
+        final Command command = request.command();
+        final BrokerGroups groups = brokers.apply(request.broker());
+        final String group = Names.checkGroup(command.text("group"));
+        final int delayLevel = command.intValue("delayLevel", 0);
+        final int maxRetries = command.intValue("maxReconsumeTimes", MAX_RETRIES);
+        then(request, groups.session().messageAt(command.longValue("offset")), (message) ->
+            then(request, groups.session().topicName(message.topicId()), (topic) ->
+            {
+                if (!request.caller().may(Right.READ, topic))
+                {
+                    throw new Refusal(ResultCode.NO_PERMISSION, "the user may not read the topic of this message");
+                }
+                final GroupQueue queue = groups.queue(group, new QueueName(topic, message.queueId()));
+                then(request, queue.sendBack(message, delayLevel, maxRetries),
+                    (ignored) -> request.reply(Command.success()));
+            }));
+    }
+
+    private static TopicInfo findOrCreate(final Admin admin, final String topic)
+    {
+        try
+        {
+            return admin.describeTopic(topic);
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.TOPIC_NOT_FOUND != ex.code())
+            {
+                throw ex;
+            }
+            return admin.createTopic(topic, 1);
+        }
+    }
+}

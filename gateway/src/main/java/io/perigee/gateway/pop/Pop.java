@@ -1,0 +1,58 @@
+package io.perigee.gateway.pop;
+
+import io.perigee.gateway.consume.Batch;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Filter;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One pop of a client, and the messages that it has got.
+ */
+final class Pop
+{
+    static final int ALL_QUEUES = -1;
+
+    /** The first pop of a queue needs this time to reach the broker. */
+    private static final long MIN_WAIT_MS = 200;
+    private static final long MAX_WAIT_MS = 120_000;
+
+    final Request request;
+    final Batch batch;
+    final Filter filter;
+    final int queueId;
+    final long invisibleMs;
+    final long deadlineNs;
+    final boolean isOrderly;
+    /** Where a new group starts: at the first message, or else at the end. */
+    final boolean startsAtFirst;
+
+    Pop(final Request request, final Batch batch, final long invisibleMs, final long nowNs)
+    {
+        final Command command = request.command();
+        this.request = request;
+        this.batch = batch;
+        this.invisibleMs = invisibleMs;
+        filter = Filter.of(command.text("expType", ""), command.text("exp", ""));
+        queueId = Math.max(ALL_QUEUES, command.intValue("queueId"));
+        deadlineNs = nowNs + TimeUnit.MILLISECONDS.toNanos(
+            Math.max(MIN_WAIT_MS, Math.min(MAX_WAIT_MS, command.longValue("pollTime", 0))));
+        isOrderly = command.isTrue("order");
+        startsAtFirst = 0 == command.intValue("initMode", 0);
+    }
+
+    /** Add the fields from which the client builds the receipts. */
+    static Command withReceipt(final Command response, final long popTimeMs, final long invisibleMs)
+    {
+        return response.with("popTime", popTimeMs).with("invisibleTime", invisibleMs).with("reviveQid", 0);
+    }
+
+    void reply(final long popTimeMs, final long remainingCount)
+    {
+        final Command response =
+            batch.isEmpty() ? Command.response(ResultCode.POLLING_TIMEOUT, "no new message") : batch.toResponse();
+        request.reply(withReceipt(response, popTimeMs, invisibleMs).with("restNum", remainingCount));
+    }
+}

@@ -1,0 +1,123 @@
+package io.perigee.gateway.session;
+
+import io.perigee.client.MessageLocation;
+import io.perigee.client.internal.Namespace;
+import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.protocol.CreditEncoder;
+import io.perigee.protocol.FilterPartEncoder;
+import io.perigee.protocol.GroupDescribeEncoder;
+import io.perigee.protocol.GroupJoinEncoder;
+import io.perigee.protocol.GroupLeaveEncoder;
+import io.perigee.protocol.OffsetCommitEncoder;
+import io.perigee.protocol.OffsetResetEncoder;
+import io.perigee.protocol.PullEncoder;
+import io.perigee.protocol.PullStopEncoder;
+import io.perigee.protocol.SendBackEncoder;
+import io.perigee.transport.session.BrokerSession;
+
+/**
+ * Writes the frames of an only member, and of pulls without a lease.
+ */
+final class ConsumerProxy extends RequestProxy
+{
+    private static final int LONG_POLL_MS = 15_000;
+
+    ConsumerProxy(final BrokerSession session, final Namespace namespace)
+    {
+        super(session, namespace);
+    }
+
+    long groupJoin(final String group)
+    {
+        return write(new GroupJoinEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .memberId(0).subscriptionHash(0).tagsHash(0).groupName(namespace.qualify(group)).encodedLength());
+    }
+
+    long groupLeave(final String group)
+    {
+        return write(new GroupLeaveEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .groupName(namespace.qualify(group)).encodedLength());
+    }
+
+    long groupDescribe(final String group)
+    {
+        return write(new GroupDescribeEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .groupName(namespace.qualify(group)).encodedLength());
+    }
+
+    long offsetCommit(final Membership member, final GroupOffset last, final long queueOffset)
+    {
+        return write(new OffsetCommitEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .generation(member.generation())
+            .queueOffset(queueOffset)
+            .topicId(last.queue().topicId())
+            .queueId(last.queue().queueId())
+            .groupId(member.groupId())
+            .durable(0)
+            .logId(last.queue().logId())
+            .resetEpoch(last.resetEpoch())
+            .encodedLength());
+    }
+
+    /** It is never the last queue of a reset, so the session continues. */
+    long offsetReset(final Membership member, final QueueId queue, final long queueOffset)
+    {
+        return write(new OffsetResetEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .queueOffset(queueOffset)
+            .topicId(queue.topicId())
+            .queueId(queue.queueId())
+            .groupId(member.groupId())
+            .last(0)
+            .encodedLength());
+    }
+
+    long sendBack(final Membership member, final MessageLocation message, final int delayLevel, final int maxRetries)
+    {
+        return write(new SendBackEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .position(message.position())
+            .topicId(message.topicId())
+            .queueId(message.queueId())
+            .groupId(member.groupId())
+            .delayLevel(delayLevel)
+            .maxReconsumeCount(maxRetries)
+            .encodedLength());
+    }
+
+    long pull(final long pullId, final QueueId queue, final ReadPosition start, final int filterId, final long credit)
+    {
+        final PullEncoder pull = new PullEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder);
+        pull.pullId(pullId)
+            .queueOffset(start.queueOffset)
+            .lastTerm(start.lastTerm)
+            .creditLimitBytes(credit)
+            .topicId(queue.topicId())
+            .queueId(queue.queueId())
+            .longPollMs(LONG_POLL_MS)
+            .logId(start.logId)
+            .positionTerm(start.term)
+            .generation(0)
+            .groupId(0)
+            .takesExcerpts(0)
+            .filterId(filterId)
+            .tagHashesCount(0);
+        return write(pull.encodedLength());
+    }
+
+    long credit(final long pullId, final long creditLimitBytes)
+    {
+        return write(new CreditEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pullId).creditLimitBytes(creditLimitBytes).encodedLength());
+    }
+
+    long pullStop(final long pullId)
+    {
+        return write(new PullStopEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .pullId(pullId).encodedLength());
+    }
+
+    long filterPart(final int filterId, final byte[] sql, final int offset, final int length)
+    {
+        return write(new FilterPartEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .filterId(filterId).lengthBytes(sql.length).putSlice(sql, offset, length).encodedLength());
+    }
+}
