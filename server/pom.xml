@@ -91,5 +91,10 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
+      <artifactId>perigee-gateway</artifactId>
+      <version>${project.version}</version>
+    </dependency>
   </dependencies>
 </project>

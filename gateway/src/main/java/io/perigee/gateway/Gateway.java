@@ -14,14 +14,19 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Serves unmodified RocketMQ clients: they use {@link #address()} as their NameServer. Thread-safe.
  */
 public final class Gateway implements AutoCloseable
 {
+    private static final long STATUS_TIMEOUT_S = 3;
+
     private final Loop loop;
     private final String address;
+    private final Supplier<GatewayStatus> status;
 
     /**
      * Runs on the loop.
@@ -42,6 +47,7 @@ public final class Gateway implements AutoCloseable
         final Features features = new Features(context, loop, cluster);
         final Server server =
             new Server(loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
+        status = () -> GatewayStatus.of(cluster, server, features);
         features.requests.serve(server, nameServer, null);
         cluster.onBroker(
             (broker) -> broker.sockets().forEach((socket) -> features.requests.serve(server, socket, broker)));
@@ -76,6 +82,16 @@ public final class Gateway implements AutoCloseable
     public String address()
     {
         return address;
+    }
+
+    /**
+     * Waits for the loop.
+     *
+     * @throws CompletionException if that is stalled.
+     */
+    public GatewayStatus status()
+    {
+        return CompletableFuture.supplyAsync(status, loop).orTimeout(STATUS_TIMEOUT_S, TimeUnit.SECONDS).join();
     }
 
     /**

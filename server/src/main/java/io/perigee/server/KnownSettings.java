@@ -2,6 +2,7 @@ package io.perigee.server;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.ClientContext;
+import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.nameserver.NameServerContext;
 import io.perigee.nameserver.RegistrationContext;
@@ -33,6 +34,7 @@ final class KnownSettings
         sections.put("Transport", of(AeronServerContext.class, MediaDriverContext.class));
         sections.put("NameServer and registration",
             of(PerigeeServerContext.class, NameServerContext.class, RegistrationContext.class));
+        sections.put("Gateway", of(GatewayContext.class));
         sections.put("Clients", of(ClientContext.class, AeronClientContext.class));
         return sections;
     }

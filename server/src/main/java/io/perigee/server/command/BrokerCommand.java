@@ -126,7 +126,7 @@ final class BrokerCommand implements Callable<Integer>
             (0 == context.get(BrokerContext.MEMBER_ID) ? "" : "-" + context.get(BrokerContext.MEMBER_ID)) +
             (ReplicaRole.MASTER == configured ? "" : "-" + BrokerContext.ROLE.format(configured)), terminal);
 
-        return ServerOptions.run(context, terminal, (server) -> null);
+        return ServerOptions.run(context, terminal, (server) -> null, (server) -> null);
     }
 
     @Command(

@@ -23,15 +23,15 @@ import static io.perigee.client.ClientContext.NAMESERVER_TIMEOUT;
  */
 final class ClientOptions
 {
+    static final String NAMESERVER_TEXT = "NameServer to ask; several are separated by commas. Default: the setting " +
+        "perigee.client.nameservers, else the environment's NAMESRV_ADDR, else 127.0.0.1:9876.";
+
     /** Also read by RocketMQ's tools; semicolons separate several. */
     private static final String NAMESERVER_VARIABLE = "NAMESRV_ADDR";
     /** With the time that a JVM takes to start, a dead NameServer is reported within two seconds. */
     private static final long NAMESERVER_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(1_000);
 
-    @Option(
-        names = {"-n", "--nameserver"}, paramLabel = "HOST[:PORT]",
-        description = "NameServer to ask; several are separated by commas. Default: the setting " +
-            "perigee.client.nameservers, else the environment's " + NAMESERVER_VARIABLE + ", else 127.0.0.1:9876.")
+    @Option(names = {"-n", "--nameserver"}, paramLabel = "HOST[:PORT]", description = NAMESERVER_TEXT)
     private String nameServer;
 
     @Mixin
@@ -178,7 +178,13 @@ final class ClientOptions
     /** Call it after {@link #loadSettings()}. */
     String nameServers()
     {
-        return null != nameServer ? nameServer : isVariableSet() && !isSettingSet() ?
+        return nameServers(nameServer);
+    }
+
+    /** @param given by an option; null if it was not. */
+    static String nameServers(final String given)
+    {
+        return null != given ? given : isVariableSet() && !isSettingSet() ?
             System.getenv(NAMESERVER_VARIABLE).replace(';', ',') : new ClientContext().get(ClientContext.NAMESERVERS);
     }
 

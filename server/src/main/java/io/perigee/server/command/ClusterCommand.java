@@ -192,7 +192,8 @@ final class ClusterCommand implements Callable<Integer>
         @Option(names = "--replicas", paramLabel = "N", description = "Make each broker a Raft group of N members.")
         final Integer replicas,
         @Option(names = "--secure", description = "Give a new cluster an authority, and its servers credentials.")
-        final boolean isSecure)
+        final boolean isSecure,
+        @Option(names = "--gateway", description = "Add a gateway for RocketMQ's clients.") final boolean hasGateway)
     {
         checkCount("--nameservers", nameServers);
         checkCount("--brokers", brokers);
@@ -215,7 +216,7 @@ final class ClusterCommand implements Callable<Integer>
                     null == replicas ? 0 : replicas);
             }
             cluster.checkCounts(nameServers, brokers, replicas);
-            if (!cluster.start())
+            if (!cluster.start() || hasGateway && !cluster.startGateway())
             {
                 return ExitCode.INTERRUPTED;
             }
@@ -377,6 +378,10 @@ final class ClusterCommand implements Callable<Integer>
     {
         final String first = cluster.servers().stream()
             .map(LocalServer::name).filter((name) -> name.startsWith("b")).findFirst().orElse("b1");
+        if (null != cluster.gateway())
+        {
+            terminal.out().println("For RocketMQ's clients:  gateway " + cluster.gateway());
+        }
         terminal.out().println("Try:  export NAMESRV_ADDR=" + cluster.nameServers());
         final List<String> commands = new ArrayList<>(List.of("topics create orders", "pub orders hello", "cluster"));
         if (cluster.isSecure())

@@ -1,10 +1,12 @@
 package io.perigee.server.command;
 
+import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SecurityMode;
+import io.perigee.server.GatewayProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.console.ConsoleOptions;
@@ -65,6 +67,11 @@ final class DevCommand implements Callable<Integer>
     @Mixin
     private ConsoleOptions consoleOptions;
 
+    @Option(
+        names = "--gateway",
+        description = "Also serve RocketMQ's clients, on TCP port 19876; with --port, on a free one.")
+    private boolean hasGateway;
+
     DevCommand(final Terminal terminal)
     {
         this.terminal = terminal;
@@ -87,13 +94,19 @@ final class DevCommand implements Callable<Integer>
                 ErrorCode.COMMAND_INVALID, "--token-file, --schema and --allow-writes go with --console only");
         }
 
+        if (hasGateway && SecurityMode.OFF != context.securityMode())
+        {
+            throw new CommandException(ErrorCode.COMMAND_INVALID, "--gateway cannot use the credentials of a broker",
+                "Run '" + Terminal.COMMAND + " gateway' with its own. See docs/gateway.md.");
+        }
+
         // The console has all rights through shared memory, so that of a secured broker needs a login.
         final Path credentials =
             SecurityMode.OFF == context.securityMode() ? null : Path.of(context.get(PerigeeServerContext.CREDENTIALS));
         try (ConsoleServer console = null == consolePort ? null : consoleOptions.listen(
             ConsoleOptions.LOOPBACK, consolePort, "--console", List.of(), credentials, terminal.err()::println))
         {
-            return ServerOptions.run(context, terminal, (server) -> onReady(server, console));
+            return ServerOptions.run(context, terminal, this::startGateway, (server) -> onReady(server, console));
         }
     }
 
@@ -109,6 +122,20 @@ final class DevCommand implements Callable<Integer>
             terminal.err().println("warning " + ex.getMessage());
         }
         return context.set(JournalContext.IS_TRIAL, true);
+    }
+
+    private GatewayProcess startGateway(final PerigeeServer server)
+    {
+        if (!hasGateway)
+        {
+            return null;
+        }
+        final GatewayContext context = new GatewayContext().client(ClientOptions.context(server.nameServer()));
+        ServerOptions.apply(
+            context, GatewayContext.PORT, null == port || GatewayContext.PORT.isConfigured() ? null : 0);
+        final PerigeeServerContext own = new PerigeeServerContext().ignoreProperties()
+            .set(PerigeeServerContext.HTTP_ADDRESS, null == server.httpAddress() ? "off" : "");
+        return GatewayProcess.launch(context, own, terminal.err());
     }
 
     private AutoCloseable onReady(final PerigeeServer server, final ConsoleServer console)

@@ -118,7 +118,8 @@ public final class PerigeeCommand implements Runnable
         final CommandLine commandLine = new CommandLine(new PerigeeCommand(terminal));
         for (final Object verb : List.of(
             new DemoCommand(terminal), new DevCommand(terminal), new NameServerCommand(terminal),
-            new BrokerCommand(terminal), new PubCommand(terminal), new SubCommand(terminal),
+            new BrokerCommand(terminal), new GatewayCommand(terminal),
+            new PubCommand(terminal), new SubCommand(terminal),
             new RecallCommand(terminal), new RequestCommand(terminal), new ReplyCommand(terminal),
             new ReplayCommand(terminal), new TopicsCommand(terminal), new GroupsCommand(terminal),
             new TransactionsCommand(terminal), new AccessCommand(terminal),

@@ -9,6 +9,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ReplicaRole;
 import io.perigee.server.ConfigFile;
 import io.perigee.server.DataDirectory;
+import io.perigee.server.GatewayProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.CommandException;
@@ -18,6 +19,7 @@ import io.perigee.server.terminal.Systemd;
 import io.perigee.server.terminal.Terminal;
 import io.perigee.server.warmup.WarmUp;
 import io.perigee.settings.Setting;
+import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import org.agrona.CloseHelper;
@@ -103,7 +105,7 @@ final class ServerOptions
     }
 
     /** Set what an option was given for. */
-    static <T> void apply(final PerigeeServerContext context, final Setting<T> setting, final T value)
+    static <T> void apply(final Settings<?> context, final Setting<T> setting, final T value)
     {
         if (null != value)
         {
@@ -171,11 +173,13 @@ final class ServerOptions
     /**
      * Run a server until it is interrupted, or fails. After a change of its role it is launched again.
      *
+     * @param gateway starts one for the server, or returns null.
      * @param onReady returns what must be closed before the server, or null.
      */
     static int run(
         final PerigeeServerContext context,
         final Terminal terminal,
+        final Function<PerigeeServer, GatewayProcess> gateway,
         final Function<PerigeeServer, AutoCloseable> onReady)
     {
         PerigeeServerContext current = context;
@@ -184,7 +188,7 @@ final class ServerOptions
         {
             try
             {
-                runOnce(current, terminal, startedMs, onReady);
+                runOnce(current, terminal, startedMs, gateway, onReady);
                 return ExitCode.OK;
             }
             catch (final CancellationException ignore)
@@ -207,6 +211,7 @@ final class ServerOptions
         final PerigeeServerContext context,
         final Terminal terminal,
         final long startedMs,
+        final Function<PerigeeServer, GatewayProcess> gateway,
         final Function<PerigeeServer, AutoCloseable> onReady)
     {
         final ShutdownSignal end = terminal.shutdownSignal().child();
@@ -220,11 +225,14 @@ final class ServerOptions
         {
             awaitReady(server);
             warmUp(server, end);
-            printReady(server, terminal.out(), startedMs);
-            Systemd.notifyReady(terminal.err());
-            final AutoCloseable dependent = onReady.apply(server);
-            end.await();
-            CloseHelper.quietClose(dependent);
+            try (GatewayProcess started = gateway.apply(server))
+            {
+                printReady(server, started, terminal.out(), startedMs);
+                Systemd.notifyReady(terminal.err());
+                final AutoCloseable dependent = onReady.apply(server);
+                end.await();
+                CloseHelper.quietClose(dependent);
+            }
             checkFault(server);
         }
     }
@@ -242,12 +250,13 @@ final class ServerOptions
         server.context().set(PerigeeServerContext.WARM_UP, 0L);
     }
 
-    private static void printReady(final PerigeeServer server, final PrintStream out, final long startedMs)
+    private static void printReady(
+        final PerigeeServer server, final GatewayProcess gateway, final PrintStream out, final long startedMs)
     {
         final PerigeeServerContext context = server.context();
         final ReplicaRole role = server.broker().role();
         out.printf(Locale.ROOT,
-            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%s%s%n",
+            "ready in %.1f s  nameserver %s  broker %s:%d  %s  data %s  driver %s  access %s%s%s%s%n",
             (System.currentTimeMillis() - startedMs) / MS_PER_S, server.nameServer(),
             server.address().host(), server.address().requestPort(),
             server.isMember() ? "member " + context.get(BrokerContext.MEMBER_ID) + " of " +
@@ -256,7 +265,7 @@ final class ServerOptions
             ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
                 "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
             context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess(),
-            null == server.coreLayout() ? "" : "  cores " + server.coreLayout().hot(), httpText(server.httpAddress()));
+            null == server.coreLayout() ? "" : "  cores " + server.coreLayout().hot(), null == gateway ? "" : "  gateway " + gateway.address(), httpText(server.httpAddress()));
         out.flush();
     }
 

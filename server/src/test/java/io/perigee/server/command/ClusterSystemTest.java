@@ -99,6 +99,20 @@ class ClusterSystemTest
         assertEquals(3, status.stream().filter((line) -> line.matches(".* required +1 .*")).count(), status::toString);
     }
 
+    @Test
+    @Tag("long")
+    void shouldKeepTheGatewayOfASecureClusterAtItsAddress() throws Exception
+    {
+        final List<String> started = start("--secure", "--gateway", "--nameservers", "1", "--brokers", "2");
+        assertEquals(List.of("n1 running", "b1 running", "b2 running", "g1 running"), states(started));
+        assertTrue(started.get(5).contains("gateway 127.0.0.1:"), started::toString);
+
+        run(ExitCode.OK, "cluster", "kill", "g1", "--dir", cluster());
+        final List<String> restarted = start("--brokers", "2");
+        assertEquals(states(started), states(restarted));
+        assertEquals(started.get(5), restarted.get(5));
+    }
+
     /** Names and states of the four servers. */
     private static List<String> states(final List<String> lines)
     {

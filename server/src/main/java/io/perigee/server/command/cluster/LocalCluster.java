@@ -4,7 +4,7 @@ import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.StorageLock;
 import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.access.Authority;
@@ -26,11 +26,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * NameServers and brokers on this machine, each in a process of its own that survives the command that started it.
+ * The servers of a cluster on this machine, each in a process of its own that survives the command that started it.
  * Their directory has a file with one line for each of them, and their logs and data.
  */
 public final class LocalCluster implements AutoCloseable
@@ -40,6 +40,7 @@ public final class LocalCluster implements AutoCloseable
     private static final String READY = "ready ";
     private static final String ERROR = "error ";
     private static final int BROKER_PORTS = 2;
+    private static final int GATEWAY_PORTS_PER_BROKER = 4;
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
@@ -84,8 +85,13 @@ public final class LocalCluster implements AutoCloseable
     /** Addresses of all NameServers, separated by commas. */
     public String nameServers()
     {
-        return servers.stream().filter(LocalServer::isNameServer).map(LocalServer::address)
-            .collect(Collectors.joining(","));
+        return of(Kind.NAMESERVER).map(LocalServer::address).collect(Collectors.joining(","));
+    }
+
+    /** The NameServer address for RocketMQ's clients; null without a gateway. */
+    public String gateway()
+    {
+        return of(Kind.GATEWAY).map(LocalServer::address).findAny().orElse(null);
     }
 
     public Path log(final LocalServer server)
@@ -141,17 +147,27 @@ public final class LocalCluster implements AutoCloseable
     /** Throw if a command names another number of servers than there are. Null is any number. */
     public void checkCounts(final Integer nameServerCount, final Integer brokerCount, final Integer memberCount)
     {
-        final int existing = (int)servers.stream().filter(LocalServer::isNameServer).count();
-        checkCount("--nameservers", nameServerCount, existing);
-        final int names = (int)servers.stream().map(LocalServer::brokerName).distinct().count() - existing;
+        checkCount("--nameservers", nameServerCount, (int)of(Kind.NAMESERVER).count());
+        final int names = brokerNames().size();
         checkCount("--brokers", brokerCount, names);
-        checkCount("--replicas", memberCount, (servers.size() - existing) / Math.max(1, names));
+        checkCount("--replicas", memberCount, (int)of(Kind.BROKER).count() / Math.max(1, names));
     }
 
     /** Start all servers that do not run, and wait until they are ready. Returns false if that was interrupted. */
     public boolean start()
     {
-        return start(LocalServer::isNameServer) && start((server) -> !server.isNameServer());
+        return start(Kind.NAMESERVER) && start(Kind.BROKER) && start(Kind.GATEWAY);
+    }
+
+    /** Add a gateway if there is none, and start it. The other servers must run, so that it takes other ports. */
+    public boolean startGateway()
+    {
+        if (null == gateway())
+        {
+            servers.add(new LocalServer(
+                "g1", FreePorts.find(LocalServer.HOST, 1 + GATEWAY_PORTS_PER_BROKER * brokerNames().size())));
+        }
+        return start(Kind.GATEWAY);
     }
 
     /** End a server as a power failure would, and wait until it is gone. */
@@ -169,16 +185,26 @@ public final class LocalCluster implements AutoCloseable
         await(() -> !server.isRunning(), STOP_TIMEOUT);
     }
 
-    /** End all servers, the brokers first, so that they deregister. Returns false if that was interrupted. */
+    /** End all servers, the NameServers last, so that brokers deregister. Returns false if that was interrupted. */
     public boolean stop()
     {
-        return stop((server) -> !server.isNameServer()) && stop(LocalServer::isNameServer);
+        return stop(Kind.GATEWAY) && stop(Kind.BROKER) && stop(Kind.NAMESERVER);
     }
 
     @Override
     public void close()
     {
         CloseHelper.close(lock);
+    }
+
+    private Stream<LocalServer> of(final Kind kind)
+    {
+        return servers.stream().filter((server) -> kind == server.kind());
+    }
+
+    private List<String> brokerNames()
+    {
+        return of(Kind.BROKER).map(LocalServer::brokerName).distinct().toList();
     }
 
     private void checkCount(final String option, final Integer count, final int existing)
@@ -191,12 +217,12 @@ public final class LocalCluster implements AutoCloseable
         }
     }
 
-    private boolean start(final Predicate<LocalServer> filter)
+    private boolean start(final Kind kind)
     {
         final List<Start> starts = new ArrayList<>();
         for (int i = 0; i < servers.size(); i++)
         {
-            if (filter.test(servers.get(i)) && !servers.get(i).isRunning())
+            if (kind == servers.get(i).kind() && !servers.get(i).isRunning())
             {
                 final long logLength = log(servers.get(i)).toFile().length();
                 servers.set(i, servers.get(i).withProcess(launch(servers.get(i))));
@@ -210,10 +236,18 @@ public final class LocalCluster implements AutoCloseable
 
     private long launch(final LocalServer server)
     {
-        final List<String> command = new ArrayList<>(server.isNameServer() ?
-            List.of(Terminal.COMMAND, "nameserver") :
-            List.of(Terminal.COMMAND, "broker", "--name", server.brokerName(), "--nameserver", nameServers(),
-            "--data", directory.resolve(server.name()).toString()));
+        final List<String> command = new ArrayList<>(List.of(Terminal.COMMAND, server.kind().toString()));
+        if (Kind.BROKER == server.kind())
+        {
+            command.addAll(List.of("--name", server.brokerName(), "--nameserver", nameServers(),
+                "--data", directory.resolve(server.name()).toString()));
+        }
+        else if (Kind.GATEWAY == server.kind())
+        {
+            command.addAll(List.of("--nameserver", nameServers(),
+                "--broker-port", Integer.toString(server.port() + GATEWAY_PORTS_PER_BROKER)));
+            command.addAll(isSecure() ? List.of("--secrets", secrets().toString()) : List.of());
+        }
         command.addAll(List.of("--bind", LocalServer.HOST, "--port", Integer.toString(server.port())));
         command.addAll(isSecure() ? List.of("--credentials", credentials(server).toString()) : List.of());
         if (!server.memberId().isEmpty())
@@ -248,8 +282,18 @@ public final class LocalCluster implements AutoCloseable
         final Path file = accessDirectory().resolve(server.name() + ".pem");
         if (!Files.exists(file))
         {
-            final Principal.Kind kind = server.isNameServer() ? Principal.Kind.NAMESERVER : Principal.Kind.BROKER;
-            SecretFile.write(file, Authority.open(accessDirectory()).issue(kind, server.brokerName()).text());
+            SecretFile.write(file, Authority.open(accessDirectory()).issue(server.kind(), server.brokerName()).text());
+        }
+        return file;
+    }
+
+    /** Creates a file without users if it is missing. */
+    private Path secrets()
+    {
+        final Path file = accessDirectory().resolve("gateway.secrets");
+        if (!Files.exists(file))
+        {
+            SecretFile.write(file, "# USER = SECRET, for each user of RocketMQ's clients. See docs/gateway.md.\n");
         }
         return file;
     }
@@ -286,9 +330,9 @@ public final class LocalCluster implements AutoCloseable
         }
     }
 
-    private boolean stop(final Predicate<LocalServer> filter)
+    private boolean stop(final Kind kind)
     {
-        final List<LocalServer> running = servers.stream().filter(filter).filter(LocalServer::isRunning).toList();
+        final List<LocalServer> running = of(kind).filter(LocalServer::isRunning).toList();
         running.forEach((server) -> server.end(false));
         final boolean isOver = await(() -> running.stream().noneMatch(LocalServer::isRunning), STOP_TIMEOUT);
         if (!isOver && !shutdownSignal.isRequested())

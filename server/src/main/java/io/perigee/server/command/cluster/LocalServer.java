@@ -1,6 +1,7 @@
 package io.perigee.server.command.cluster;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal.Kind;
 import io.perigee.server.terminal.CommandException;
 
 import java.io.IOException;
@@ -13,8 +14,8 @@ import java.util.regex.Pattern;
 /**
  * A server of a {@link LocalCluster}, with the process that runs it or has run it.
  *
- * @param name       n1, n2 and so on for NameServers, b1, b2 and so on for brokers.
- * @param port       first UDP port, on loopback.
+ * @param name       n1, n2 and so on for NameServers, b1, b2 and so on for brokers, g1 for the gateway.
+ * @param port       first port, on loopback.
  * @param pid        of the process; 0 if it was never started.
  * @param startTicks when the process started, which distinguishes it from a later one with the same pid.
  */
@@ -23,7 +24,7 @@ public record LocalServer(String name, int port, long pid, long startTicks)
     static final String HOST = "127.0.0.1";
 
     private static final Pattern LINE =
-        Pattern.compile("([nb]\\d{1,3}(?:-\\d)?) (\\d{1,5}) (\\d{1,18}) (-?\\d{1,18})");
+        Pattern.compile("([nbg]\\d{1,3}(?:-\\d)?) (\\d{1,5}) (\\d{1,18}) (-?\\d{1,18})");
     private static final long NONE = -1;
     /** Fields of a process in {@code /proc}, counted after its name. */
     private static final int STATE_FIELD = 0;
@@ -52,9 +53,9 @@ public record LocalServer(String name, int port, long pid, long startTicks)
         return new LocalServer(name, port, newPid, startTicks(newPid));
     }
 
-    boolean isNameServer()
+    Kind kind()
     {
-        return name.startsWith("n");
+        return name.startsWith("n") ? Kind.NAMESERVER : name.startsWith("g") ? Kind.GATEWAY : Kind.BROKER;
     }
 
     /** The members of the Raft group b1 are named b1-1, b1-2 and so on. */

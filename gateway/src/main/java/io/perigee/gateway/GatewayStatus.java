@@ -1,0 +1,52 @@
+package io.perigee.gateway;
+
+import io.perigee.gateway.client.ClientTable;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.remoting.Server;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The clients and the traffic of a gateway at one time.
+ *
+ * @param brokerCount     that have a port.
+ * @param connectionCount on all ports.
+ * @param requestCount    since the start.
+ * @param producers       by broker and group.
+ * @param consumers       by broker and group.
+ */
+public record GatewayStatus(
+    int brokerCount, int connectionCount, long requestCount, List<Group> producers, List<Group> consumers)
+{
+    /**
+     * A group of RocketMQ clients.
+     *
+     * @param broker      whose port gets their heartbeats.
+     * @param name        of the group.
+     * @param memberCount by client id.
+     */
+    public record Group(String broker, String name, int memberCount)
+    {
+    }
+
+    /**
+     * Runs on the loop.
+     */
+    static GatewayStatus of(final Cluster cluster, final Server server, final Features features)
+    {
+        final ClientTable clients = features.clients;
+        final List<Group> producers = new ArrayList<>();
+        final List<Group> consumers = new ArrayList<>();
+        for (final Broker broker : cluster.brokers())
+        {
+            clients.producerGroups(broker).forEach(
+                (name) -> producers.add(new Group(broker.name(), name, clients.producers(broker, name).size())));
+            clients.consumerGroups(broker).forEach(
+                (name) -> consumers.add(new Group(broker.name(), name, clients.consumers(broker, name).size())));
+        }
+        return new GatewayStatus(
+            cluster.brokers().size(), server.connectionCount(), features.requests.requestCount(), producers, consumers);
+    }
+}

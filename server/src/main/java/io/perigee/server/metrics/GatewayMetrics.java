@@ -1,0 +1,34 @@
+package io.perigee.server.metrics;
+
+import io.perigee.gateway.GatewayStatus;
+
+import java.util.List;
+
+/**
+ * The metrics of a gateway.
+ */
+public final class GatewayMetrics
+{
+    private GatewayMetrics()
+    {
+    }
+
+    public static void write(final MetricsWriter out, final GatewayStatus status)
+    {
+        out.metric("perigee_gateway_brokers", "Brokers that have a port.").series().value(status.brokerCount());
+        out.metric("perigee_gateway_connections", "Connections of RocketMQ clients.").series()
+            .value(status.connectionCount());
+        out.metric("perigee_gateway_requests_total", "Requests of RocketMQ clients.").series()
+            .value(status.requestCount());
+        writeGroups(out.metric("perigee_gateway_producers", "RocketMQ producers of a group."), status.producers());
+        writeGroups(out.metric("perigee_gateway_consumers", "RocketMQ consumers of a group."), status.consumers());
+    }
+
+    private static void writeGroups(final MetricsWriter out, final List<GatewayStatus.Group> groups)
+    {
+        for (final GatewayStatus.Group group : groups)
+        {
+            out.series().label("broker", group.broker()).label("group", group.name()).value(group.memberCount());
+        }
+    }
+}

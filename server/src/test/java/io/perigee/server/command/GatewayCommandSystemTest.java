@@ -1,0 +1,101 @@
+package io.perigee.server.command;
+
+import io.perigee.server.FreePorts;
+import io.perigee.server.metrics.HttpAnswer;
+import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("system")
+@Timeout(120)
+class GatewayCommandSystemTest
+{
+    private static final String HOST = "127.0.0.1";
+
+    private final int port = FreePorts.find(HOST, 8);
+    private final String nameServer = HOST + ":" + (port + 5);
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldBeUnhealthyWithoutBrokersAndRefuseATakenPort()
+    {
+        final String[] arguments = {"gateway", "-n", nameServer, "--port", Integer.toString(port)};
+        try (ChildCommand gateway = ChildCommand.start(directory, List.of(), arguments))
+        {
+            gateway.awaitLine("ready  gateway " + HOST + ":" + port);
+            assertEquals(503, get("/health").status());
+
+            final Commands.Result second = Commands.run(arguments);
+            assertNotEquals(ExitCode.OK, second.exitCode());
+            assertTrue(second.err().startsWith("error PG-") && second.err().contains(":" + port), second.err());
+
+            gateway.terminate();
+            assertEquals(ExitCode.OK, gateway.awaitExit(), gateway::errors);
+        }
+    }
+
+    @Test
+    void shouldCountTheClientsOfTheGatewayOfDev() throws IOException
+    {
+        try (ChildCommand dev = ChildCommand.start(
+            directory, List.of("perigee.gateway.port=" + port, "perigee.gateway.broker.port=" + (port + 4)),
+            "dev", "--gateway", "--port", Integer.toString(port + 5), "--data", directory + "/data"))
+        {
+            assertTrue(dev.awaitLine("ready in ").lines().get(0).contains("  gateway " + HOST + ":" + port));
+            Await.until(() -> 200 == get("/health").status());
+
+            try (Socket socket = new Socket(HOST, port + 4))
+            {
+                sendHeartbeat(new DataOutputStream(socket.getOutputStream()));
+                assertNotEquals(-1, socket.getInputStream().read());
+
+                final HttpAnswer metrics = get("/metrics");
+                assertEquals(1, metrics.value("perigee_gateway_connections"));
+                assertEquals(1, metrics.value("perigee_gateway_consumers{broker=\"b0\",group=\"risk\"}"));
+                final String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+                metrics.text().lines().filter((line) -> line.startsWith("# TYPE "))
+                    .forEach((line) -> assertTrue(page.contains(line.split(" ")[2]), line));
+            }
+            dev.terminate();
+            assertEquals(ExitCode.OK, dev.awaitExit(), dev::errors);
+        }
+    }
+
+    private static void sendHeartbeat(final DataOutputStream out) throws IOException
+    {
+        final String header = "{\"code\":34,\"opaque\":1,\"flag\":0}";
+        final String body = "{\"clientID\":\"one\",\"consumerDataSet\":[{\"groupName\":\"risk\"}]}";
+        out.writeInt(Integer.BYTES + header.length() + body.length());
+        out.writeInt(header.length());
+        out.writeBytes(header + body);
+    }
+
+    private HttpAnswer get(final String path)
+    {
+        try
+        {
+            return HttpAnswer.get(HOST + ":" + (port + 1), path);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}
