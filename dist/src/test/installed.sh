@@ -96,6 +96,13 @@ expect "root does not trust the service account" 'PG-7002' perigee topics
 perigee access issue broker b0 --dir /etc/perigee/access --out /etc/perigee/broker.pem
 expect "rotated credentials keep their owner" '^perigee 600' stat -c '%U %a' /etc/perigee/broker.pem
 
+expect "the gateway is off" '^inactive' systemctl is-active perigee-gateway
+perigee access issue gateway g0 --dir /etc/perigee/access --out /etc/perigee/gateway.pem
+install -m 600 /dev/null /etc/perigee/gateway.secrets
+chown perigee /etc/perigee/gateway.{pem,secrets}
+sed -i 's|^#\(perigee.* = /etc/\)|\1|' /etc/perigee/gateway.conf
+expect "an operator can enable it" 'exit 0$' systemctl enable --now perigee-gateway
+
 kill -KILL "$(property MainPID)"
 expect "a killed broker is restarted" 'exit 0$' await_restart
 expect "its messages are kept" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
@@ -121,6 +128,7 @@ expect "it restarts the broker" 'exit 0$' test "$(property MainPID)" -ne "$befor
 expect "it keeps the settings" 'retention.time=96h' \
     sh -c 'grep " pid " /var/lib/perigee/broker/logs/server.log | tail -n 1'
 expect "it keeps the messages" 'first.*second|second.*first' as alice perigee sub demo --until end --raw
+expect "it keeps the gateway running" '^active' systemctl is-active perigee-gateway
 expect "it keeps access control" 'PG-7002' perigee topics
 sed -i 's/^#perigee.security.mode.*/perigee.security.mode = off/' /etc/perigee/{broker,nameserver}.conf
 systemctl restart "${units[@]}"
