@@ -1,0 +1,223 @@
+package io.perigee.gateway;
+
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.testkit.process.Await;
+import org.apache.rocketmq.common.message.Message;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+import static io.perigee.gateway.RawConsumer.messages;
+import static io.perigee.gateway.RawConsumer.tags;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("system")
+@Timeout(60)
+class PullTest
+{
+    private final GatewayFixture fixture = GatewayFixture.shared();
+    private final RawConsumer consumer = new RawConsumer(fixture);
+    private final RawClient raw = consumer.raw;
+
+    @AfterEach
+    void close()
+    {
+        consumer.close();
+    }
+
+    @Test
+    void shouldNameNextOffsetInEachResult() throws Exception
+    {
+        consumer.produce("a", "b", "c");
+
+        assertResult(ResultCode.SUCCESS, 2, consumer.pull(0).with("maxMsgNums", 2));
+        assertResult(ResultCode.SUCCESS, 1, consumer.pull(0).with("maxMsgBytes", 1));
+        assertResult(ResultCode.PULL_RETRY_IMMEDIATELY, 3, consumer.pull(1).with("subscription", "a || x"));
+        assertResult(ResultCode.PULL_RETRY_IMMEDIATELY, 3, sql("TAGS = 'x'"));
+        assertResult(ResultCode.PULL_NOT_FOUND, 3, consumer.pull(3));
+        assertResult(ResultCode.PULL_NOT_FOUND, 3, waiting(3, 10));
+        assertResult(ResultCode.PULL_OFFSET_MOVED, 3, consumer.pull(4));
+        assertResult(ResultCode.PULL_OFFSET_MOVED, 0, consumer.pull(-2));
+        assertResult(ResultCode.PULL_NOT_FOUND, 0, consumer.pull(0).with("topic", "%RETRY%" + consumer.group));
+    }
+
+    @Test
+    void shouldRefuseBadPullsAndServeTheNext() throws Exception
+    {
+        consumer.produce("a", "b");
+
+        assertEquals(ResultCode.TOPIC_NOT_EXIST, raw.call(consumer.pull(0).with("topic", "missing")).code());
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(consumer.pull(0).with("queueId", -7)).code());
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(consumer.pull(0).with("topic", "t".repeat(5000))).code());
+        assertEquals(ResultCode.SUBSCRIPTION_NOT_EXIST, raw.call(consumer.pull(0).with("sysFlag", 0)).code());
+        assertEquals(ResultCode.SUBSCRIPTION_PARSE_FAILED, raw.call(sql("TAGS = = 1")).code());
+        assertEquals(ResultCode.SUBSCRIPTION_PARSE_FAILED, raw.call(sql("")).code());
+        assertEquals(List.of("b"), tags(raw.call(sql("TAGS IN ('b', '" + "x".repeat(2000) + "')"))));
+    }
+
+    @Test
+    void shouldReadMoreThanItsWindowInOrder() throws Exception
+    {
+        final List<String> sent = IntStream.range(0, 4000).mapToObj(Integer::toString).toList();
+        for (int i = 0; i < sent.size(); i += 100)
+        {
+            consumer.produce(sent.subList(i, i + 100).toArray(String[]::new));
+        }
+
+        final List<String> received = new ArrayList<>();
+        while (received.size() < sent.size())
+        {
+            received.addAll(tags(raw.call(consumer.pull(received.size()))));
+        }
+        assertEquals(sent, received);
+        assertEquals(List.of("3999"), tags(raw.call(consumer.pull(0).with("subscription", "3999"))));
+    }
+
+    @Test
+    void shouldRereadLongMessagesThatExceedItsMemory() throws Exception
+    {
+        final byte[] body = new byte[3 << 20];
+        new Random(1).nextBytes(body);
+        consumer.produce("a");
+        fixture.producer().send(new Message(consumer.topic, body));
+
+        for (int offset = 0; offset < 2; offset++)
+        {
+            for (int group = 0; group < 16; group++)
+            {
+                raw.send(waiting(offset, 20_000).with("consumerGroup", "reader" + group).with("maxMsgNums", 1));
+            }
+            for (int group = 0; group < 16; group++)
+            {
+                assertArrayEquals(0 == offset ? new byte[100] : body, messages(raw.nextResponse()).get(0).getBody());
+            }
+        }
+    }
+
+    @Test
+    void shouldMoveBackOnlyForConsumersThatCanSeek() throws Exception
+    {
+        consumer.produce("a", "b", "c");
+        consumer.join("CONSUME_PASSIVELY");
+        consumer.commit(3);
+        consumer.commit(1);
+        assertEquals(3, consumer.committed());
+
+        consumer.join("CONSUME_ACTIVELY");
+        consumer.commit(1);
+        assertEquals(1, consumer.committed());
+        assertEquals(ResultCode.SYSTEM_ERROR, consumer.commit(4));
+        assertEquals(List.of("c"), tags(raw.call(consumer.pull(2))));
+    }
+
+    @Test
+    void shouldIgnoreCommitsUntilClientFollowsReset() throws Exception
+    {
+        consumer.produce("a", "b", "c");
+        consumer.join("CONSUME_PASSIVELY");
+        consumer.commit(3);
+        raw.send(waiting(3, 20_000));
+
+        consumer.reset(1);
+        assertEquals(ResultCode.PULL_OFFSET_MOVED, raw.nextResponse().code());
+        consumer.commit(3);
+        assertResult(ResultCode.PULL_OFFSET_MOVED, 1, consumer.pull(3).with("sysFlag", 5).with("commitOffset", 3));
+
+        assertEquals(List.of("b", "c"), tags(raw.call(consumer.pull(1))));
+        consumer.commit(2);
+        assertEquals(2, consumer.committed());
+    }
+
+    @Test
+    void shouldPassGroupBetweenNativeMembersAndGateway() throws Exception
+    {
+        final Subscription subscription = new Subscription().topic(consumer.topic).fromEarliest().group(consumer.group);
+        consumer.join("CONSUME_PASSIVELY");
+        try (Subscriber member = fixture.client().addSubscriber(subscription))
+        {
+            member.awaitConnected(Duration.ofSeconds(30));
+            assertEquals(ResultCode.NO_PERMISSION, raw.call(consumer.pull(0)).code());
+            assertEquals(ResultCode.NO_PERMISSION, consumer.commit(0));
+        }
+
+        consumer.produce("a", "b");
+        Await.until(() -> ResultCode.SUCCESS == consumer.commit(1));
+        raw.close();
+
+        try (Subscriber member = fixture.client().addSubscriber(subscription))
+        {
+            Await.until(() -> 1 == member.poll((message) -> assertEquals(1, message.queueOffset()), 1));
+        }
+    }
+
+    @Test
+    void shouldReportOffsets() throws Exception
+    {
+        consumer.produce("a", "b");
+        final Command search = consumer.request(RequestCode.SEARCH_OFFSET_BY_TIMESTAMP);
+        final Command query = consumer.request(RequestCode.QUERY_CONSUMER_OFFSET);
+
+        assertEquals(0, raw.call(consumer.request(RequestCode.GET_MIN_OFFSET)).longValue("offset"));
+        assertEquals(2, raw.call(consumer.request(RequestCode.GET_MAX_OFFSET)).longValue("offset"));
+        assertEquals(0, raw.call(search.with("timestamp", 0)).longValue("offset"));
+        assertEquals(2, raw.call(search.with("timestamp", Long.MAX_VALUE)).longValue("offset"));
+        assertEquals(1, raw.call(search.with("boundaryType", "UPPER")).longValue("offset"));
+        assertEquals(0, raw.call(query).longValue("offset"));
+        assertEquals(ResultCode.QUERY_NOT_FOUND, raw.call(query.with("setZeroIfNotFound", false)).code());
+    }
+
+    @Test
+    void shouldLockQueueForOneClient()
+    {
+        assertTrue(locks("first"));
+        raw.call(lockRequest(RequestCode.UNLOCK_BATCH_MQ, "second"));
+        assertFalse(locks("second"));
+        assertTrue(locks("first"));
+
+        raw.call(lockRequest(RequestCode.UNLOCK_BATCH_MQ, "first"));
+        assertTrue(locks("second"));
+    }
+
+    private boolean locks(final String clientId)
+    {
+        return !raw.call(lockRequest(RequestCode.LOCK_BATCH_MQ, clientId)).json().objects("lockOKMQSet").isEmpty();
+    }
+
+    private Command lockRequest(final int code, final String clientId)
+    {
+        return Command.request(code).json(Map.of("consumerGroup", consumer.group, "clientId", clientId,
+            "mqSet", List.of(Map.of("topic", consumer.topic, "queueId", 0))));
+    }
+
+    private Command sql(final String condition)
+    {
+        return consumer.pull(0).with("expressionType", "SQL92").with("subscription", condition);
+    }
+
+    private Command waiting(final long offset, final long waitMs)
+    {
+        return consumer.pull(offset).with("sysFlag", 6).with("suspendTimeoutMillis", waitMs);
+    }
+
+    private void assertResult(final int code, final long nextOffset, final Command pull)
+    {
+        final Command response = raw.call(pull);
+        assertEquals(code, response.code(), response.remark());
+        assertEquals(nextOffset, response.longValue("nextBeginOffset"));
+    }
+}
