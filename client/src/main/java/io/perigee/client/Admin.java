@@ -411,7 +411,7 @@ public interface Admin extends AutoCloseable
         throw new UnsupportedOperationException("applyPolicy");
     }
 
-    /** The policy of the broker; {@link Policy#EMPTY} if it has none. Only an admin may read it. */
+    /** The policy of the broker; {@link Policy#EMPTY} if it has none. Only admins and gateways may read it. */
     default Policy policy()
     {
         throw new UnsupportedOperationException("policy");

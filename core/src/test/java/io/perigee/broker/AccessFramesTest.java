@@ -116,7 +116,7 @@ class AccessFramesTest extends AccessFixture
         assertRefused(one, new Identity(principal, "1", fixture.epochMs() - 1), ErrorCode.CREDENTIALS_EXPIRED);
         assertRefused(one, new Identity(principal, "dead", Long.MAX_VALUE), CREDENTIALS_REVOKED);
         assertRefused(one, TestIdentities.of(Principal.Kind.USER, "b0", "2"), ACCESS_DENIED);
-        assertRefused(one, TestIdentities.of(Principal.Kind.GATEWAY, "ann", "2"), ACCESS_DENIED);
+        assertRefused(one, TestIdentities.of(Principal.Kind.NAMESERVER, "ann", "2"), ACCESS_DENIED);
         assertRefused(one, TestIdentities.of(Principal.Kind.BROKER, "b1", "2"), ACCESS_DENIED);
         assertRefused(one, BROKER == valid ? ADMIN : BROKER, ACCESS_DENIED);
 
@@ -130,6 +130,25 @@ class AccessFramesTest extends AccessFixture
 
         allow(one.needs);
         final AccessClient client = open(one, valid);
+        one.frame.accept(this, client);
+        assertEquals(OK, client.connectStatus);
+        assertEquals(one.name.startsWith("Member") ? ErrorCode.MEMBER_CHANGE_INVALID : OK, client.status());
+    }
+
+    @ParameterizedTest
+    @MethodSource("cases")
+    void shouldGiveGatewayTheRightsOfUsersAndThePolicyToRead(final Case one)
+    {
+        fill();
+        allow("monitor");
+        final Identity gateway = TestIdentities.of(Principal.Kind.GATEWAY, "g0", "2");
+        if (one.needs.matches("admin|peer") && !one.name.startsWith("PolicyRead"))
+        {
+            assertRefused(one, gateway, ACCESS_DENIED);
+            return;
+        }
+
+        final AccessClient client = open(one, gateway);
         one.frame.accept(this, client);
         assertEquals(OK, client.connectStatus);
         assertEquals(one.name.startsWith("Member") ? ErrorCode.MEMBER_CHANGE_INVALID : OK, client.status());

@@ -108,6 +108,12 @@ public enum RequestKind
         return right;
     }
 
+    /** A gateway may do what any user may, and read the policy. */
+    public boolean isOpenToGateways()
+    {
+        return RequestRight.ADMIN != right || POLICY_READ == this;
+    }
+
     public boolean waitsForQuorum()
     {
         return Quorum.CONFIRMS == quorum;

@@ -151,7 +151,8 @@ final class RequestLoop
     {
         final Request request = event.request;
         final User user = request.session.user;
-        if (null != user && !request.isAllowed(user.rights()))
+        if (null != user && !request.isAllowed(user.rights()) ||
+            !request.kind.isOpenToGateways() && request.session.isGateway())
         {
             request.finish(ErrorCode.ACCESS_DENIED);
         }

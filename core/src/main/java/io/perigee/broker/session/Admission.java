@@ -154,7 +154,8 @@ final class Admission
             return ErrorCode.CREDENTIALS_REVOKED;
         }
 
-        final boolean isClient = Principal.Kind.ADMIN == principal.kind() || null != session.user;
+        final boolean isClient = Principal.Kind.ADMIN == principal.kind() || session.isGateway() ||
+            null != session.user;
         if (isClient ? Lane.PEER == lane : Lane.REQUEST == lane || !principal.isBroker(ctx.get(BrokerContext.NAME)))
         {
             return deny(session, principal + (Lane.REQUEST == lane ? " is no user or admin" : " is no replica here"));

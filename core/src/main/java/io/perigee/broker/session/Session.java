@@ -112,6 +112,12 @@ public abstract class Session
         return null != identity && Principal.Kind.BROKER == identity.principal().kind();
     }
 
+    /** Whether it has the certificate of a gateway, which applies the policy to its own clients. */
+    public final boolean isGateway()
+    {
+        return null != identity && Principal.Kind.GATEWAY == identity.principal().kind();
+    }
+
     /** Whether it is trusted for being on the broker's host. A certificate has only its own rights there. */
     public final boolean isLocal()
     {

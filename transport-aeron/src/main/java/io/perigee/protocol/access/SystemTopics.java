@@ -8,6 +8,8 @@ public final class SystemTopics
     /** Holds the replies to all requesters. */
     public static final String REPLY = "%REPLY%";
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
+    /** The group that elects a gateway, and the topic of the gateways' settings. No rule gives a right to them. */
+    public static final String GATEWAY = "%GATEWAY%";
 
     private SystemTopics()
     {

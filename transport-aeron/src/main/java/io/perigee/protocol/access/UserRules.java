@@ -49,7 +49,8 @@ public record UserRules(
     /** Whether a rule gives the right to a name. Does not allocate. */
     public boolean allows(final Right right, final String name)
     {
-        return Right.MONITOR == right ? monitor : null != match(right, name, 0) || null != matchGroup(right, name);
+        return Right.MONITOR == right ? monitor :
+            !SystemTopics.GATEWAY.equals(name) && (null != match(right, name, 0) || null != matchGroup(right, name));
     }
 
     /** The rule that gives the right, such as {@code read = "prices-*"}; null if there is none. */
