@@ -12,6 +12,7 @@ import io.perigee.protocol.access.Policy;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Describes brokers, topics, groups and stored messages, changes topics, and resets and deletes groups. Changes from
@@ -301,6 +302,13 @@ public interface Admin extends AutoCloseable
      * @param timestampMs in milliseconds since the epoch.
      */
     void resetOffsetsByTime(String group, String topic, long timestampMs);
+
+    /** Move a group in some queues of a topic, by their ids: see {@link #resetOffsets(String, String, long)}. */
+    @Internal
+    default void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
+    {
+        throw new UnsupportedOperationException("resetQueues");
+    }
 
     /**
      * List open transactions, in the order of their half messages in the log.

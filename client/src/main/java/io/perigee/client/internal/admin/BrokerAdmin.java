@@ -34,11 +34,13 @@ import org.agrona.DirectBuffer;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 
 import static io.perigee.client.ClientContext.ADMIN_TOKEN;
@@ -218,19 +220,19 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     @Override
     public void resetOffsets(final String group, final String topic, final long queueOffset)
     {
-        final TopicInfo info = describeTopic(topic);
-        final long[] queueOffsets = new long[info.queueCount()];
-        Arrays.fill(queueOffsets, queueOffset);
-        groups.reset(group, info, queueOffsets);
+        resetAllQueues(group, topic, (queueId) -> queueOffset);
     }
 
     @Override
     public void resetOffsetsByTime(final String group, final String topic, final long timestampMs)
     {
-        final TopicInfo info = describeTopic(topic);
-        final long[] queueOffsets = new long[info.queueCount()];
-        Arrays.setAll(queueOffsets, (queueId) -> searchOffset(topic, queueId, timestampMs).queueOffset());
-        groups.reset(group, info, queueOffsets);
+        resetAllQueues(group, topic, (queueId) -> searchOffset(topic, queueId, timestampMs).queueOffset());
+    }
+
+    @Override
+    public void resetQueues(final String group, final String topic, final SortedMap<Integer, Long> queueOffsets)
+    {
+        groups.reset(group, describeTopic(topic), queueOffsets);
     }
 
     @Override
@@ -484,6 +486,17 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
         final String name = Names.checkTopic(topic);
         return await(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes))
             .ifDenied(connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, name)), topic).lastValues();
+    }
+
+    private void resetAllQueues(final String group, final String topic, final IntToLongFunction offsetOfQueue)
+    {
+        final TopicInfo info = describeTopic(topic);
+        final SortedMap<Integer, Long> queueOffsets = new TreeMap<>();
+        for (int queueId = 0; queueId < info.queueCount(); queueId++)
+        {
+            queueOffsets.put(queueId, offsetOfQueue.applyAsLong(queueId));
+        }
+        groups.reset(group, info, queueOffsets);
     }
 
     private int alterBroker(final int permission)

@@ -12,6 +12,7 @@ import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -66,8 +67,8 @@ final class GroupRequests
         return id(group, Right.GROUPS);
     }
 
-    /** Move a group in all queues of a topic. */
-    void reset(final String group, final TopicInfo topic, final long[] queueOffsets)
+    /** Move a group in queues of a topic, by their ids. */
+    void reset(final String group, final TopicInfo topic, final SortedMap<Integer, Long> queueOffsets)
     {
         final int groupId = id(group, Right.MANAGE);
         if (0 == groupId)
@@ -77,12 +78,11 @@ final class GroupRequests
         // The members rejoin after the last queue, and repeat what they have not committed.
         final boolean concernsMembers = !topic.name().equals(DEAD_LETTER_TOPIC_PREFIX + group) || describe(group)
             .queues().stream().anyMatch((queue) -> topic.topicId() == queue.topicId() && !queue.owner().isEmpty());
-        for (int i = 0; i < queueOffsets.length; i++)
+        for (final int queueId : queueOffsets.keySet())
         {
-            final int queueId = i;
             check(
-                sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets[queueId],
-                    concernsMembers && queueId == queueOffsets.length - 1))
+                sender.apply(() -> requests.offsetReset(topic.topicId(), queueId, groupId, queueOffsets.get(queueId),
+                    concernsMembers && queueId == queueOffsets.lastKey()))
                 .ifDenied(connection.needs(Right.MANAGE, group)), topic.name() + "/" + queueId);
         }
     }
