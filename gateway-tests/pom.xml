@@ -42,6 +42,13 @@
     </dependency>
     <dependency>
       <groupId>io.perigee</groupId>
+      <artifactId>perigee-transport-aeron</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
       <artifactId>perigee-testkit-process</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

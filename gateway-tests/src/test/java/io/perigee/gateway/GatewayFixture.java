@@ -56,6 +56,8 @@ public final class GatewayFixture implements AutoCloseable
         System.setProperty("user.home", files);
         System.setProperty("rocketmq.log.root", files);
         System.setProperty("rocketmq.client.logRoot", files);
+        // RocketMQ is built for Netty 4.1, which checks no host names.
+        System.setProperty("io.netty.handler.ssl.defaultEndpointVerificationAlgorithm", "NONE");
     }
 
     public GatewayFixture(final Consumer<PerigeeServerContext> serverSetup, final Consumer<GatewayContext> gatewaySetup)

@@ -1,36 +1,58 @@
 package io.perigee.gateway;
 
 import io.perigee.gateway.access.AccessControl;
+import io.perigee.gateway.admin.ClientAdmin;
+import io.perigee.gateway.admin.ClusterAdmin;
+import io.perigee.gateway.admin.GroupAdmin;
+import io.perigee.gateway.admin.MessageAdmin;
+import io.perigee.gateway.admin.OffsetAdmin;
+import io.perigee.gateway.admin.TopicAdmin;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.consume.Consuming;
-import io.perigee.gateway.consume.Retries;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.pop.Popping;
 import io.perigee.gateway.produce.Producing;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.route.Routes;
+import io.perigee.gateway.standby.GatewayMode;
+import io.perigee.gateway.standby.Standby;
 
 /**
  * Wires the features of the gateway to their requests, on the thread of the loop.
  */
 final class Features
 {
+    final AccessControl access;
     final ClientTable clients;
     final RequestTable requests;
 
     Features(final GatewayContext context, final Loop loop, final Cluster cluster)
     {
-        requests = new RequestTable(loop, new AccessControl());
+        access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS),
+            context.get(GatewayContext.PLAIN_SIGNATURES), context.auditHandler());
+        requests = new RequestTable(loop, access);
 
         clients = new ClientTable(loop);
         clients.addRequests(requests);
+        if (GatewayMode.ELECTED == context.get(GatewayContext.MODE))
+        {
+            requests.requireOfAll(new Standby(loop, cluster, clients));
+        }
 
         new Routes(cluster).addRequests(requests);
 
         final Consuming consuming = new Consuming(loop, cluster, clients);
+        final GroupAdmin groups = new GroupAdmin(loop, cluster, clients, consuming::release);
         consuming.addRequests(requests);
-        new Popping(loop, cluster, consuming, (broker, group) -> Retries.MAX_RETRIES).addRequests(requests);
+        new Popping(loop, cluster, consuming, groups::maxRetries).addRequests(requests);
         new Producing(loop, cluster, clients, consuming.retries()::route).addRequests(requests);
+
+        groups.addRequests(requests);
+        new ClusterAdmin(cluster, access).addRequests(requests);
+        new TopicAdmin(loop, cluster).addRequests(requests);
+        new OffsetAdmin(loop).addRequests(requests);
+        new ClientAdmin(clients).addRequests(requests);
+        MessageAdmin.addRequests(requests);
     }
 }

@@ -3,10 +3,12 @@ package io.perigee.gateway;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
+import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Server;
+import io.perigee.protocol.access.Policy;
 import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 
@@ -27,6 +29,7 @@ public final class Gateway implements AutoCloseable
     private final Loop loop;
     private final String address;
     private final Supplier<GatewayStatus> status;
+    private final AccessControl access;
 
     /**
      * Runs on the loop.
@@ -45,12 +48,13 @@ public final class Gateway implements AutoCloseable
 
         final Cluster cluster = new Cluster(loop, client, ports, address);
         final Features features = new Features(context, loop, cluster);
+        access = features.access;
         final Server server =
             new Server(loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
         status = () -> GatewayStatus.of(cluster, server, features);
         features.requests.serve(server, nameServer, null);
-        cluster.onBroker(
-            (broker) -> broker.sockets().forEach((socket) -> features.requests.serve(server, socket, broker)));
+        cluster.onBroker((broker) -> access.whenReady(
+            broker, () -> broker.sockets().forEach((socket) -> features.requests.serve(server, socket, broker))));
     }
 
     /**
@@ -92,6 +96,14 @@ public final class Gateway implements AutoCloseable
     public GatewayStatus status()
     {
         return CompletableFuture.supplyAsync(status, loop).orTimeout(STATUS_TIMEOUT_S, TimeUnit.SECONDS).join();
+    }
+
+    /**
+     * The policy of the first broker that has one, as it was read last.
+     */
+    public Policy policy()
+    {
+        return access.policy();
     }
 
     /**

@@ -1,7 +1,11 @@
 package io.perigee.gateway;
 
 import io.perigee.client.ClientContext;
+import io.perigee.gateway.access.AuditHandler;
+import io.perigee.gateway.access.PlainSignatures;
+import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.cluster.Ports;
+import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import org.agrona.ErrorHandler;
@@ -35,11 +39,20 @@ public final class GatewayContext extends Settings<GatewayContext>
     public static final Setting<Long> MAX_BUFFERED = Setting.longSize(
         "perigee.gateway.max.buffered", "96m", "48m", "64g",
         "Memory for the requests and responses of all connections; beyond it, those that hold the most are closed.");
+    public static final Setting<GatewayMode> MODE = Setting.choice(
+        "perigee.gateway.mode", GatewayMode.ELECTED,
+        "Whether one gateway of a broker is elected and the others stand by, or each serves its own consumer groups.");
+    public static final Setting<String> SECRETS = Setting.optionalPath(
+        "perigee.gateway.secrets", "File with a line USER = SECRET for each access key of RocketMQ clients.");
+    public static final Setting<PlainSignatures> PLAIN_SIGNATURES = Setting.choice(
+        "perigee.gateway.plain.signatures", PlainSignatures.LOOPBACK,
+        "Clients that may sign without TLS; an eavesdropper can replay their requests.");
 
     private ClientContext client;
     private InetAddress advertisedAddress;
     private ErrorHandler errorHandler = Throwable::printStackTrace;
     private Consumer<String> noticeHandler = (notice) -> {};
+    private AuditHandler auditHandler = AuditHandler.NONE;
 
     /**
      * Check all settings and fill in what was not set.
@@ -54,6 +67,7 @@ public final class GatewayContext extends Settings<GatewayContext>
         require(!advertisedAddress.isAnyLocalAddress(),
             "the gateway listens on all addresses: set " + ADVERTISED_HOST + " to the one that clients connect to");
         client = null == client ? new ClientContext() : client;
+        client.set(ClientContext.MAX_FOUND_BYTES, MessageAdmin.MAX_FOUND_BYTES);
         if (null == client.clientId())
         {
             client.clientId("gateway-" + ProcessHandle.current().pid());
@@ -101,6 +115,17 @@ public final class GatewayContext extends Settings<GatewayContext>
     public Consumer<String> noticeHandler()
     {
         return noticeHandler;
+    }
+
+    public GatewayContext auditHandler(final AuditHandler auditHandler)
+    {
+        this.auditHandler = auditHandler;
+        return this;
+    }
+
+    public AuditHandler auditHandler()
+    {
+        return auditHandler;
     }
 
     Ports newPorts()

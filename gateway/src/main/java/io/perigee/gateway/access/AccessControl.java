@@ -1,47 +1,170 @@
 package io.perigee.gateway.access;
 
 import io.netty.channel.ChannelPipeline;
+import io.perigee.client.ClientContext;
 import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Access;
 import io.perigee.gateway.request.Caller;
-import io.perigee.protocol.access.Right;
+import io.perigee.gateway.request.Refusals;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.SecurityMode;
+import io.perigee.transport.tls.CredentialsFile;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Admits every client with all rights, but lets only the gateway's own host change topics and groups.
+ * Finds the user of each request, by the certificate of its connection or else by its signature. The broker's security
+ * mode decides whether one is needed, so a gateway never lends its own rights, not even those of shared memory.
  */
 public final class AccessControl implements Access
 {
+    private static final long RELOAD_INTERVAL_MS = 500;
+    private static final Login ANONYMOUS = new Login.Anonymous();
+
+    private final Map<String, BrokerPolicy> policies = new ConcurrentSkipListMap<>();
+    private final Signatures signatures = new Signatures();
+    private final Loop loop;
+    private final PlainSignatures plainSignatures;
+    private final AuditHandler audit;
+    /** Each is null if the gateway has no such file. */
+    private final CredentialsFile credentials;
+    private final SecretsFile secrets;
+
+    /**
+     * Read the files, and follow them and the brokers' policies.
+     *
+     * @param secretsPath empty for none.
+     */
+    public AccessControl(
+        final Loop loop, final Cluster cluster, final String secretsPath, final PlainSignatures plainSignatures,
+        final AuditHandler audit)
+    {
+        this.loop = loop;
+        this.plainSignatures = plainSignatures;
+        this.audit = audit;
+
+        final ClientContext client = cluster.client().context();
+        credentials = null == client.credentials() ? null :
+            new CredentialsFile(client.credentials(), client.epochClock(), loop::notice);
+        secrets = secretsPath.isEmpty() ? null : new SecretsFile(Path.of(secretsPath), loop::notice);
+
+        final boolean hasUsers = null != credentials || null != secrets;
+        cluster.onBroker(
+            (broker) -> policies.put(broker.name(), new BrokerPolicy(loop, client, broker.name(), hasUsers)));
+        if (hasUsers)
+        {
+            loop.every(RELOAD_INTERVAL_MS, () -> loop.workers().execute(this::reload));
+        }
+    }
+
+    /** Run an action after the first attempt to read a broker's policy. Earlier requests would be refused. */
+    public void whenReady(final Broker broker, final Runnable action)
+    {
+        policies.get(broker.name()).firstAttempt.thenRun(() -> loop.execute(action));
+    }
+
+    /** The policy of the first broker by name that has one. Any thread. */
+    public Policy policy()
+    {
+        return policies.values().stream().map(BrokerPolicy::policy).filter((policy) -> Policy.EMPTY != policy)
+            .findFirst().orElse(Policy.EMPTY);
+    }
+
     @Override
     public void initChannel(final ChannelPipeline pipeline)
     {
+        if (null != credentials)
+        {
+            pipeline.addLast(new TlsDetector(credentials.current(), loop.workers()));
+        }
     }
 
     @Override
     public Caller authenticate(final Connection connection, final Command command, final Broker broker)
     {
-        return new Anonymous("anonymous", connection.remoteAddress().getAddress().isLoopbackAddress());
+        if (null == broker)
+        {
+            return new PolicyCaller(null, ANONYMOUS, connection, audit);
+        }
+
+        final BrokerPolicy policy = policies.get(broker.name());
+        if (null == policy.mode())
+        {
+            throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, "the gateway cannot read the policy of " + broker.name());
+        }
+
+        final Login login = SecurityMode.OFF == policy.mode() ? ANONYMOUS : login(connection, command, broker, policy);
+        final PolicyCaller caller = new PolicyCaller(policy, login, connection, audit);
+        final ErrorCode status = caller.status();
+        if (ErrorCode.OK != status)
+        {
+            caller.onRefusal("connect", "", status);
+            throw Refusals.of(status, (ErrorCode.ACCESS_DENIED == status ? "it has no " : "") + caller.name());
+        }
+
+        return caller;
     }
 
-    private record Anonymous(String name, boolean isLocal) implements Caller
+    private Login login(
+        final Connection connection, final Command command, final Broker broker, final BrokerPolicy policy)
     {
-        @Override
-        public boolean may(final Right right, final String resource)
+        final Identity identity = TlsDetector.identity(connection.channel());
+        if (null != identity)
         {
-            return isLocal || Right.MANAGE != right;
+            return new Login.Certified(identity, loop::epochMs);
         }
 
-        @Override
-        public boolean seesTopic(final String topic)
+        final String user = command.text("AccessKey", "");
+        final String secret = null == secrets ? null : secrets.secret(user);
+        if (null == secret && SecurityMode.OPTIONAL == policy.mode())
         {
-            return true;
+            // This includes the sample key with which mqadmin signs.
+            return ANONYMOUS;
+        }
+        if (null == secret || !signatures.isValid(command, secret))
+        {
+            throw refuse(connection, user.isEmpty() ? "The request is not signed" : "The signature is not valid",
+                "Give the client an access key and its secret key from the gateway's secrets file.");
+        }
+        if (!TlsDetector.isEncrypted(connection.channel()) &&
+            !plainSignatures.includes(connection.remoteAddress().getAddress()))
+        {
+            throw refuse(connection, "A signature needs TLS",
+                "Enable TLS in the client, or set perigee.gateway.plain.signatures.");
         }
 
-        @Override
-        public boolean seesGroup(final String group)
+        return new Login.Signed(new Principal(broker.info().cluster(), Principal.Kind.USER, user),
+            () -> secret.equals(secrets.secret(user)));
+    }
+
+    private Refusal refuse(final Connection connection, final String reason, final String fix)
+    {
+        final ErrorCode code = ErrorCode.CREDENTIALS_REQUIRED;
+        audit.onEvent("unknown", "", connection.source(), "connect", reason, code, false);
+
+        return new Refusal(ResultCode.NO_PERMISSION, reason + " (" + code.label() + "). " + fix);
+    }
+
+    private void reload()
+    {
+        if (null != credentials)
         {
-            return true;
+            credentials.refresh();
+        }
+        if (null != secrets)
+        {
+            secrets.refresh();
         }
     }
 }

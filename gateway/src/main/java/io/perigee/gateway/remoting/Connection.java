@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import io.perigee.gateway.loop.Loop;
 
@@ -64,6 +65,14 @@ public final class Connection
     public InetSocketAddress remoteAddress()
     {
         return remoteAddress;
+    }
+
+    /**
+     * HOST:PORT of the client.
+     */
+    public String source()
+    {
+        return NetUtil.toSocketAddressString(remoteAddress);
     }
 
     public boolean isOpen()

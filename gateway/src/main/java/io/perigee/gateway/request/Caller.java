@@ -1,7 +1,6 @@
 package io.perigee.gateway.request;
 
 import io.perigee.gateway.remoting.Refusal;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
 /**
@@ -23,18 +22,15 @@ public interface Caller
     /**
      * Throw a {@link Refusal} unless the user has a right.
      */
-    default void require(final Right right, final String name)
-    {
-        if (!may(right, name))
-        {
-            throw Refusals.of(ErrorCode.ACCESS_DENIED, name() + " lacks the right " + right + " " + name);
-        }
-    }
+    void require(Right right, String name);
 
     /**
      * Count a send against the user's quotas, or throw a {@link Refusal}.
      */
-    default void charge(final int messages, final long bytes)
-    {
-    }
+    void charge(int messages, long bytes);
+
+    /**
+     * Audit an administrative change.
+     */
+    void onChange(String action, String resource);
 }

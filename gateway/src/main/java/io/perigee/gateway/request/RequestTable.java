@@ -19,12 +19,18 @@ public final class RequestTable
     private final Map<Integer, Entry> atBroker = new HashMap<>();
     private final Loop loop;
     private final Access access;
+    private Need commonNeed = Need.USER;
     private long requestCount;
 
     public RequestTable(final Loop loop, final Access access)
     {
         this.loop = loop;
         this.access = access;
+    }
+
+    public void requireOfAll(final Need need)
+    {
+        commonNeed = commonNeed.and(need);
     }
 
     public void atNameServer(final int code, final Need need, final Handler handler)
@@ -67,6 +73,7 @@ public final class RequestTable
                 code + " at the port of a " + (null == request.broker() ? "NameServer" : "broker"));
         }
         request.authenticate(access);
+        commonNeed.check(request);
         entry.need.check(request);
         entry.handler.handle(request);
     }

@@ -4,11 +4,13 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.ConnectionHandler;
+import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
+import io.perigee.protocol.PolicyPartDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
@@ -126,6 +128,8 @@ final class RequestSession implements ConnectionHandler
             case TopicReplyDecoder.TEMPLATE_ID -> new TopicReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
             case GroupReplyDecoder.TEMPLATE_ID -> new GroupReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
             case OffsetReplyDecoder.TEMPLATE_ID -> new OffsetReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
+            case AccessReplyDecoder.TEMPLATE_ID -> new AccessReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
+            case PolicyPartDecoder.TEMPLATE_ID -> new PolicyPartDecoder().wrapAndApplyHeader(buffer, offset, header);
             case MessageQueryReplyDecoder.TEMPLATE_ID ->
                 new MessageQueryReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
             default -> null;

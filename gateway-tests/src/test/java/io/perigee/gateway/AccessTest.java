@@ -1,0 +1,329 @@
+package io.perigee.gateway;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.gateway.access.PlainSignatures;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.nameserver.RegistrationContext;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Identity;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.SystemTopics;
+import io.perigee.protocol.access.UserRules;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.testkit.process.Await;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
+import io.perigee.transport.tls.CredentialsFile;
+import io.perigee.transport.tls.TestAuthority;
+import org.agrona.concurrent.SystemEpochClock;
+import org.apache.rocketmq.acl.common.AclClientRPCHook;
+import org.apache.rocketmq.acl.common.SessionCredentials;
+import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
+import org.apache.rocketmq.client.exception.MQBrokerException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import static io.perigee.gateway.remoting.ResultCode.NO_PERMISSION;
+import static io.perigee.gateway.remoting.ResultCode.SUCCESS;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A gateway that reaches a secured broker over TLS. */
+@Tag("system")
+@Timeout(120)
+class AccessTest
+{
+    private static final TestAuthority AUTHORITY = new TestAuthority("prod");
+    private static final String SECRETS = "ann = ann-secret\nbob = bob-secret\nops = ops-secret\neve = eve-secret";
+    private static final List<String> AUDIT = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    static Path directory;
+    private static GatewayFixture fixture;
+    private static String brokerAddress;
+    private static Path secrets;
+
+    @BeforeAll
+    static void start()
+    {
+        secrets = TestAuthority.write(directory.resolve("secrets"), SECRETS);
+        fixture = secured("required", (gateway) -> gateway.set(GatewayContext.SECRETS, secrets.toString())
+            .auditHandler((user, serial, source, action, detail, result, isChange) ->
+                AUDIT.add(String.join(", ", user, action, detail, result.name())))
+            .client().credentials(AUTHORITY.issue(directory, Principal.Kind.GATEWAY, "g0"))
+            .aeronContext(new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP)));
+        brokerAddress = fixture.brokerAddress();
+    }
+
+    @AfterAll
+    static void stop()
+    {
+        fixture.close();
+    }
+
+    @BeforeEach
+    void allowAnn()
+    {
+        apply("ann*", Quotas.NONE);
+    }
+
+    @Test
+    void shouldServeSignedClientsOverTls() throws Exception
+    {
+        final SendResult sent = sendOverTls(new DefaultMQProducer("any", hook("ann")));
+        final DefaultLitePullConsumer consumer = fixture.configure(new DefaultLitePullConsumer("ann-tls", hook("ann")));
+        consumer.setUseTLS(true);
+        consumer.start();
+        try
+        {
+            consumer.assign(List.of(sent.getMessageQueue()));
+            Await.until(() -> consumer.poll(100).stream().anyMatch((one) -> sent.getMsgId().equals(one.getMsgId())));
+        }
+        finally
+        {
+            consumer.shutdown();
+        }
+    }
+
+    @Test
+    void shouldAdmitCertificateUntilItIsRevoked() throws Exception
+    {
+        final Path file = AUTHORITY.issue(directory, Principal.Kind.USER, "ann");
+        final Identity ann = new CredentialsFile(file, SystemEpochClock.INSTANCE, AUDIT::add).current().identity();
+        TlsSystemConfig.tlsTestModeEnable = false;
+        TlsSystemConfig.tlsClientAuthServer = true;
+        TlsSystemConfig.tlsClientTrustCertPath =
+            TestAuthority.write(directory.resolve("authority.crt"), AUTHORITY.certificate()).toString();
+        TlsSystemConfig.tlsClientCertPath = file.toString();
+        TlsSystemConfig.tlsClientKeyPath = file.toString();
+        try
+        {
+            sendOverTls(new DefaultMQProducer("any"));
+            apply("ann*", Quotas.NONE, ann.serial());
+
+            assertTrue(assertThrows(MQBrokerException.class, () -> sendOverTls(new DefaultMQProducer("any")))
+                .getMessage().contains(ErrorCode.CREDENTIALS_REVOKED.label()));
+        }
+        finally
+        {
+            TlsSystemConfig.tlsTestModeEnable = true;
+        }
+    }
+
+    /** A new request code is part of this test unless it is listed as open to every user. */
+    @Test
+    void shouldRefuseEveryRequestAboutTheNamesOfAnotherUser() throws Exception
+    {
+        final Set<Integer> open = Set.of(RequestCode.UNREGISTER_CLIENT, RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG);
+        final String id = call("ann", request(RequestCode.SEND_MESSAGE)).text("msgId");
+        final long position = Long.parseLong(id.substring(id.length() - 16), 16);
+        final List<String> served = new ArrayList<>();
+        for (final Field field : RequestCode.class.getFields())
+        {
+            final Command request = request(field.getInt(null)).with("offset", position);
+            final int unsigned = call(request).code();
+            final Command signed = call("bob", request);
+            if (ResultCode.REQUEST_CODE_NOT_SUPPORTED != unsigned &&
+                (NO_PERMISSION != unsigned || NO_PERMISSION != signed.code() && !open.contains(request.code())))
+            {
+                served.add(field.getName() + ": " + signed.remark());
+            }
+        }
+
+        assertEquals(List.of(), served);
+        assertTrue(AUDIT.contains("user bob, read, ann, ACCESS_DENIED"));
+    }
+
+    @Test
+    void shouldRefuseAlteredRequestAndUnknownUsers()
+    {
+        final int send = RequestCode.SEND_MESSAGE;
+
+        assertEquals(SUCCESS, call("ann", request(send)).code());
+        assertEquals(NO_PERMISSION, call(sign("ann", request(send)).body(new byte[1])).code());
+        assertEquals(NO_PERMISSION, call(sign("bob", request(send)).with("AccessKey", "ann")).code());
+        assertEquals(NO_PERMISSION, call("admin", request(send)).code());
+        assertTrue(call("eve", request(send)).remark().contains("no user eve"));
+    }
+
+    @Test
+    void shouldAuditChangesAndListOnlyVisibleTopics()
+    {
+        final Command create = Command.request(RequestCode.UPDATE_AND_CREATE_TOPIC)
+            .with("topic", "other").with("readQueueNums", 1).with("writeQueueNums", 1).with("perm", 6);
+        assertEquals(SUCCESS, call("ops", create).code());
+        assertTrue(AUDIT.contains("user ops, topic-alter, topic other, OK"));
+        assertEquals(NO_PERMISSION, call("ops", create.with("topic", SystemTopics.GATEWAY)).code());
+
+        try (RawClient raw = fixture.rawNameServer())
+        {
+            final Command list = Command.request(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER);
+            assertEquals(NO_PERMISSION, raw.call(list).code());
+            final String topics = new String(raw.call(sign("ann", list)).body(), UTF_8);
+            assertTrue(topics.contains("\"ann\"") && !topics.contains("other"), topics);
+        }
+    }
+
+    @Test
+    void shouldGiveHeldPullNothingAfterItsRightHasEnded()
+    {
+        final long end = call("ann", request(RequestCode.GET_MAX_OFFSET)).longValue("offset");
+        try (RawClient raw = new RawClient(brokerAddress))
+        {
+            raw.send(sign("ann", request(RequestCode.PULL_MESSAGE).with("queueOffset", end).with("sysFlag", 6)
+                .with("subscription", "*").with("maxMsgNums", 1).with("suspendTimeoutMillis", 20_000)));
+            assertEquals(SUCCESS, raw.call(sign("ann", request(RequestCode.GET_MAX_OFFSET))).code());
+
+            apply("none", Quotas.NONE);
+            assertEquals(SUCCESS, call("ops", request(RequestCode.SEND_MESSAGE)).code());
+
+            assertEquals(NO_PERMISSION, raw.nextResponse().code());
+        }
+    }
+
+    @Test
+    void shouldFollowSecretsFile()
+    {
+        TestAuthority.write(secrets, SECRETS.replace("ann-secret", "new-secret"));
+        Await.until(() -> NO_PERMISSION == call("ann", request(RequestCode.GET_TOPIC_CONFIG)).code());
+
+        TestAuthority.write(secrets, SECRETS);
+        Await.until(() -> SUCCESS == call("ann", request(RequestCode.GET_TOPIC_CONFIG)).code());
+    }
+
+    @Test
+    void shouldRefuseSendsBeyondTheRate()
+    {
+        apply("ann*", new Quotas(Quotas.UNSET, Quotas.MIN_BYTES_PER_SECOND, Quotas.UNSET));
+
+        assertEquals(SUCCESS, call("ann", request(RequestCode.SEND_MESSAGE).body(new byte[512 * 1024])).code());
+        assertEquals(ResultCode.SYSTEM_BUSY, call("ann", request(RequestCode.SEND_MESSAGE)).code());
+        assertEquals(SUCCESS, call("ops", request(RequestCode.SEND_MESSAGE)).code());
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "required, false, 16, signature is not valid", "optional, true, 0, needs TLS" })
+    void shouldFollowModeOfBrokerOverSharedMemory(
+        final String mode, final boolean hasSecrets, final int unsignedResult, final String signedRemark)
+    {
+        final Consumer<GatewayContext> setup = (gateway) -> gateway
+            .set(GatewayContext.SECRETS, hasSecrets ? secrets.toString() : "")
+            .set(GatewayContext.PLAIN_SIGNATURES, PlainSignatures.NONE);
+        try (GatewayFixture other = secured(mode, setup); RawClient raw = other.rawBroker())
+        {
+            assertEquals(unsignedResult, raw.call(request(RequestCode.GET_TOPIC_CONFIG)).code());
+            assertTrue(raw.call(sign("ann", request(RequestCode.GET_TOPIC_CONFIG))).remark().contains(signedRemark));
+        }
+    }
+
+    private static GatewayFixture secured(final String mode, final Consumer<GatewayContext> gatewaySetup)
+    {
+        final String file = AUTHORITY.issue(directory, Principal.Kind.BROKER, "b0").toString();
+
+        return new GatewayFixture((server) -> server.topic("ann", 1).set(PerigeeServerContext.BROKER_PORT, 0)
+            .set(BrokerContext.NAME, "b0").set(RegistrationContext.CLUSTER, "prod")
+            .set(PerigeeServerContext.CREDENTIALS, file).set(PerigeeServerContext.SECURITY_MODE, mode), gatewaySetup);
+    }
+
+    /** The names of bob make the policy longer than a frame. */
+    private static void apply(final String namesOfAnn, final Quotas quotasOfAnn, final String... revoked)
+    {
+        final List<String> ann = List.of(namesOfAnn);
+        final List<String> bob = IntStream.range(0, 300).mapToObj((i) -> "bob-" + i).toList();
+        final List<String> all = List.of("*");
+        final Policy policy = new Policy(Map.of(
+            "ann", new UserRules(ann, ann, ann, List.of(), false, quotasOfAnn),
+            "bob", new UserRules(bob, bob, bob, bob, false, Quotas.NONE),
+            "ops", new UserRules(all, all, all, all, true, Quotas.NONE)), Quotas.NONE, Set.of(revoked));
+
+        fixture.admin((admin) -> admin.applyPolicy(policy));
+        Await.until(() -> policy.equals(fixture.gateway().policy()));
+    }
+
+    private static SendResult sendOverTls(final DefaultMQProducer producer) throws Exception
+    {
+        fixture.configure(producer).setUseTLS(true);
+        producer.setMqClientApiTimeout(30_000);
+        producer.start();
+        try
+        {
+            return producer.send(new Message("ann", new byte[1]), new MessageQueue("ann", "b0", 0), 30_000);
+        }
+        finally
+        {
+            producer.shutdown();
+        }
+    }
+
+    /** Every topic and group in it is named ann. */
+    private static Command request(final int code)
+    {
+        final Command request = Command.request(code);
+        Stream.of("topic", "group", "groupName", "consumerGroup", "producerGroup", "a", "b")
+            .forEach((name) -> request.with(name, "ann"));
+        Stream.of("queueId", "sysFlag", "flag", "bornTimestamp").forEach((name) -> request.with(name, 0));
+
+        return request.json(Map.of("topic", "ann", "group", "ann", "groupName", "ann", "consumerGroup", "ann",
+            "subscriptionData", Map.of("topic", "ann"),
+            "clientID", "one", "consumerDataSet", List.of(Map.of("groupName", "ann"))));
+    }
+
+    private static Command call(final String user, final Command request)
+    {
+        return call(sign(user, request));
+    }
+
+    private static Command call(final Command request)
+    {
+        try (RawClient raw = new RawClient(brokerAddress))
+        {
+            return raw.call(request);
+        }
+    }
+
+    private static Command sign(final String user, final Command request)
+    {
+        final RemotingCommand copy = RemotingCommand.createRequestCommand(request.code(), null);
+        request.fields().forEach(copy::addExtField);
+        copy.setBody(request.body());
+        hook(user).doBeforeRequest("", copy);
+        copy.getExtFields().forEach(request::with);
+
+        return request;
+    }
+
+    private static AclClientRPCHook hook(final String user)
+    {
+        return new AclClientRPCHook(new SessionCredentials(user, user + "-secret"));
+    }
+}

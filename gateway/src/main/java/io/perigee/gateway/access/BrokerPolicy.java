@@ -1,0 +1,129 @@
+package io.perigee.gateway.access;
+
+import io.perigee.client.ClientContext;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.session.Futures;
+import io.perigee.gateway.session.PolicySession;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.SecurityMode;
+import io.perigee.protocol.access.UserRules;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Follows the security mode and the policy of a broker, and counts the quotas of its users. While the broker is away,
+ * the last known ones apply.
+ */
+final class BrokerPolicy
+{
+    private static final long POLL_INTERVAL_MS = 250;
+    /** Unused time that a user may catch up on, as at a broker. */
+    private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** Completes after the first attempt to read the policy, whatever its outcome. */
+    final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
+
+    private final Map<String, Long> usedUntilNs = new HashMap<>();
+    private final Loop loop;
+    private final String brokerName;
+    private final PolicySession session;
+    private final boolean hasUsers;
+    private volatile Policy policy = Policy.EMPTY;
+    private SecurityMode mode;
+    private long digest;
+    private boolean isFailing;
+
+    /** @param hasUsers whether the gateway has secrets or credentials, without which it needs only the mode. */
+    BrokerPolicy(final Loop loop, final ClientContext client, final String brokerName, final boolean hasUsers)
+    {
+        this.loop = loop;
+        this.brokerName = brokerName;
+        this.hasUsers = hasUsers;
+        session = new PolicySession(client, brokerName);
+        loop.add(session::poll);
+        loop.onClose(session::close);
+        poll();
+    }
+
+    /** Null until the broker has answered. */
+    SecurityMode mode()
+    {
+        return mode;
+    }
+
+    /** Any thread. */
+    Policy policy()
+    {
+        return policy;
+    }
+
+    /** Count the bytes of a send, unless the user's rate does not cover the earlier ones yet. */
+    boolean tryCharge(final String user, final UserRules rules, final long bytes)
+    {
+        final long rate = rules.quotas().or(policy.defaults()).bytesPerSecond();
+        if (Quotas.UNSET == rate || Quotas.UNLIMITED == rate)
+        {
+            return true;
+        }
+
+        final long nowNs = loop.nowNs();
+        final long debtNs = Math.max(usedUntilNs.getOrDefault(user, nowNs - BURST_NS) - nowNs, -BURST_NS);
+        if (debtNs <= 0)
+        {
+            usedUntilNs.put(user, nowNs + debtNs + TimeUnit.SECONDS.toNanos(bytes) / rate);
+        }
+
+        return debtNs <= 0;
+    }
+
+    private void poll()
+    {
+        session.status().thenCompose(this::onStatus).whenComplete((done, failure) ->
+        {
+            loop.after(POLL_INTERVAL_MS, this::poll);
+            firstAttempt.complete(null);
+            if (null != failure && !isFailing)
+            {
+                loop.notice("cannot read the policy of " + brokerName + ": " + Futures.cause(failure).getMessage());
+            }
+            isFailing = null != failure;
+        });
+    }
+
+    private CompletableFuture<Void> onStatus(final PolicySession.Status status)
+    {
+        if (mode != status.mode())
+        {
+            mode = status.mode();
+            warnOfMismatch();
+        }
+        if (!hasUsers || SecurityMode.OFF == mode || digest == status.policyDigest())
+        {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        return session.policy().thenAccept((read) ->
+        {
+            policy = read;
+            digest = Policy.EMPTY == read ? 0 : read.digest();
+            usedUntilNs.clear();
+        });
+    }
+
+    private void warnOfMismatch()
+    {
+        if (hasUsers && SecurityMode.REQUIRED != mode)
+        {
+            loop.notice("broker " + brokerName + " does not require credentials, so the gateway admits every client");
+        }
+        else if (!hasUsers && SecurityMode.REQUIRED == mode)
+        {
+            loop.notice("broker " + brokerName + " requires credentials, so the gateway refuses every client: " +
+                "start it with --credentials and --secrets");
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.perigee.gateway.access;
+
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Caller;
+import io.perigee.gateway.request.Refusals;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.Principal;
+import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
+import io.perigee.protocol.access.UserRules;
+
+import java.util.Objects;
+
+/** Gives a client the rights that its login would have at the broker itself. */
+final class PolicyCaller implements Caller
+{
+    private final BrokerPolicy broker;
+    private final Login login;
+    private final Connection connection;
+    private final AuditHandler audit;
+
+    /** @param broker null at the port of the NameServer, where no client has a right. */
+    PolicyCaller(final BrokerPolicy broker, final Login login, final Connection connection, final AuditHandler audit)
+    {
+        this.broker = broker;
+        this.login = login;
+        this.connection = connection;
+        this.audit = audit;
+    }
+
+    @Override
+    public String name()
+    {
+        return Objects.toString(login.principal(), "anonymous");
+    }
+
+    @Override
+    public boolean may(final Right right, final String name)
+    {
+        if (null == broker || ErrorCode.OK != status() || SystemTopics.GATEWAY.equals(name))
+        {
+            return false;
+        }
+        if (null == login.principal())
+        {
+            return Right.MANAGE != right || connection.remoteAddress().getAddress().isLoopbackAddress();
+        }
+
+        final boolean readsAllReplies = Right.READ == right && SystemTopics.REPLY.equals(name);
+
+        return is(Principal.Kind.ADMIN) ||
+            rules().allows(right, name) && (!readsAllReplies || rules().allows(Right.MANAGE, name));
+    }
+
+    @Override
+    public boolean seesTopic(final String topic)
+    {
+        return may(Right.MONITOR, topic) || may(Right.READ, topic) || may(Right.WRITE, topic) ||
+            may(Right.MANAGE, topic);
+    }
+
+    @Override
+    public boolean seesGroup(final String group)
+    {
+        return may(Right.MONITOR, group) || may(Right.GROUPS, group) || may(Right.MANAGE, group);
+    }
+
+    @Override
+    public void require(final Right right, final String name)
+    {
+        if (!may(right, name))
+        {
+            onRefusal(right.toString(), name, ErrorCode.ACCESS_DENIED);
+            if (null == login.principal() && Right.MANAGE == right && !SystemTopics.GATEWAY.equals(name))
+            {
+                throw new Refusal(ResultCode.NO_PERMISSION, "Without a user, only clients on the gateway's loopback " +
+                    "address may manage topics and groups. Use the perigee command, or set up access control.");
+            }
+            throw Refusals.of(
+                ErrorCode.ACCESS_DENIED, name() + " lacks the right " + right + (name.isEmpty() ? "" : " for " + name));
+        }
+    }
+
+    @Override
+    public void charge(final int messages, final long bytes)
+    {
+        if (null != rules() && !broker.tryCharge(login.principal().name(), rules(), bytes))
+        {
+            throw Refusals.of(ErrorCode.QUOTA_EXCEEDED, "bytes-per-second of " + name());
+        }
+    }
+
+    @Override
+    public void onChange(final String action, final String resource)
+    {
+        audit.onEvent(name(), login.serial(), connection.source(), action, resource, ErrorCode.OK, true);
+    }
+
+    void onRefusal(final String action, final String detail, final ErrorCode code)
+    {
+        audit.onEvent(name(), login.serial(), connection.source(), action, detail, code, false);
+    }
+
+    /** OK, or the reason why the broker would refuse a session. */
+    ErrorCode status()
+    {
+        final boolean isKnown = null == login.principal() || is(Principal.Kind.ADMIN) || null != rules();
+
+        return isKnown ? login.status(broker) : ErrorCode.ACCESS_DENIED;
+    }
+
+    private UserRules rules()
+    {
+        return is(Principal.Kind.USER) ? broker.policy().users().get(login.principal().name()) : null;
+    }
+
+    private boolean is(final Principal.Kind kind)
+    {
+        return null != login.principal() && kind == login.principal().kind();
+    }
+}

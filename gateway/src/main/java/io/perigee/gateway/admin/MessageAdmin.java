@@ -1,0 +1,79 @@
+package io.perigee.gateway.admin;
+
+import io.perigee.client.Admin;
+import io.perigee.client.FoundMessages;
+import io.perigee.client.StoredMessage;
+import io.perigee.gateway.message.StoredFormat;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.request.RequestTable;
+import io.perigee.protocol.access.Right;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Finds stored messages by key, unique id or position. */
+public final class MessageAdmin
+{
+    /** A search ends after the message that reaches this length, so that the response fits into a frame. */
+    public static final long MAX_FOUND_BYTES = 8 * 1024 * 1024;
+
+    private MessageAdmin()
+    {
+    }
+
+    public static void addRequests(final RequestTable requests)
+    {
+        requests.atBroker(RequestCode.QUERY_MESSAGE, Need.right(Right.READ, "topic"), MessageAdmin::onSearch);
+        requests.atBroker(RequestCode.VIEW_MESSAGE_BY_ID, Need.USER, MessageAdmin::onView);
+    }
+
+    private static void onSearch(final Request request)
+    {
+        request.admin((admin) -> search(admin, request.command()), (found) ->
+        {
+            final List<byte[]> messages = new ArrayList<>();
+            long lengthBytes = 0;
+            for (int i = 0; i < found.size() && lengthBytes < MAX_FOUND_BYTES; i++)
+            {
+                messages.add(encode(request, found.get(i)));
+                lengthBytes += messages.get(i).length;
+            }
+
+            final Command response = found.isEmpty() ?
+                Command.response(ResultCode.QUERY_NOT_FOUND, "No message has this key in that time") :
+                Command.success().body(StoredFormat.join(messages));
+            request.reply(response.with("indexLastUpdateTimestamp", 0).with("indexLastUpdatePhyoffset", 0));
+        });
+    }
+
+    private static List<StoredMessage> search(final Admin admin, final Command query)
+    {
+        final String topic = query.text("topic");
+        final String key = query.text("key");
+        final FoundMessages found = query.isTrue("_UNIQUE_KEY_QUERY") ? admin.queryByUniqueId(topic, key) :
+            admin.queryMessage(topic, key, query.intValue("maxNum"),
+                query.longValue("beginTimestamp"), query.longValue("endTimestamp"));
+
+        return found.messages();
+    }
+
+    /** The record's topic decides about the right, whichever topic the request names. */
+    private static void onView(final Request request)
+    {
+        request.admin((admin) -> admin.messageAt(request.command().longValue("offset")), (message) ->
+        {
+            request.caller().require(Right.READ, message.topic());
+            request.reply(Command.success().body(encode(request, message)));
+        });
+    }
+
+    private static byte[] encode(final Request request, final StoredMessage message)
+    {
+        return StoredFormat.encode(message.record(), message.topic(), request.broker().address(), Map.of());
+    }
+}

@@ -1,0 +1,52 @@
+package io.perigee.gateway.standby;
+
+import io.perigee.gateway.client.ClientTable;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Need;
+import io.perigee.gateway.request.Request;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Keeps consumers with an old route away from a standby, which would take their groups from the active gateway. Sends
+ * work at both.
+ */
+public final class Standby implements Need
+{
+    private static final Set<Integer> OF_GROUPS = Set.of(
+        RequestCode.HEART_BEAT, RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE,
+        RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.LOCK_BATCH_MQ,
+        RequestCode.POP_MESSAGE, RequestCode.ACK_MESSAGE, RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
+
+    private final Map<Broker, Election> elections = new HashMap<>();
+
+    public Standby(final Loop loop, final Cluster cluster, final ClientTable clients)
+    {
+        cluster.onBroker((broker) ->
+            elections.put(broker, new Election(loop, cluster.client(), broker, () -> disconnect(clients, broker))));
+    }
+
+    @Override
+    public void check(final Request request)
+    {
+        final Broker broker = request.broker();
+        if (null != broker && elections.get(broker).isStandby() && OF_GROUPS.contains(request.command().code()))
+        {
+            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE,
+                "This gateway stands by; the next route of " + broker.name() + " names " + broker.routeAddress());
+        }
+    }
+
+    private static void disconnect(final ClientTable clients, final Broker broker)
+    {
+        clients.consumerGroups(broker).forEach(
+            (group) -> clients.consumers(broker, group).forEach((member) -> member.connection().close()));
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Elects one of several gateways for each broker.
+ */
+package io.perigee.gateway.standby;
