@@ -121,7 +121,7 @@ public final class TimerCoordinator implements Feature
 
         if (send.tagHash <= 0 || send.tagHash >= writer.appendPosition() ||
             send.delay > clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS ||
-            !records.mayHaveTimer(send.tagHash, send.delay, null == send.session.user ? ANY_TOPIC : send.topicId))
+            !records.mayHaveTimer(send.tagHash, send.delay, send.bornTimestampMs >= 0 ? ANY_TOPIC : send.topicId))
         {
             return ErrorCode.RECALL_INVALID;
         }
@@ -321,7 +321,11 @@ public final class TimerCoordinator implements Feature
     {
         final User user = recall.session.user;
         final String topic = topics.nameOf(recall.topicId);
-        recall.bornTimestampMs = null == user ? Math.max(0, recall.bornTimestampMs) : -recall.topicId;
+        // A trusted gateway asks for the limit with a negative born time.
+        if (null != user || recall.bornTimestampMs < 0)
+        {
+            recall.bornTimestampMs = -Math.max(0, recall.topicId);
+        }
         return null == user || null != topic && user.rights().mayWrite(recall.topicId, topic);
     }
 
