@@ -10,6 +10,7 @@ import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
@@ -169,7 +170,8 @@ final class Transactions
         @Override
         public void onCheck(final TransactionInfo transaction, final RecordView message)
         {
-            final List<Producer> producers = producers();
+            final List<Producer> producers =
+                producers().stream().filter((it) -> it.caller.may(Right.WRITE, transaction.topic())).toList();
             if (!producers.isEmpty())
             {
                 producers.get(Math.floorMod(transaction.id() + transaction.checkCount(), producers.size()))
@@ -197,7 +199,7 @@ final class Transactions
                 .with("offsetMsgId", broker.messageId(message.position()))
                 .with("msgId", uniqueId)
                 .with("transactionId", uniqueId)
-                .body(new byte[0]);
+                .body(StoredFormat.encode(message, transaction.topic(), broker.address(), added, PREPARED, 0));
         }
 
         private List<Producer> producers()
