@@ -32,14 +32,20 @@ public final class IncomingMessage
     private static final int ENTRY_PREFIX_LENGTH = 12;
 
     private final Command command;
+    private final byte[] body;
     private final Map<String, String> properties;
     private final String topic;
     private final int queueId;
 
     private IncomingMessage(
-        final Command command, final Map<String, String> properties, final String topic, final int queueId)
+        final Command command,
+        final byte[] body,
+        final Map<String, String> properties,
+        final String topic,
+        final int queueId)
     {
         this.command = command;
+        this.body = body;
         this.properties = properties;
         this.topic = topic;
         this.queueId = queueId;
@@ -49,7 +55,8 @@ public final class IncomingMessage
     {
         final Map<String, String> properties = parse(send.text(field(send, "i", "properties"), ""));
         Compression.inwards(properties, send.intValue(field(send, "f", "sysFlag"), 0));
-        return new IncomingMessage(send, properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
+        return new IncomingMessage(
+            send, send.body(), properties, topicOf(send), send.intValue(field(send, "e", "queueId")));
     }
 
     public static String topicOf(final Command send)
@@ -62,7 +69,7 @@ public final class IncomingMessage
      */
     public IncomingMessage to(final String otherTopic, final int otherQueueId)
     {
-        return new IncomingMessage(command, properties, otherTopic, otherQueueId);
+        return new IncomingMessage(command, body, properties, otherTopic, otherQueueId);
     }
 
     public String topic()
@@ -88,7 +95,15 @@ public final class IncomingMessage
 
     public byte[] body()
     {
-        return command.body();
+        return body;
+    }
+
+    /**
+     * Of the body and the properties, for quotas.
+     */
+    public int lengthBytes()
+    {
+        return body.length + command.text(field(command, "i", "properties"), "").length();
     }
 
     public int flag()
@@ -130,7 +145,7 @@ public final class IncomingMessage
      */
     public OutgoingMessage toOutgoing()
     {
-        return encode(properties, flag(), transactionGroup()).body(new UnsafeBuffer(body()), 0, body().length);
+        return encode(properties, flag(), transactionGroup()).body(new UnsafeBuffer(body), 0, body.length);
     }
 
     /**
@@ -146,7 +161,7 @@ public final class IncomingMessage
             throw illegal("A batch cannot be compressed or in a transaction: send its messages one by one");
         }
 
-        final ByteBuf entries = Unpooled.wrappedBuffer(body());
+        final ByteBuf entries = Unpooled.wrappedBuffer(body);
         do
         {
             final OutgoingMessage message = readEntry(entries);
@@ -167,7 +182,7 @@ public final class IncomingMessage
             final int bodyLength = entries.readInt();
             final int bodyOffset = entries.readerIndex();
             final String text = entries.skipBytes(bodyLength).readSlice(entries.readShort()).toString(UTF_8);
-            return encode(parse(text), flag, null).body(new UnsafeBuffer(body()), bodyOffset, bodyLength);
+            return encode(parse(text), flag, null).body(new UnsafeBuffer(body), bodyOffset, bodyLength);
         }
         catch (final IndexOutOfBoundsException | IllegalArgumentException ex)
         {

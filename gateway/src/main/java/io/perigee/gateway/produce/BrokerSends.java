@@ -29,7 +29,8 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 final class BrokerSends implements Duty, AckHandler
 {
     /** Beyond this, the connection of a new send is not read until that send has ended. */
-    private static final long MAX_PENDING_BYTES = 4 * 1024 * 1024;
+    private static final long PAUSE_BYTES = 4 * 1024 * 1024;
+    private static final long MAX_PENDING_BYTES = 48 * 1024 * 1024;
     /** A send waits this long for a connection, which leaves a client some of its 3 s for another broker. */
     private static final long CONNECT_WAIT_NS = MILLISECONDS.toNanos(2_500);
     /** An absence of this length is no failover, so sends no longer wait for its end. */
@@ -64,9 +65,15 @@ final class BrokerSends implements Duty, AckHandler
 
     void add(final Send send)
     {
+        if (pendingBytes > MAX_PENDING_BYTES)
+        {
+            send.request.refuse(ResultCode.SYSTEM_BUSY, "Too many bytes wait for " + broker.name() + ": send later");
+            return;
+        }
+
         send.startNs = loop.nowNs();
         pendingBytes += send.request.command().footprintBytes();
-        send.pausesClient = pendingBytes > MAX_PENDING_BYTES;
+        send.pausesClient = pendingBytes > PAUSE_BYTES;
         if (send.pausesClient)
         {
             send.request.connection().pause();

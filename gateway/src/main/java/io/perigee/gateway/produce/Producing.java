@@ -68,16 +68,15 @@ public final class Producing
     private void onSend(final Request request)
     {
         final IncomingMessage message = IncomingMessage.of(request.command());
-        final int lengthBytes = request.command().body().length;
         if (message.isBatch())
         {
             final BatchSend batch = new BatchSend(request, message);
-            request.caller().charge(batch.messageCount(), lengthBytes);
+            request.caller().charge(batch.messageCount(), message.lengthBytes());
             add(batch);
             return;
         }
 
-        request.caller().charge(1, lengthBytes);
+        request.caller().charge(1, message.lengthBytes());
         if (SystemTopics.groupStart(message.topic()) > 0)
         {
             message.properties().remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);

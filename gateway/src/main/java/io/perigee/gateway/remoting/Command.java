@@ -83,6 +83,11 @@ public final class Command implements Fields
         return this;
     }
 
+    public void dropBody()
+    {
+        body = NO_BODY;
+    }
+
     public byte[] body()
     {
         return body;

@@ -25,6 +25,7 @@ public final class FrameCodec
 
     /** Holds the longest properties of a message, even if JSON escapes each character. */
     private static final int MAX_HEADER_LENGTH = 256 * 1024;
+    private static final int MAX_FIELDS = 128;
     private static final int PREFIX_LENGTH = 8;
     private static final int JSON = 0;
     private static final int BINARY = 1;
@@ -65,6 +66,7 @@ public final class FrameCodec
         {
             final byte[] header = readBytes(in.skipBytes(PREFIX_LENGTH), headerLength);
             final Command command = JSON == format ? readJson(header) : readBinary(Unpooled.wrappedBuffer(header));
+            require(command.fields().size() <= MAX_FIELDS, "a header has more than " + MAX_FIELDS + " fields");
             command.lengthBytes = (int)length;
             return command.body(readBytes(in, (int)length - PREFIX_LENGTH - headerLength));
         }

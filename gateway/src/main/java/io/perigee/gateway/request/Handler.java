@@ -9,7 +9,7 @@ import io.perigee.gateway.remoting.Refusal;
 public interface Handler
 {
     /**
-     * Answer now or later, or throw a {@link Refusal}. Never waits.
+     * Answer now or later, or throw a {@link Refusal}. Never waits. The command has its body only during this call.
      */
     void handle(Request request);
 }

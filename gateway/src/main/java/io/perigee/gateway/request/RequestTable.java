@@ -55,6 +55,8 @@ public final class RequestTable
             requestCount++;
             final Request request = new Request(loop, connection, command, broker);
             request.attempt(() -> dispatch(request));
+            // A request that waits can outlive its connection, and with it the count of its memory.
+            command.dropBody();
         });
     }
 
