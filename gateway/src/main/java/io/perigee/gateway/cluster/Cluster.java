@@ -30,6 +30,7 @@ public final class Cluster
     private static final String ALL_BROKERS = "";
     private static final int MAX_TOPIC_LENGTH = 255;
     private static final long REFRESH_INTERVAL_MS = 1_000;
+    private static final long SEARCH_INTERVAL_MS = 100;
 
     private final Map<String, Broker> brokerByName = new TreeMap<>();
     private final Set<String> withoutPort = new HashSet<>();
@@ -130,7 +131,8 @@ public final class Cluster
 
     private void refresh()
     {
-        route(ALL_BROKERS, (code, route) -> loop.after(REFRESH_INTERVAL_MS, this::refresh));
+        route(ALL_BROKERS, (code, route) ->
+            loop.after(registered.isEmpty() ? SEARCH_INTERVAL_MS : REFRESH_INTERVAL_MS, this::refresh));
     }
 
     private List<BrokerInfo> served(final List<BrokerInfo> route)
