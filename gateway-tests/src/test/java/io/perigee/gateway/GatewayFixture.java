@@ -21,7 +21,10 @@ import org.agrona.IoUtil;
 import org.apache.rocketmq.client.ClientConfig;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageDecoder;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -206,6 +209,20 @@ public final class GatewayFixture implements AutoCloseable
             });
         }
         return messages;
+    }
+
+    /**
+     * Wait for a message of queue 0, as RocketMQ's consumers get it.
+     */
+    public Message pull(final String topic, final long queueOffset)
+    {
+        try (RawClient raw = rawBroker())
+        {
+            return MessageDecoder.decode(ByteBuffer.wrap(raw.call(Command.request(RequestCode.PULL_MESSAGE)
+                .with("consumerGroup", topic).with("topic", topic).with("queueId", 0).with("queueOffset", queueOffset)
+                .with("maxMsgNums", 1).with("sysFlag", 6).with("suspendTimeoutMillis", 20_000)
+                .with("subscription", "*")).body()));
+        }
     }
 
     public RawClient rawNameServer()

@@ -1,13 +1,18 @@
 package io.perigee.gateway;
 
 import io.perigee.client.Admin;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.Publisher;
+import io.perigee.client.internal.message.BodyCompression;
 import io.perigee.client.internal.producer.RecallHandle;
+import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.Permission;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.client.producer.SendResult;
 import org.apache.rocketmq.common.compression.CompressionType;
@@ -19,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +112,7 @@ class ProducerTest
 
     @ParameterizedTest
     @ValueSource(strings = { "LZ4", "ZSTD", "ZLIB" })
-    void shouldStoreBodyCompressed(final String type) throws Exception
+    void shouldPassCompressedBodyInBothDirections(final String type) throws Exception
     {
         final byte[] body = "price ".repeat(50_000).getBytes(UTF_8);
         fixture.producer().setCompressType(CompressionType.of(type));
@@ -116,6 +122,17 @@ class ProducerTest
         final MessageExt stored = read(1).get(0);
         assertArrayEquals(body, stored.getBody());
         assertTrue(stored.getStoreSize() < body.length / 10);
+        assertArrayEquals(body, fixture.pull(topic, 0).getBody());
+
+        final var nativeType = io.perigee.common.compression.CompressionType.valueOf(type);
+        final byte[] compressed = BodyCompression.compress(body, nativeType, 1);
+        try (Publisher publisher = fixture.client().addPublisher(topic, 0))
+        {
+            publisher.awaitConnected(Duration.ofSeconds(30));
+            publisher.offer(new OutgoingMessage().body(new UnsafeBuffer(compressed), 0, compressed.length)
+                .property(MessageConst.PROPERTY_COMPRESSED, BodyCompression.mark(nativeType, body.length)));
+            assertArrayEquals(body, fixture.pull(topic, 1).getBody());
+        }
     }
 
     @Test

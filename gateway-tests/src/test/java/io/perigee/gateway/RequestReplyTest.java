@@ -2,19 +2,15 @@ package io.perigee.gateway;
 
 import io.perigee.client.Responder;
 import io.perigee.client.Subscription;
-import io.perigee.gateway.remoting.Command;
-import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.testkit.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.client.producer.RequestCallback;
 import org.apache.rocketmq.client.utils.MessageUtil;
 import org.apache.rocketmq.common.message.Message;
-import org.apache.rocketmq.common.message.MessageDecoder;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 
@@ -100,14 +96,6 @@ class RequestReplyTest implements RequestCallback
 
     private void replyWithRocketMq() throws Exception
     {
-        try (RawClient raw = fixture.rawBroker())
-        {
-            final Command pulled = raw.call(Command.request(RequestCode.PULL_MESSAGE)
-                .with("consumerGroup", topic).with("topic", topic).with("queueId", 0).with("queueOffset", 0)
-                .with("maxMsgNums", 1).with("sysFlag", 6).with("suspendTimeoutMillis", 20_000)
-                .with("subscription", "*"));
-            final Message request = MessageDecoder.decode(ByteBuffer.wrap(pulled.body()));
-            fixture.producer().send(MessageUtil.createReplyMessage(request, ANSWER));
-        }
+        fixture.producer().send(MessageUtil.createReplyMessage(fixture.pull(topic, 0), ANSWER));
     }
 }

@@ -73,6 +73,19 @@ class BodyCompressionTest
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = { "ZLIB", "ZSTD" })
+    void shouldRestoreWholeStreamUpToBound(final CompressionType type)
+    {
+        final byte[] body = text(1000);
+        final byte[] compressed = BodyCompression.compress(body, type, LEVEL);
+        final String mark = BodyCompression.streamMark(type);
+
+        assertArrayEquals(body, BodyCompression.restore(compressed, mark, 1000));
+        assertNull(BodyCompression.restore(compressed, mark, 999));
+        assertNull(BodyCompression.restore(Arrays.copyOf(compressed, compressed.length - 1), mark));
+    }
+
     @Test
     void shouldRejectUnknownMarks()
     {
