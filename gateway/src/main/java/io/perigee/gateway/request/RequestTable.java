@@ -3,18 +3,24 @@ package io.perigee.gateway.request;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.remoting.Server;
 
 import java.nio.channels.ServerSocketChannel;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The handler of each request code, and the rights that it needs. No handler runs before they are checked.
  */
 public final class RequestTable
 {
+    /** Requests whose offsets would do harm at another broker. Sends are repeated there with the first one's name. */
+    private static final Set<Integer> WITH_OFFSETS = Set.of(RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE,
+        RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.END_TRANSACTION);
+
     private final Map<Integer, Entry> atNameServer = new HashMap<>();
     private final Map<Integer, Entry> atBroker = new HashMap<>();
     private final Loop loop;
@@ -77,7 +83,24 @@ public final class RequestTable
         request.authenticate(access);
         commonNeed.check(request);
         entry.need.check(request);
+        if (WITH_OFFSETS.contains(code))
+        {
+            checkBrokerName(request);
+        }
         entry.handler.handle(request);
+    }
+
+    /**
+     * A client keeps its route for 30 s, and a restart of the gateway may give the port to another broker.
+     */
+    private static void checkBrokerName(final Request request)
+    {
+        final String named = request.command().text("bname", "");
+        if (!named.isEmpty() && !named.equals(request.broker().name()))
+        {
+            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE, "This port now serves the broker " +
+                request.broker().name() + ": set perigee.gateway.brokers to keep the ports over restarts");
+        }
     }
 
     private static void add(final Map<Integer, Entry> entries, final int code, final Entry entry)

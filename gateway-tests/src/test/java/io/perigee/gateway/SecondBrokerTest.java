@@ -1,0 +1,94 @@
+package io.perigee.gateway;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.journal.JournalContext;
+import io.perigee.server.FreePorts;
+import io.perigee.server.PerigeeServer;
+import io.perigee.server.PerigeeServerContext;
+import io.perigee.testkit.process.Await;
+import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.ChannelPreference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+@Tag("long")
+@Timeout(120)
+class SecondBrokerTest
+{
+    private final Command send = Command.request(RequestCode.SEND_MESSAGE_V2).with("b", "orders").with("e", 0);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldServeLateBrokerOverUdpThroughItsRestart()
+    {
+        final AeronClientContext udp = new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
+        try (GatewayFixture fixture =
+            new GatewayFixture((server) -> {}, (gateway) -> gateway.client().aeronContext(udp)))
+        {
+            final String firstAddress = fixture.brokerAddress();
+            final int port = FreePorts.find("127.0.0.1", 2);
+            PerigeeServer second = launch(fixture, port);
+            try (RawClient raw = new RawClient(awaitRoute(fixture)); RawClient first = new RawClient(firstAddress))
+            {
+                assertEquals(0, sendUntilAvailable(raw).intValue("queueOffset"));
+                assertEquals(ResultCode.TOPIC_NOT_EXIST, first.call(send).code());
+                assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, first.call(Command.request(RequestCode.END_TRANSACTION)
+                    .with("producerGroup", "payments").with("bname", "a-late")).code());
+
+                second.close();
+                assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send).code());
+
+                second = launch(fixture, port);
+                assertEquals(1, sendUntilAvailable(raw).intValue("queueOffset"));
+            }
+            finally
+            {
+                second.close();
+            }
+        }
+    }
+
+    private Command sendUntilAvailable(final RawClient raw)
+    {
+        return Stream.generate(() -> raw.call(send)).limit(500)
+            .filter((response) -> ResultCode.SERVICE_NOT_AVAILABLE != response.code()).findFirst().orElseThrow();
+    }
+
+    private static String awaitRoute(final GatewayFixture fixture)
+    {
+        try (RawClient raw = fixture.rawNameServer())
+        {
+            final Command query = Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", "orders");
+            Await.until(() -> ResultCode.SUCCESS == raw.call(query).code());
+            return raw.call(query).json().objects("brokerDatas").get(0).object("brokerAddrs").text("0");
+        }
+    }
+
+    private PerigeeServer launch(final GatewayFixture fixture, final int port)
+    {
+        final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
+            .set(PerigeeServerContext.NAMESERVERS, fixture.nameServer())
+            .set(PerigeeServerContext.BROKER_PORT, port)
+            .set(PerigeeServerContext.HTTP_ADDRESS, "off")
+            .set(BrokerContext.NAME, "a-late")
+            .set(JournalContext.DIRECTORY, directory)
+            .set(JournalContext.IS_TRIAL, true)
+            .topic("orders", 1));
+        assertTrue(server.awaitReady(Duration.ofSeconds(60)));
+        return server;
+    }
+}
