@@ -1,9 +1,9 @@
 package io.perigee.server;
 
+import io.perigee.broker.config.AuditEvent;
 import io.perigee.gateway.Gateway;
 import io.perigee.gateway.GatewayContext;
 import io.perigee.protocol.access.Principal;
-import io.perigee.protocol.access.SecurityMode;
 import io.perigee.server.metrics.GatewayMetrics;
 import io.perigee.server.metrics.HttpEndpoint;
 import io.perigee.server.metrics.ProcessMetrics;
@@ -83,15 +83,18 @@ public final class GatewayProcess implements AutoCloseable
     private void serve(final GatewayContext context, final PerigeeServerContext server)
     {
         final Consumer<String> warnings = (warning) -> log.line("warning " + warning);
-        if (SecurityMode.OFF != server.securityMode())
-        {
-            context.client().credentials(Path.of(server.get(PerigeeServerContext.CREDENTIALS)));
-        }
-        gateway = own(Gateway.launch(context.errorHandler(log).noticeHandler(log::line)));
-
         server.set(AeronServerContext.BIND_HOST, context.get(GatewayContext.HOST));
         final ServerSecurity security = own(new ServerSecurity(
             server, Principal.Kind.GATEWAY, log::line, warnings, (line) -> log.line("audit " + line)));
+        if (!security.isOff())
+        {
+            context.client().credentials(Path.of(server.get(PerigeeServerContext.CREDENTIALS)));
+        }
+        context.auditHandler((principal, serial, source, action, detail, code, isChange) -> security.audit(
+            new AuditEvent(System.currentTimeMillis(), principal, serial, source, action, detail, code, 1, isChange)));
+        gateway = own(Gateway.launch(context.errorHandler(log).noticeHandler(log::line)));
+        security.follow(gateway::policy);
+
         final int httpPort = 0 == context.get(PORT) ? 0 : context.get(PORT) + 1;
         http = own(new TcpPorts(server, security, httpPort)).startHttp(log, warnings);
         if (null != http)

@@ -173,7 +173,8 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
 
     private static void warnIfExposed(final PerigeeServerContext context, final Consumer<String> warnings)
     {
-        if (!new InetSocketAddress(context.get(BIND_HOST), 0).getAddress().isLoopbackAddress())
+        final InetSocketAddress bound = new InetSocketAddress(context.get(BIND_HOST), 0);
+        if (!bound.isUnresolved() && !bound.getAddress().isLoopbackAddress())
         {
             warnings.accept("the server listens on " + context.get(BIND_HOST) + " without access control or " +
                 "encryption, so every host that reaches it can use it. See docs/access.md.");

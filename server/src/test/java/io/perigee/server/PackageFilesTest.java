@@ -25,10 +25,11 @@ class PackageFilesTest
 {
     private static final Path SOURCES = Path.of("..", "dist", "src");
     private static final Set<String> EXAMPLES = Set.of("perigee.http.address", "perigee.broker.admin.token",
-        "perigee.raft.members", "perigee.raft.id", "perigee.security.credentials", "perigee.security.mode");
+        "perigee.raft.members", "perigee.raft.id", "perigee.security.credentials", "perigee.security.mode",
+        "perigee.gateway.secrets");
 
     @ParameterizedTest
-    @ValueSource(strings = {"broker.conf", "nameserver.conf"})
+    @ValueSource(strings = {"broker.conf", "gateway.conf", "nameserver.conf"})
     void shouldShowTheDefaultsInComments(final String name) throws IOException
     {
         final Path file = SOURCES.resolve("conf").resolve(name);

@@ -55,6 +55,11 @@ final class GatewayCommand implements Callable<Integer>
     private Path credentials;
 
     @Option(
+        names = "--secrets", paramLabel = "FILE",
+        description = "The secret keys of the users, as lines USER = SECRET.")
+    private Path secrets;
+
+    @Option(
         names = "--config", paramLabel = "FILE",
         description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
     private Path configFile;
@@ -78,6 +83,7 @@ final class GatewayCommand implements Callable<Integer>
         ServerOptions.apply(context, GatewayContext.BROKER_PORT, brokerPort);
         ServerOptions.apply(context, GatewayContext.HOST, bindHost);
         ServerOptions.apply(context, GatewayContext.ADVERTISED_HOST, advertisedHost);
+        ServerOptions.apply(context, GatewayContext.SECRETS, absolute(secrets));
 
         final PerigeeServerContext server = new PerigeeServerContext();
         ServerOptions.apply(server, PerigeeServerContext.HTTP_ADDRESS, httpAddress);

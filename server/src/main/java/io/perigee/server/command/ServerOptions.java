@@ -265,7 +265,8 @@ final class ServerOptions
             ReplicaRole.MASTER != role ? BrokerContext.ROLE.format(role) + " of " + context.get(BrokerContext.NAME) :
                 "flush " + BrokerContext.FLUSH_MODE.format(context.get(BrokerContext.FLUSH_MODE)),
             context.get(JournalContext.DIRECTORY), server.driverDirectory(), server.driverAccess(),
-            null == server.coreLayout() ? "" : "  cores " + server.coreLayout().hot(), null == gateway ? "" : "  gateway " + gateway.address(), httpText(server.httpAddress()));
+            null == server.coreLayout() ? "" : "  cores " + server.coreLayout().hot(),
+            null == gateway ? "" : "  gateway " + gateway.address(), httpText(server.httpAddress()));
         out.flush();
     }
 

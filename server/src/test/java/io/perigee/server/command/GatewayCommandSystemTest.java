@@ -56,10 +56,12 @@ class GatewayCommandSystemTest
     {
         try (ChildCommand dev = ChildCommand.start(
             directory, List.of("perigee.gateway.port=" + port, "perigee.gateway.broker.port=" + (port + 4)),
-            "dev", "--gateway", "--port", Integer.toString(port + 5), "--data", directory + "/data"))
+            "dev", "--gateway", "--console", Integer.toString(port + 3), "--port", Integer.toString(port + 5),
+            "--data", directory + "/data"))
         {
             assertTrue(dev.awaitLine("ready in ").lines().get(0).contains("  gateway " + HOST + ":" + port));
             Await.until(() -> 200 == get("/health").status());
+            Await.until(() -> get(port + 3, "/api/v1/brokers").text().contains(HOST + ":" + (port + 4)));
 
             try (Socket socket = new Socket(HOST, port + 4))
             {
@@ -89,9 +91,14 @@ class GatewayCommandSystemTest
 
     private HttpAnswer get(final String path)
     {
+        return get(port + 1, path);
+    }
+
+    private static HttpAnswer get(final int httpPort, final String path)
+    {
         try
         {
-            return HttpAnswer.get(HOST + ":" + (port + 1), path);
+            return HttpAnswer.get(HOST + ":" + httpPort, path);
         }
         catch (final IOException ex)
         {

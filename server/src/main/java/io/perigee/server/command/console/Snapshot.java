@@ -1,6 +1,7 @@
 package io.perigee.server.command.console;
 
 import io.perigee.client.Admin;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.TopicSum;
 import io.perigee.server.command.print.PermissionText;
@@ -110,6 +111,9 @@ final class Snapshot
         for (final BrokerSample broker : brokers)
         {
             broker.replicas().addTo(json.beginObject().field("name", broker.name()).field("faults", broker.faults()));
+            json.field("gateways", broker.content().groups().stream()
+                .filter((group) -> SystemTopics.GATEWAY.equals(group.name()))
+                .flatMap((group) -> group.members().stream()).toList());
             final Table storage = new Table("=id", "=logLengthBytes", "=diskUsedBytes", "=diskFreeBytes",
                 "=retentionTimeMs", "=retentionLengthBytes", "=delayedMessages");
             broker.storage().forEach((id, own) -> storage.row(id, own.logLengthBytes(), own.diskUsedBytes(),

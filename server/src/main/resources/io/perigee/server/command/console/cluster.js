@@ -188,13 +188,14 @@ export async function brokers(_, status) {
   const all = await api('brokers');
   return [
     heading(['Brokers', h('small', 'NameServer ' + status.nameServers)]),
-    all.map(({name, replicas, storage, elections}) => {
+    all.map(({name, replicas, storage, elections, gateways}) => {
       const source = replicas.find((replica) => replica.messages !== undefined);
       const isRaft = replicas.some((replica) => replica.level);
       return card([name, h('small', replicas[0]?.cluster)], source && note([format.plural(source.topics, 'topic'),
         format.plural(source.messages, 'message'), format.count(source.perSecond) + ' stored/s',
         'lag ' + format.count(source.lag), 'protocol ' + source.version,
         source.level ? 'level ' + source.level : format.plural(source.requiredSlaves ?? 0, 'required slave'),
+        ...gateways.map((address) => 'gateway ' + address),
       ].join(' · ')),
       table([
         column('Role', 'role'), wide(numbers('Id', 'id')), column('Address', 'address'),
