@@ -9,6 +9,8 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.perigee.client.annotation.Internal;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -26,6 +28,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 class ArchitectureTest
 {
     private static final String INTERNAL = "io.perigee.client.internal";
+    private static final String GATEWAY = "io.perigee.gateway..";
     private static final String[] CLIENT = {"io.perigee.client..", "io.perigee.common..", "io.perigee.remoting.."};
     private static final String SIMULATED_STORAGE = "io.perigee.journal.storage.Simulated.*";
     private static final String[] CORE =
@@ -110,7 +113,7 @@ class ArchitectureTest
             .resideInAnyPackage(
                 "io.perigee.client..", "io.perigee.common..", "io.perigee.remoting..", "io.perigee.transport..",
                 "io.perigee.protocol..", "io.perigee.journal.record..", "io.perigee.settings",
-                "org.agrona..", "java..", "net.jpountz.lz4", "com.github.luben.zstd", "io.opentracing..")
+                "org.agrona..", "java..", "net.jpountz..", "com.github.luben.zstd", "io.opentracing..")
             .because("a client does not depend on the broker or the files of the journal"));
     }
 
@@ -162,6 +165,7 @@ class ArchitectureTest
             .whereLayer("testing").mayNotAccessAnyLayer()
             .whereLayer("message").mayNotAccessAnyLayer());
         check(noClasses().that(not(ProductionCode.CLIENT_LAYERS).and(not(name("io.perigee.client.PerigeeClient"))))
+            .and().resideOutsideOfPackage(GATEWAY)
             .should().dependOnClassesThat(ProductionCode.CLIENT_LAYERS)
             .because("applications and other modules use the types of io.perigee.client, which PerigeeClient makes"));
     }
@@ -169,8 +173,34 @@ class ArchitectureTest
     @Test
     void shouldUseOnlyTheApiOfTheClient()
     {
-        check(noClasses().that().resideOutsideOfPackages(CLIENT)
+        check(noClasses().that().resideOutsideOfPackages(CLIENT).and().resideOutsideOfPackage(GATEWAY)
             .should().dependOnClassesThat(resideInAPackage(INTERNAL + "..").and(not(ProductionCode.CLIENT_SHARED))));
+    }
+
+    @Test
+    void shouldKeepTheGatewayAClient()
+    {
+        check(classes().that().resideInAPackage(GATEWAY)
+            .should().onlyDependOnClassesThat(resideInAnyPackage(CLIENT).or(resideInAnyPackage(
+                GATEWAY, "io.perigee.transport..", "io.perigee.protocol..", "io.perigee.journal.record",
+                "io.perigee.settings", "io.netty..", "tools.jackson.core..", "org.agrona..", "java..", "javax.."))));
+        check(noClasses().that().resideOutsideOfPackages(GATEWAY, "io.perigee.server..")
+            .should().dependOnClassesThat().resideInAPackage(GATEWAY));
+        check(noClasses().that().resideOutsideOfPackages("io.perigee.perf.load", "io.perigee.faultlab..")
+            .should().dependOnClassesThat().resideInAPackage("org.apache.rocketmq..")
+            .because("its jars are not shipped"));
+    }
+
+    @Test
+    void shouldLayerTheGateway()
+    {
+        final List<String> below = new ArrayList<>();
+        for (final String layer : List.of("loop", "remoting", "cluster", "request", "client", "message"))
+        {
+            below.add("io.perigee.gateway." + layer);
+            check(noClasses().that().resideInAPackage("io.perigee.gateway." + layer).should().dependOnClassesThat(
+                resideInAPackage(GATEWAY).and(not(resideInAnyPackage(below.toArray(String[]::new))))));
+        }
     }
 
     @Test
@@ -316,7 +346,7 @@ class ArchitectureTest
         check(noClasses().that(not(ProductionCode.FILE_ACCESS)
             .and(not(resideInAnyPackage(
                 "io.perigee.transport.udp..", "io.perigee.transport.aeron..", "io.perigee.perf..",
-                "io.perigee.faultlab.."))))
+                "io.perigee.faultlab..", GATEWAY))))
             .should().dependOnClassesThat().resideInAPackage("java.nio.channels..")
             .because("files are reached through StorageIo and sockets through the transport"));
     }

@@ -39,6 +39,7 @@ final class Product
         final List<String> names = new ArrayList<>(ONE_CLASS_OF_EACH_MODULE);
         if (Product.class.getClassLoader() == loader)
         {
+            names.add("gateway.Gateway");
             // It is no part of a distribution.
             names.add("testkit.Node");
         }
