@@ -3,6 +3,7 @@ package io.perigee.perf;
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.testkit.process.JavaCommand;
 
+import java.io.File;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -62,6 +63,12 @@ final class JvmFlags
     {
         return new JvmFlags(Stream.concat(flags.stream(), userFlags.stream()).toList(), classPath,
             Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild);
+    }
+
+    /** The same with jars that hide those of this build. */
+    JvmFlags after(final String jars)
+    {
+        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false);
     }
 
     /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */

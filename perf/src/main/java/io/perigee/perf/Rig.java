@@ -169,6 +169,13 @@ final class Rig
 
     private LoadResult runBrokerOrPeer(final LoadSettings settings)
     {
+        if (settings.isRocketMq())
+        {
+            try (RocketMqRig rig = new RocketMqRig(workspace, jvmFlags, settings))
+            {
+                return rig.run();
+            }
+        }
         if (settings.isImpaired())
         {
             try (NetworkRig rig = new NetworkRig(workspace, jvmFlags, settings))

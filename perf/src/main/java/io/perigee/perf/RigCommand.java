@@ -105,7 +105,7 @@ abstract class RigCommand implements Callable<Integer>
         final boolean isEcho = Workload.ECHO == settings.workload() || Workload.ECHO_THROUGHPUT == settings.workload();
         return (null == settings.peer() ? "" : settings.peer().title() + " ") +
             settings.workload().label() + "  " + load +
-            "  " + settings.carrier().name().toLowerCase(Locale.ROOT) +
+            "  " + settings.transportLabel() +
             (settings.has(LoadFlag.SECURE) ? "  secure" : "") +
             (!settings.isImpaired() ? "" : String.format(Locale.ROOT, "  round trip %,d us  loss %s %%",
             settings.roundTripNs() / 1000, settings.lossPercent())) +

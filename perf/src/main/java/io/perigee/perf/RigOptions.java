@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +28,7 @@ final class RigOptions
 {
     private static final long MAX_SIZE_BYTES = 4L << 20;
     private static final long DEFAULT_RATE = 50_000;
+    private static final long DEFAULT_ROCKETMQ_RATE = 1_000;
     private static final long MAX_WINDOW = 1L << 16;
     private static final long MAX_SUBSCRIBERS = 64;
     private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -127,10 +129,15 @@ final class RigOptions
         "with Perigee, and print the ratios")
     private String peer;
 
-    @Option(names = "--api", paramLabel = "classic|classic-polling",
+    @Option(names = "--api", paramLabel = "classic|classic-polling|rocketmq",
         description = "send and receive through DefaultMQProducer and DefaultMQPushConsumer, in turn with Publisher " +
-            "and Subscriber, and print the ratios; classic-polling: callbacks and listeners on the polling thread")
+            "and Subscriber, and print the ratios; classic-polling: callbacks and listeners on the polling thread; " +
+        "rocketmq: Apache's client through the gateway, in turn with a RocketMQ broker")
     private String api;
+
+    @Option(names = "--rocketmq-lib", paramLabel = "DIR",
+        description = "--api rocketmq: the jars of RocketMQ 5, such as lib of its distribution")
+    private String rocketMqLib = "";
 
     @Option(names = "--secure",
         description = "use TLS, as a user under a policy, in turn with the same load without credentials, and " +
@@ -172,6 +179,7 @@ final class RigOptions
     LoadSettings toSettings(final Workload workload)
     {
         check();
+        checkRocketMq(workload);
         checkSecure(workload);
         checkNetwork(workload);
         checkSlaves(workload);
@@ -207,7 +215,9 @@ final class RigOptions
             .slaves(slaves, "replicated".equalsIgnoreCase(level) ? slaves : 0)
             .replicas(replicas, replicas > 0 ? BrokerContext.LEVEL.parse(level) : AckLevel.DURABLE)
             .network(roundTripNs, lossPercent)
-            .isClassic(null != api)
+            .isClassic(null != api && !isRocketMq())
+            .rocketMqLib(rocketMqLib)
+            .with(LoadFlag.WITHOUT_ALLOCATION, isRocketMq())
             .flush(0 == replicas ? flush.toLowerCase(Locale.ROOT) : "durable".equals(level) ? "sync" : "async")
             .threading(threading.toLowerCase(Locale.ROOT));
     }
@@ -215,7 +225,8 @@ final class RigOptions
     /** A window of one message cannot follow a schedule. */
     private long rate()
     {
-        return null != rate ? rate : 1 == window ? LoadSettings.MAX_RATE : DEFAULT_RATE;
+        return null != rate ? rate : 1 == window ? LoadSettings.MAX_RATE :
+            isRocketMq() ? DEFAULT_ROCKETMQ_RATE : DEFAULT_RATE;
     }
 
     /** Whether one transport was chosen. */
@@ -248,7 +259,8 @@ final class RigOptions
     Peer peer()
     {
         return null != peer ? Peer.valueOf(peer.toUpperCase(Locale.ROOT)) :
-            isSecure ? Peer.PLAIN : null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
+            isSecure ? Peer.PLAIN : isRocketMq() ? Peer.ROCKETMQ :
+            null != api ? Peer.PUBLISHER : slaves > 0 ? Peer.ALONE : null;
     }
 
     boolean isJson()
@@ -286,7 +298,7 @@ final class RigOptions
         checkName("--idle", null == idle ? "yield" : idle, IdleStrategies.NAMES);
         checkName("--peer", null == peer ? Peer.ARCHIVE.label() : peer,
             List.of(Peer.ARCHIVE.label(), Peer.CLUSTER.label()));
-        checkName("--api", null == api ? "classic" : api, List.of("classic", "classic-polling"));
+        checkName("--api", null == api ? "classic" : api, List.of("classic", "classic-polling", "rocketmq"));
         checkName("-o", output, List.of("table", "json"));
         if (isSingleJvm && !nameserver.isEmpty())
         {
@@ -326,6 +338,35 @@ final class RigOptions
         if ((subscribers > 1 || isDirect) && (!workload.isReceiving() || Workload.ECHO == workload))
         {
             throw invalid("--subscribers and --direct are options of 'run e2e', throughput and soak");
+        }
+    }
+
+    private boolean isRocketMq()
+    {
+        return Peer.ROCKETMQ.label().equalsIgnoreCase(api);
+    }
+
+    private void checkRocketMq(final Workload workload)
+    {
+        if (isRocketMq() == rocketMqLib.isEmpty())
+        {
+            throw invalid("--api rocketmq and --rocketmq-lib DIR go together; see docs/performance.md");
+        }
+        if (!isRocketMq())
+        {
+            return;
+        }
+        final List<String> excluded =
+            List.of("--peer", "--limits", "--secure", "--replicas", "--placed", "--single-jvm", "--nameserver");
+        if (Workload.ACK == workload ||
+            excluded.stream().anyMatch(spec.commandLine().getParseResult()::hasMatchedOption))
+        {
+            throw invalid("--api rocketmq needs 'run e2e' or throughput, without " + String.join(", ", excluded));
+        }
+        final String[] jars = new File(rocketMqLib).list((directory, name) -> name.startsWith("rocketmq-broker-5"));
+        if (null == jars || 0 == jars.length)
+        {
+            throw invalid("--rocketmq-lib " + rocketMqLib + " has no rocketmq-broker-5*.jar; see docs/performance.md");
         }
     }
 

@@ -74,6 +74,7 @@ public final class LoadProcess
             {
                 try (LoadTarget target = Peer.ARCHIVE == settings.peer() ? new ArchiveTarget(settings) :
                     Peer.CLUSTER == settings.peer() ? new ClusterTarget(settings) :
+                    settings.isRocketMq() ? new RocketMqTarget(settings) :
                     settings.isClassic() ? new ClassicTarget(settings) : new PerigeeTarget(settings))
                 {
                     yield new LoadRun(settings, target, new LoadControl()).run();

@@ -5,6 +5,8 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import org.agrona.DirectBuffer;
 
+import java.util.BitSet;
+
 /**
  * Checks that the messages of one subscriber are complete and in the order of their queue, and records latencies.
  */
@@ -18,6 +20,8 @@ final class MessageCheck implements LoadHandler
     private final int sizeBytes;
     private final boolean isMixed;
     private final long[] minSequenceByQueue = new long[MixedLoad.QUEUES];
+    /** Null if order is checked. Asynchronous sends of Apache's client overtake each other. */
+    private final BitSet seen;
     private long received;
     private long duplicates;
     private long malformed;
@@ -28,6 +32,7 @@ final class MessageCheck implements LoadHandler
         this.sampling = new Sampling(settings);
         this.sizeBytes = settings.sizeBytes();
         this.isMixed = settings.has(LoadFlag.MIXED);
+        this.seen = settings.isRocketMq() ? new BitSet() : null;
     }
 
     @Override
@@ -41,7 +46,7 @@ final class MessageCheck implements LoadHandler
 
         final long sequence = buffer.getLong(offset + SEQUENCE_OFFSET);
         final int queueId = isMixed ? MixedLoad.queueId(sequence) : 0;
-        if (sequence < minSequenceByQueue[queueId])
+        if (null == seen ? sequence < minSequenceByQueue[queueId] : !markSeen(Math.toIntExact(sequence)))
         {
             duplicates++;
             return;
@@ -71,6 +76,13 @@ final class MessageCheck implements LoadHandler
     long malformed()
     {
         return malformed;
+    }
+
+    private boolean markSeen(final int sequence)
+    {
+        final boolean isNew = !seen.get(sequence);
+        seen.set(sequence);
+        return isNew;
     }
 
     private static boolean isMixedBody(final DirectBuffer buffer, final int offset, final int length)

@@ -4,7 +4,6 @@ import io.perigee.broker.config.BrokerContext;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -42,11 +41,8 @@ final class LoadDescription
         {
             node.put("secure", true);
         }
-        if (settings.isClassic())
-        {
-            node.put("api", settings.has(LoadFlag.POLLING) ? "classic-polling" : "classic");
-        }
-        node.put("transport", settings.carrier().name().toLowerCase(Locale.ROOT));
+        addApi(settings, node);
+        node.put("transport", settings.transportLabel());
         node.put("size", settings.sizeBytes());
         node.put("load", settings.has(LoadFlag.MIXED) ? "mixed" : "uniform");
         node.put("subscribers", settings.subscribers());
@@ -77,8 +73,20 @@ final class LoadDescription
                 node.put("during", settings.during().label());
             }
             node.put("threading", settings.threading());
-            node.put("brokerGc", settings.isEpsilon() ? "epsilon" : "serial");
+            node.put("brokerGc", Peer.ROCKETMQ == settings.peer() ? "g1" : settings.isEpsilon() ? "epsilon" : "serial");
         }
         return node;
+    }
+
+    private static void addApi(final LoadSettings settings, final ObjectNode node)
+    {
+        if (settings.isRocketMq())
+        {
+            node.put("api", Peer.ROCKETMQ.label());
+        }
+        else if (settings.isClassic())
+        {
+            node.put("api", settings.has(LoadFlag.POLLING) ? "classic-polling" : "classic");
+        }
     }
 }

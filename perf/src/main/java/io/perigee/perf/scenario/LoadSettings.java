@@ -81,6 +81,12 @@ public final class LoadSettings
         return set("carrier", carrier.name());
     }
 
+    /** The transport of the load's clients, as reports name it. */
+    public String transportLabel()
+    {
+        return isRocketMq() ? "tcp" : carrier().name().toLowerCase(Locale.ROOT);
+    }
+
     public long rate()
     {
         return number("rate");
@@ -354,6 +360,23 @@ public final class LoadSettings
     public LoadSettings isClassic(final boolean isClassic)
     {
         return set("classic", isClassic);
+    }
+
+    /** Whether the load uses Apache's client. */
+    public boolean isRocketMq()
+    {
+        return !rocketMqLib().isEmpty();
+    }
+
+    /** Directory of Apache's jars; empty for another client. */
+    public String rocketMqLib()
+    {
+        return text("rocketmq-lib");
+    }
+
+    public LoadSettings rocketMqLib(final String directory)
+    {
+        return set("rocketmq-lib", directory);
     }
 
     /** Slaves of the broker, each in its own JVM. */

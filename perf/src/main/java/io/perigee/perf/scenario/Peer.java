@@ -16,7 +16,10 @@ public enum Peer
     /** Perigee without slaves, beside a master with some. */
     ALONE("Standalone"),
     /** Perigee without credentials, beside a secured one. */
-    PLAIN("Plain");
+    PLAIN("Plain"),
+
+    /** Apache's NameServer and broker, beside a broker with a gateway. */
+    ROCKETMQ("RocketMQ");
 
     private final String title;
 

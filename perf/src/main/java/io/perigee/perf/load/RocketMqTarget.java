@@ -1,0 +1,244 @@
+package io.perigee.perf.load;
+
+import io.perigee.perf.scenario.AllocationSnapshot;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.protocol.ClusterName;
+import io.perigee.testkit.process.Deadline;
+import io.perigee.testkit.process.RunException;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
+import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
+import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
+import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendCallback;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.client.producer.SendStatus;
+import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.exception.RemotingException;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Apache's client, against the gateway or RocketMQ: asynchronous sends, and a push consumer with a concurrent listener.
+ */
+final class RocketMqTarget implements LoadTarget
+{
+    private static final String NAME = "perf";
+    private static final int QUEUE_COUNT = 4;
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    /** The threads of the rig must leave the cores to those of the client. */
+    private static final long PUBLISHER_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
+    private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final DefaultMQProducer producer = new DefaultMQProducer(NAME);
+    private final String nameServer;
+
+    @SuppressWarnings("deprecation")
+    RocketMqTarget(final LoadSettings settings)
+    {
+        nameServer = settings.nameserver();
+        producer.setNamesrvAddr(nameServer);
+        producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
+        producer.setRetryTimesWhenSendAsyncFailed(0);
+        try
+        {
+            producer.start();
+            awaitRoute(ClusterName.DEFAULT);
+            producer.createTopic(ClusterName.DEFAULT, NAME, QUEUE_COUNT, Map.of());
+            awaitRoute(NAME);
+        }
+        catch (final MQClientException ex)
+        {
+            throw new RunException("the producer did not start: " + ex.getMessage(), ex);
+        }
+    }
+
+    @Override
+    public LoadPublisher newPublisher(final AckListener ackListener)
+    {
+        return new AsyncPublisher(ackListener);
+    }
+
+    @Override
+    public LoadSubscriber newSubscriber()
+    {
+        return new PushSubscriber();
+    }
+
+    @Override
+    public List<String> dataPathThreads()
+    {
+        return List.of();
+    }
+
+    @Override
+    public AllocationSnapshot brokerAllocation()
+    {
+        return AllocationSnapshot.NONE;
+    }
+
+    @Override
+    public void close()
+    {
+        producer.shutdown();
+    }
+
+    private void awaitRoute(final String topic)
+    {
+        if (!Deadline.after(TIMEOUT).await(() -> hasRoute(topic)))
+        {
+            throw new RunException(nameServer + " has no route for " + topic);
+        }
+    }
+
+    private boolean hasRoute(final String topic)
+    {
+        try
+        {
+            return !producer.fetchPublishMessageQueues(topic).isEmpty();
+        }
+        catch (final MQClientException ignored)
+        {
+            return false;
+        }
+    }
+
+    private final class AsyncPublisher implements LoadPublisher, SendCallback
+    {
+        private final AtomicInteger stored = new AtomicInteger();
+        private final AckListener ackListener;
+        private boolean hasSent;
+        private volatile Throwable failure;
+
+        AsyncPublisher(final AckListener ackListener)
+        {
+            this.ackListener = ackListener;
+        }
+
+        @Override
+        public boolean offer(final DirectBuffer buffer, final int offset, final int length)
+        {
+            final byte[] body = new byte[length];
+            buffer.getBytes(offset, body);
+            try
+            {
+                producer.send(new Message(NAME, body), this);
+            }
+            catch (final MQClientException | RemotingException | InterruptedException ex)
+            {
+                onException(ex);
+            }
+            hasSent = true;
+            return true;
+        }
+
+        @Override
+        public void onSuccess(final SendResult result)
+        {
+            if (SendStatus.SEND_OK != result.getSendStatus())
+            {
+                onException(new RunException(result.getSendStatus().name()));
+            }
+            stored.incrementAndGet();
+        }
+
+        @Override
+        public void onException(final Throwable ex)
+        {
+            failure = ex;
+        }
+
+        @Override
+        public int poll()
+        {
+            if (null != failure)
+            {
+                throw new RunException("a send failed: " + failure.getMessage(), failure);
+            }
+            final int count = stored.getAndSet(0);
+            ackListener.onSettled(count, true);
+            if (0 == count && !hasSent)
+            {
+                LockSupport.parkNanos(PUBLISHER_PAUSE_NS);
+            }
+            hasSent = false;
+
+            // A yield of the caller after the pause would delay the next message.
+            return 1;
+        }
+
+        @Override
+        public void close()
+        {
+        }
+    }
+
+    /** One thread of the consumer calls the handler, with all messages of a pull. */
+    private final class PushSubscriber implements LoadSubscriber, MessageListenerConcurrently
+    {
+        private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(NAME);
+        private final UnsafeBuffer body = new UnsafeBuffer();
+        private final AtomicInteger received = new AtomicInteger();
+        private LoadHandler handler;
+
+        @Override
+        public int poll(final LoadHandler loadHandler, final int limit)
+        {
+            if (null == handler)
+            {
+                handler = loadHandler;
+                start();
+            }
+            LockSupport.parkNanos(SUBSCRIBER_PAUSE_NS);
+            return received.getAndSet(0);
+        }
+
+        @Override
+        public ConsumeConcurrentlyStatus consumeMessage(
+            final List<MessageExt> messages, final ConsumeConcurrentlyContext context)
+        {
+            for (final MessageExt message : messages)
+            {
+                body.wrap(message.getBody());
+                handler.onMessage(body, 0, body.capacity());
+            }
+            received.addAndGet(messages.size());
+            return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
+        }
+
+        @Override
+        public void close()
+        {
+            consumer.shutdown();
+        }
+
+        private void start()
+        {
+            consumer.setNamesrvAddr(nameServer);
+            consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
+            consumer.setConsumeThreadMin(1);
+            consumer.setConsumeThreadMax(1);
+            consumer.setConsumeMessageBatchMaxSize(consumer.getPullBatchSize());
+            consumer.registerMessageListener(this);
+            try
+            {
+                consumer.subscribe(NAME, "*");
+                consumer.start();
+            }
+            catch (final MQClientException ex)
+            {
+                throw new RunException("the consumer did not start: " + ex.getMessage(), ex);
+            }
+        }
+    }
+}
