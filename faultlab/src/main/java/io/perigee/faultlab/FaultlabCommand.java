@@ -9,6 +9,7 @@ import io.perigee.faultlab.group.CaptureCommand;
 import io.perigee.faultlab.group.ConnectsCommand;
 import io.perigee.faultlab.group.DelaysDueCommand;
 import io.perigee.faultlab.group.FailoverCommand;
+import io.perigee.faultlab.group.GatewayCommand;
 import io.perigee.faultlab.group.PartitionCommand;
 import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
         EioCommand.class,
         EnospcCommand.class,
         FailoverCommand.class,
+        GatewayCommand.class,
         HostileCommand.class,
         Kill9Command.class,
         MutantsCommand.class,

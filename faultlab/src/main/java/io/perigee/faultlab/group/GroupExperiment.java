@@ -49,6 +49,7 @@ final class GroupExperiment implements Experiment
                 firstRun = run.number();
                 rig = new GroupRig();
                 rig.start(options, fault);
+                fault.onStart(rig);
             }
             disturb(run, rig.load());
             if (runCount - 1 == run.number())

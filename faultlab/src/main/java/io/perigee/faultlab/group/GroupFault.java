@@ -13,6 +13,11 @@ interface GroupFault
     /** Disturb a healthy group, and end the disturbance. */
     void inject(GroupRig rig, ExperimentRun run);
 
+    /** Add processes or clients to a new group, before its first run. */
+    default void onStart(final GroupRig rig)
+    {
+    }
+
     default int minNodes()
     {
         return 3;

@@ -60,6 +60,7 @@ final class GroupRig implements AutoCloseable
     private final Map<Integer, BrokerSettings> settings = new TreeMap<>();
     private final Map<Integer, BrokerProcess> members = new TreeMap<>();
     private final Map<Integer, MemberState> states = new TreeMap<>();
+    private final List<AutoCloseable> additions = new ArrayList<>();
     private List<String> jvmOptions;
     private GroupNetwork network;
     private ChildProcess nameServer;
@@ -125,9 +126,17 @@ final class GroupRig implements AutoCloseable
     @Override
     public void close()
     {
+        CloseHelper.quietCloseAll(additions);
         CloseHelper.quietCloseAll(runner, user, client);
         CloseHelper.quietCloseAll(members.values());
         CloseHelper.quietCloseAll(nameServer, network, directory);
+    }
+
+    /** The addition is closed with the rig, before earlier ones. */
+    <T extends AutoCloseable> T own(final T addition)
+    {
+        additions.add(0, addition);
+        return addition;
     }
 
     Path keep()
