@@ -23,11 +23,14 @@ import org.junit.jupiter.api.Timeout;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -96,7 +99,8 @@ class MqAdminTest
         try
         {
             assertEquals(sent.getMsgId(), tool.viewMessage(topic, sent.getOffsetMsgId()).getMsgId());
-            assertEquals("key", tool.viewMessage(topic, sent.getMsgId()).getKeys());
+            assertEquals("key", tool.queryMessageByUniqKey(null, topic, sent.getMsgId(), 1, 0, Long.MAX_VALUE)
+                .getMessageList().get(0).getKeys());
         }
         finally
         {
@@ -125,7 +129,6 @@ class MqAdminTest
         try
         {
             expect("consumerConnection -g " + group, "JAVA V5_3_3 .*" + topic + " tag .*CLUSTERING");
-            expect("consumerStatus -g " + group + " -i " + consumer.buildMQClientId(), "PROP_CONSUME_TYPE");
             expect("producerConnection -g CLIENT_INNER_PRODUCER -t " + topic, consumer.buildMQClientId());
             Await.until(() -> 3 == received.size());
         }
@@ -144,6 +147,25 @@ class MqAdminTest
 
         expect("deleteSubGroup -r true -g " + group + CLUSTER, "success");
         assertEquals(List.of(-1L, -1L), committed(topic));
+    }
+
+    @Test
+    void shouldFetchStatusOfConsumerWithoutPassingOnTheSignature()
+    {
+        final int code = RequestCode.GET_CONSUMER_RUNNING_INFO;
+        try (RawClient consumer = fixture.rawBroker(); RawClient tool = fixture.rawBroker())
+        {
+            consumer.call(Command.request(RequestCode.HEART_BEAT)
+                .json(Map.of("clientID", "one", "consumerDataSet", List.of(Map.of("groupName", group)))));
+            tool.send(Command.request(code).with("consumerGroup", group).with("clientId", "one").with("Signature", 1));
+
+            final Command query =
+                Stream.generate(consumer::nextRequest).filter((one) -> code == one.code()).findFirst().orElseThrow();
+            consumer.send(Command.success().answering(query).json(Map.of("jstack", "main")));
+
+            assertNull(query.text("Signature", null));
+            assertEquals("main", tool.nextResponse().json().text("jstack"));
+        }
     }
 
     private List<Long> committed(final String topic)

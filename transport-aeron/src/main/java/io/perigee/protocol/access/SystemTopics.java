@@ -9,7 +9,7 @@ public final class SystemTopics
     public static final String REPLY = "%REPLY%";
     public static final String TRACE = "RMQ_SYS_TRACE_TOPIC";
     /** The group that elects a gateway, and the topic of the gateways' settings. No rule gives a right to them. */
-    public static final String GATEWAY = "%GATEWAY%";
+    public static final String GATEWAY = "PERIGEE_GATEWAY";
 
     private SystemTopics()
     {
