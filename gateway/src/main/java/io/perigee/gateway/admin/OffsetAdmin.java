@@ -40,9 +40,12 @@ public final class OffsetAdmin
             Need.right(Right.MANAGE, "group").and(Needs.SEE_TOPIC), OffsetAdmin::onReset);
     }
 
+    /** The route of a retry topic also names brokers that do not have it. */
     private void onTopicStatus(final Request request)
     {
-        request.admin((admin) -> ranges(admin, request.command().text("topic")), (rows) -> replyByQueue(request, rows));
+        final String topic = request.command().text("topic");
+        request.admin((admin) -> Errors.orElse(ErrorCode.TOPIC_NOT_FOUND, () -> ranges(admin, topic), Map.of()),
+            (final Map<Integer, Object> rows) -> replyByQueue(request, rows));
     }
 
     private Map<Integer, Object> ranges(final Admin admin, final String name)
