@@ -77,7 +77,7 @@ public final class ReplicaRequest extends Request
     @Override
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
-        if (null != session.user && ErrorCode.OK.status() != status)
+        if ((null != session.user || session.isGateway()) && ErrorCode.OK.status() != status)
         {
             return reply.wrapAndApplyHeader(buffer, 0, header).status(status).encodedLength();
         }
