@@ -35,7 +35,7 @@ final class RocketMqTarget implements LoadTarget
 {
     private static final String NAME = "perf";
     private static final int QUEUE_COUNT = 4;
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The threads of the rig must leave the cores to those of the client. */
     private static final long PUBLISHER_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
