@@ -22,6 +22,7 @@ public final class Broker
     private final List<ServerSocketChannel> sockets;
     private final AdminCalls adminCalls;
     private final String idPrefix;
+    private final String ownAddress;
     private BrokerInfo info;
     private String routeAddress;
 
@@ -36,7 +37,8 @@ public final class Broker
         this.sockets = sockets;
         this.adminCalls = adminCalls;
         this.idPrefix = HEX.formatHex(address.getAddress().getAddress()) + HEX.toHexDigits(address.getPort());
-        this.routeAddress = HostPort.text(address.getHostString(), address.getPort());
+        this.ownAddress = HostPort.text(address.getHostString(), address.getPort());
+        this.routeAddress = ownAddress;
     }
 
     public String name()
@@ -73,6 +75,11 @@ public final class Broker
     public void routeAddress(final String routeAddress)
     {
         this.routeAddress = routeAddress;
+    }
+
+    public boolean isServedElsewhere()
+    {
+        return !ownAddress.equals(routeAddress);
     }
 
     /**

@@ -143,7 +143,7 @@ public final class BrokerGroups
             queueCount -= queues.size();
             queues.removeIf(GroupQueue::isRefused);
             queueCount += queues.size();
-            if (queues.stream().noneMatch(GroupQueue::isInUse))
+            if (broker.isServedElsewhere() || queues.stream().noneMatch(GroupQueue::isInUse))
             {
                 release(group);
             }

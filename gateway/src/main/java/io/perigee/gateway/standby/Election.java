@@ -8,9 +8,12 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 
+import java.util.regex.Pattern;
+
 /**
  * Decides whether this gateway serves a broker. The active gateway is the only member of a reserved group there, with
  * its address as the client id. A standby names that address in its routes, and joins when the group stays empty.
+ * A gateway is active until it finds another one; the broker still gives each consumer group to only one.
  */
 final class Election
 {
@@ -18,6 +21,7 @@ final class Election
     private static final long POLL_INTERVAL_MS = 500;
     /** Longer than the active gateway takes to rejoin after a restart or failover of the broker. */
     private static final int VACANT_POLLS = 8;
+    private static final Pattern LOOPBACK = Pattern.compile("(127\\.[0-9.]+|localhost|\\[[0:]+1]):[0-9]+");
 
     private final Loop loop;
     private final Broker broker;
@@ -35,16 +39,15 @@ final class Election
         session = new GroupSession(client.auxiliary().context().clientId(ownAddress), broker.name(), () -> {});
         loop.add(session::poll);
         loop.onClose(session::close);
-        join();
     }
 
-    /** A gateway is active until it finds another one. The broker still gives each consumer group to only one. */
-    boolean isStandby()
+    /** Clients on other hosts cannot reach an elected gateway that listens on loopback. */
+    static String choose(final String own, final String elected)
     {
-        return !ownAddress.equals(broker.routeAddress());
+        return LOOPBACK.matcher(elected).matches() && !LOOPBACK.matcher(own).matches() ? own : elected;
     }
 
-    private void join()
+    void join()
     {
         session.join(GROUP).whenComplete((membership, failure) ->
         {
@@ -69,9 +72,10 @@ final class Election
             vacantPolls = isVacant ? vacantPolls + 1 : 0;
             if (null == failure && !isVacant)
             {
-                routeTo(members.get(0));
+                routeTo(choose(ownAddress, members.get(0)));
             }
-            loop.after(POLL_INTERVAL_MS, isStandby() && vacantPolls < VACANT_POLLS ? this::observe : this::join);
+            final boolean isWaiting = broker.isServedElsewhere() && vacantPolls < VACANT_POLLS;
+            loop.after(POLL_INTERVAL_MS, isWaiting ? this::observe : this::join);
         });
     }
 
@@ -80,8 +84,9 @@ final class Election
         if (!address.equals(broker.routeAddress()))
         {
             broker.routeAddress(address);
-            loop.notice((isStandby() ? "standing by for " : "taking over ") + broker.name() + " at " + address);
-            if (isStandby())
+            final boolean isStandby = broker.isServedElsewhere();
+            loop.notice((isStandby ? "standing by for " : "taking over ") + broker.name() + " at " + address);
+            if (isStandby)
             {
                 onStandby.run();
             }

@@ -10,8 +10,6 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,19 +23,17 @@ public final class Standby implements Need
         RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.LOCK_BATCH_MQ,
         RequestCode.POP_MESSAGE, RequestCode.ACK_MESSAGE, RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
 
-    private final Map<Broker, Election> elections = new HashMap<>();
-
     public Standby(final Loop loop, final Cluster cluster, final ClientTable clients)
     {
         cluster.onBroker((broker) ->
-            elections.put(broker, new Election(loop, cluster.client(), broker, () -> disconnect(clients, broker))));
+            new Election(loop, cluster.client(), broker, () -> disconnect(clients, broker)).join());
     }
 
     @Override
     public void check(final Request request)
     {
         final Broker broker = request.broker();
-        if (null != broker && elections.get(broker).isStandby() && OF_GROUPS.contains(request.command().code()))
+        if (null != broker && broker.isServedElsewhere() && OF_GROUPS.contains(request.command().code()))
         {
             throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE,
                 "This gateway stands by; the next route of " + broker.name() + " names " + broker.routeAddress());
