@@ -380,7 +380,8 @@ final class ClusterCommand implements Callable<Integer>
             .map(LocalServer::name).filter((name) -> name.startsWith("b")).findFirst().orElse("b1");
         if (null != cluster.gateway())
         {
-            terminal.out().println("For RocketMQ's clients:  gateway " + cluster.gateway());
+            terminal.out().println(
+                "gateway " + cluster.gateway() + "  is the NameServer of RocketMQ's clients, not the address below");
         }
         terminal.out().println("Try:  export NAMESRV_ADDR=" + cluster.nameServers());
         final List<String> commands = new ArrayList<>(List.of("topics create orders", "pub orders hello", "cluster"));

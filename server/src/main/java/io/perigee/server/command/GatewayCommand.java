@@ -38,15 +38,13 @@ final class GatewayCommand implements Callable<Integer>
         description = "TCP port for the first broker; the others follow 4 apart. Default: --port plus 35.")
     private Integer brokerPort;
 
-    @Option(names = "--bind", paramLabel = "HOST", description = "Address to listen at. Default: 127.0.0.1.")
+    @Option(names = "--bind", paramLabel = "HOST", descriptionKey = "gateway.bind")
     private String bindHost;
 
-    @Option(names = "--advertise", paramLabel = "HOST", descriptionKey = "gateway.advertise",
-        description = "Address that clients connect to. Default: that of --bind.")
+    @Option(names = "--advertise", paramLabel = "HOST", descriptionKey = "gateway.advertise")
     private String advertisedHost;
 
-    @Option(names = "--http", paramLabel = "ADDRESS", descriptionKey = "gateway.http",
-        description = "HOST:PORT, HOST or :PORT of /metrics and /health, or off. Default: 127.0.0.1, --port plus 1.")
+    @Option(names = "--http", paramLabel = "ADDRESS", descriptionKey = "gateway.http")
     private String httpAddress;
 
     @Option(

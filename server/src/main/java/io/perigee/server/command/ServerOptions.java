@@ -2,6 +2,7 @@ package io.perigee.server.command;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
+import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
@@ -131,6 +132,9 @@ final class ServerOptions
                     {"bind", describe(AeronServerContext.BIND_HOST)},
                     {"advertise", describe(AeronServerContext.ADVERTISED_HOST)},
                     {"http", describe(PerigeeServerContext.HTTP_ADDRESS)},
+                    {"gateway.bind", describe(GatewayContext.HOST)},
+                    {"gateway.advertise", describe(GatewayContext.ADVERTISED_HOST)},
+                    {"gateway.http", "Address of /metrics and /health, or off. Default: 127.0.0.1, --port plus 1."},
                 };
             }
         };
