@@ -27,8 +27,16 @@
       <groupId>io.perigee</groupId>
       <artifactId>perigee-server</artifactId>
       <version>${project.version}</version>
-      <!-- Only the command line needs these. -->
+      <!-- Only the command line and the gateway need these. -->
       <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-handler</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>jackson-core</artifactId>
+        </exclusion>
         <exclusion>
           <groupId>com.typesafe</groupId>
           <artifactId>config</artifactId>
