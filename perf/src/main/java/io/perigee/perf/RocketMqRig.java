@@ -30,7 +30,9 @@ final class RocketMqRig implements AutoCloseable
     private static final int PORT_COUNT = 8;
     /** Both kinds of servers also listen two ports below, and RocketMQ one above. */
     private static final int BROKER_PORT_OFFSET = 6;
-    private static final List<String> CLIENT_FLAGS = List.of("-Xms1g", "-Xmx1g");
+    /** By default a heartbeat that times out behind a full window closes the connection of the sends. */
+    private static final List<String> CLIENT_FLAGS =
+        List.of("-Xms1g", "-Xmx1g", "-Dcom.rocketmq.remoting.client.closeSocketIfTimeout=false");
     /** Those of RocketMQ's runbroker.sh, with a quarter of its heap. */
     private static final List<String> BROKER_FLAGS = List.of("-Xms2g", "-Xmx2g", "-XX:-UseSerialGC", "-XX:+UseG1GC",
         "-XX:G1HeapRegionSize=16m", "-XX:G1ReservePercent=25", "-XX:InitiatingHeapOccupancyPercent=30",
