@@ -144,6 +144,7 @@ class ProducerTest
 
         final MessageExt first = read(1).get(0);
         assertEquals(kept.getMsgId(), first.getMsgId());
+        assertEquals("1500", first.getProperty("TIMER_DELAY_MS"));
         assertTrue(System.currentTimeMillis() - first.getBornTimestamp() >= 1_500);
     }
 

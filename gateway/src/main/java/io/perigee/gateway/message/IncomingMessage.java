@@ -15,8 +15,10 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.Delay;
+import io.perigee.protocol.access.SystemTopics;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -30,6 +32,8 @@ public final class IncomingMessage
     private static final int MAX_RECONSUME_TIMES_DEFAULT = 16;
     /** Size, magic and checksum at the start of an entry of a batch, which RocketMQ does not read either. */
     private static final int ENTRY_PREFIX_LENGTH = 12;
+    private static final List<String> RELATIVE_DELAYS = List.of(MessageConst.PROPERTY_DELAY_TIME_LEVEL,
+        MessageConst.PROPERTY_TIMER_DELAY_SEC, MessageConst.PROPERTY_TIMER_DELAY_MS);
 
     private final Command command;
     private final byte[] body;
@@ -145,7 +149,12 @@ public final class IncomingMessage
      */
     public OutgoingMessage toOutgoing()
     {
-        return encode(properties, flag(), transactionGroup()).body(new UnsafeBuffer(body), 0, body.length);
+        final OutgoingMessage message = encode(properties, flag(), transactionGroup());
+        if (Delay.NONE != message.delayKind() && 0 == SystemTopics.groupStart(topic))
+        {
+            keepDelays(message);
+        }
+        return message.body(new UnsafeBuffer(body), 0, body.length);
     }
 
     /**
@@ -172,6 +181,22 @@ public final class IncomingMessage
             consumer.accept(message);
         }
         while (entries.isReadable());
+    }
+
+    /**
+     * Perigee's producer does not store these properties, but RocketMQ's consumers expect them.
+     */
+    private void keepDelays(final OutgoingMessage message)
+    {
+        try
+        {
+            RELATIVE_DELAYS.stream().filter(properties::containsKey)
+                .forEach((name) -> message.property(name, properties.get(name)));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw illegal(ex.getMessage());
+        }
     }
 
     private OutgoingMessage readEntry(final ByteBuf entries)
