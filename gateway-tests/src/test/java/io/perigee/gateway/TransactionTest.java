@@ -5,6 +5,7 @@ import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.HalfSend;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
@@ -78,6 +79,8 @@ class TransactionTest implements TransactionListener
 
             final Command end = Command.request(RequestCode.END_TRANSACTION)
                 .with("tranStateTableOffset", raw.nextRequest().text("tranStateTableOffset"));
+            assertEquals(ResultCode.SYSTEM_ERROR,
+                raw.call(end.with("producerGroup", "other").with("commitOrRollback", 12)).code());
             raw.call(end.with("producerGroup", topic).with("commitOrRollback", 8));
 
             assertEquals(topic, fixture.readNatively(topic, 1).get(0).getProperty(HalfSend.GROUP));

@@ -15,7 +15,7 @@ import io.perigee.protocol.HalfSend;
 /**
  * A plain, delayed or half message.
  */
-final class MessageSend extends Send
+class MessageSend extends Send
 {
     private final OutgoingMessage message;
     private final long bornTimestampMs;

@@ -89,8 +89,7 @@ public final class Producing
         }
         else if (null != message.transactionGroup())
         {
-            transactions.get(request.broker()).onHalf(request, message.transactionGroup());
-            add(new MessageSend(request, message));
+            add(transactions.get(request.broker()).begin(request, message));
         }
         else if (RequestReply.isRequest(message))
         {

@@ -2,7 +2,6 @@ package io.perigee.gateway.produce;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.TransactionInfo;
-import io.perigee.client.internal.Names;
 import io.perigee.client.internal.TransactionSession;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
@@ -10,6 +9,7 @@ import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
@@ -21,11 +21,11 @@ import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.access.Right;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -38,12 +38,12 @@ import static java.util.concurrent.TimeUnit.SECONDS;
  */
 final class Transactions
 {
-    private static final int UNKNOWN = 0;
     private static final int PREPARED = 4;
     private static final int COMMIT = 8;
     private static final int ROLLBACK = 12;
     private static final int MAX_GROUPS = 64;
     private static final int MAX_PENDING_ENDS = 65_536;
+    private static final int MAX_REMEMBERED = 32_768;
     private static final int CHECKS_AT_ONCE = 16;
     private static final int MAX_LISTED = 4096;
     private static final long REVIEW_INTERVAL_MS = 5_000;
@@ -51,6 +51,8 @@ final class Transactions
     private static final long LINGER_NS = SECONDS.toNanos(40);
 
     private final Map<String, Group> groupByName = new HashMap<>();
+    /** For the rights of their ends; the oldest first. */
+    private final Map<Long, Open> openById = new LinkedHashMap<>();
     private final Loop loop;
     private final PerigeeClient client;
     private final ClientTable clients;
@@ -67,35 +69,57 @@ final class Transactions
         loop.onClose(() -> groupByName.values().forEach((group) -> group.session.close()));
     }
 
-    void onHalf(final Request request, final String group)
+    Send begin(final Request request, final IncomingMessage half)
     {
+        final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
         use(group).lastSender = new Producer(request.connection(), request.caller());
+        return new MessageSend(request, half)
+        {
+            @Override
+            void describe(final Command response, final long id, final long position)
+            {
+                remember(id, group, topic);
+                super.describe(response, id, position);
+            }
+        };
     }
 
     /**
-     * Clients send this one-way. A check makes up for an end that is lost.
+     * Clients send this one-way. A check makes up for an end that is lost, or whose transaction is not remembered.
      */
     void onEnd(final Request request)
     {
         final Command command = request.command();
         final long id = command.longValue("tranStateTableOffset");
         final int decision = command.intValue("commitOrRollback");
-        if (id < 1 || id > HalfSend.MAX_ID || UNKNOWN != decision && COMMIT != decision && ROLLBACK != decision)
+        final Open open = openById.get(id);
+        if (null == open || !open.group.equals(command.text("producerGroup")))
         {
-            throw Refusal.invalid("it names no transaction, or no decision");
+            throw Refusals.of(ErrorCode.TRANSACTION_NOT_FOUND, "");
         }
+        request.caller().require(Right.WRITE, open.topic);
 
-        final TransactionSession session = use(Names.checkGroup(command.text("producerGroup"))).session;
+        final TransactionSession session = use(open.group).session;
         if (session.pendingEnds() >= MAX_PENDING_ENDS)
         {
             throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name());
         }
-        if (UNKNOWN != decision)
+        if (COMMIT == decision || ROLLBACK == decision)
         {
+            openById.remove(id);
             session.end(id, COMMIT == decision);
         }
         request.reply(Command.success());
+    }
+
+    private void remember(final long id, final String group, final String topic)
+    {
+        openById.put(id, new Open(group, topic));
+        if (openById.size() > MAX_REMEMBERED)
+        {
+            openById.remove(openById.keySet().iterator().next());
+        }
     }
 
     private Group use(final String name)
@@ -132,6 +156,10 @@ final class Transactions
                 .filter((name) -> !groupByName.containsKey(name) && !clients.producers(broker, name).isEmpty())
                 .limit(MAX_GROUPS - groupByName.size()).forEach(this::use);
         }
+    }
+
+    private record Open(String group, String topic)
+    {
     }
 
     private record Producer(Connection connection, Caller caller)
@@ -174,6 +202,7 @@ final class Transactions
                 producers().stream().filter((it) -> it.caller.may(Right.WRITE, transaction.topic())).toList();
             if (!producers.isEmpty())
             {
+                remember(transaction.id(), name, transaction.topic());
                 producers.get(Math.floorMod(transaction.id() + transaction.checkCount(), producers.size()))
                     .connection.sendOneWay(check(transaction, message));
             }
