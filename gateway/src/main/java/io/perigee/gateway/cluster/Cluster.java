@@ -148,6 +148,10 @@ public final class Cluster
             return;
         }
 
+        if (ports.mayMove(info.name()))
+        {
+            loop.notice("a restart may move the port of " + info.name() + ": list all in perigee.gateway.brokers");
+        }
         try
         {
             final List<ServerSocketChannel> sockets = ports.bindBroker(info.name());

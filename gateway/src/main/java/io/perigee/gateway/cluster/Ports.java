@@ -68,6 +68,14 @@ public final class Ports
     }
 
     /**
+     * Whether the port of a new broker depends on the order in which brokers are found.
+     */
+    boolean mayMove(final String name)
+    {
+        return 0 != firstBrokerPort && !brokerNames.isEmpty() && !brokerNames.contains(name);
+    }
+
+    /**
      * Bind the port of a broker, and its VIP channel.
      */
     List<ServerSocketChannel> bindBroker(final String name)

@@ -19,7 +19,10 @@ public final class RequestTable
 {
     /** Requests whose offsets would do harm at another broker. Sends are repeated there with the first one's name. */
     private static final Set<Integer> WITH_OFFSETS = Set.of(RequestCode.PULL_MESSAGE, RequestCode.LITE_PULL_MESSAGE,
-        RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.END_TRANSACTION);
+        RequestCode.UPDATE_CONSUMER_OFFSET, RequestCode.CONSUMER_SEND_MSG_BACK, RequestCode.END_TRANSACTION,
+        RequestCode.QUERY_CONSUMER_OFFSET, RequestCode.SEARCH_OFFSET_BY_TIMESTAMP, RequestCode.GET_MAX_OFFSET,
+        RequestCode.GET_MIN_OFFSET, RequestCode.POP_MESSAGE, RequestCode.ACK_MESSAGE,
+        RequestCode.CHANGE_MESSAGE_INVISIBLETIME);
 
     private final Map<Integer, Entry> atNameServer = new HashMap<>();
     private final Map<Integer, Entry> atBroker = new HashMap<>();
