@@ -79,6 +79,18 @@ class BadClientsTest
     }
 
     @Test
+    void shouldBoundMemoryOfRouteQueries()
+    {
+        try (RawClient nameServer = fixture.rawNameServer())
+        {
+            final Command query = Command.request(RequestCode.GET_BROKER_CLUSTER_INFO);
+            assertEquals(ResultCode.SYSTEM_BUSY, nameServer.call(query.body(new byte[9 << 20])).code());
+            assertEquals(ResultCode.SUCCESS, nameServer.call(query.body(new byte[5 << 20])).code());
+            assertEquals(ResultCode.SUCCESS, nameServer.call(query).code());
+        }
+    }
+
+    @Test
     void shouldCloseClientsThatStopHalfWayWhenMemoryIsShort()
     {
         final byte[] most = ByteBuffer.allocate(15_000_000).putInt(16_000_000).putInt(2).array();

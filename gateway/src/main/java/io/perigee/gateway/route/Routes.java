@@ -1,10 +1,14 @@
 package io.perigee.gateway.route;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
@@ -13,9 +17,11 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * Answers the queries for routes and brokers. Every broker appears as one master at its port of the gateway, so a
@@ -23,7 +29,12 @@ import java.util.TreeMap;
  */
 public final class Routes
 {
+    private static final int MAX_WAITING_BYTES = 8 * 1024 * 1024;
+    private static final int MAX_WAITING_PER_CONNECTION = 256;
+
+    private final Map<Connection, Integer> waitingCounts = new HashMap<>();
     private final Cluster cluster;
+    private int waitingBytes;
 
     public Routes(final Cluster cluster)
     {
@@ -40,7 +51,7 @@ public final class Routes
     {
         final String topic = Names.checkTopic(request.command().text("topic"));
         final int count = Cluster.DEFAULT_TOPIC.equals(topic) ? Cluster.DEFAULT_QUEUE_COUNT : 1;
-        cluster.route(topic, (code, route) ->
+        lookUp(request, topic, (code, route) ->
         {
             final Map<String, Object> queuesByBroker = new TreeMap<>();
             cluster.brokers().stream().filter((broker) -> isImplied(topic, broker)).forEach((broker) ->
@@ -61,7 +72,7 @@ public final class Routes
 
     private void onClusterInfo(final Request request)
     {
-        cluster.route("", (code, route) ->
+        lookUp(request, "", (code, route) ->
         {
             final Map<String, Object> brokers = new TreeMap<>();
             final Map<String, List<String>> clusters = new TreeMap<>();
@@ -71,6 +82,27 @@ public final class Routes
                 clusters.computeIfAbsent(broker.info().cluster(), (name) -> new ArrayList<>()).add(broker.name());
             }
             request.reply(Command.success().json(Map.of("brokerAddrTable", brokers, "clusterAddrTable", clusters)));
+        });
+    }
+
+    private void lookUp(
+        final Request request, final String topic, final BiConsumer<ErrorCode, List<BrokerInfo>> onRoute)
+    {
+        final Connection connection = request.connection();
+        final int bytes = request.command().footprintBytes();
+        if (waitingBytes + bytes > MAX_WAITING_BYTES ||
+            waitingCounts.getOrDefault(connection, 0) >= MAX_WAITING_PER_CONNECTION)
+        {
+            throw new Refusal(ResultCode.SYSTEM_BUSY, "Too many queries wait for the NameServers: try again later");
+        }
+
+        waitingBytes += bytes;
+        waitingCounts.merge(connection, 1, Integer::sum);
+        cluster.route(topic, (code, route) ->
+        {
+            waitingBytes -= bytes;
+            waitingCounts.compute(connection, (key, count) -> 1 == count ? null : count - 1);
+            onRoute.accept(code, route);
         });
     }
 
