@@ -45,6 +45,7 @@ public final class ClientTable
         producers = new GroupTable(loop, (broker, group) -> {});
         consumers = new GroupTable(
             loop, (broker, group) -> listeners.forEach((listener) -> listener.onConsumersChanged(broker, group)));
+        loop.every(GroupTable.CHECK_INTERVAL_MS, consumers::removeDenied);
     }
 
     public void addRequests(final RequestTable requests)

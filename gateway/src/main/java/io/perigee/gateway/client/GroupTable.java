@@ -6,6 +6,7 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Caller;
+import io.perigee.protocol.access.Right;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 final class GroupTable
 {
     private static final long TIMEOUT_NS = SECONDS.toNanos(120);
-    private static final long CHECK_INTERVAL_MS = 10_000;
+    static final long CHECK_INTERVAL_MS = 10_000;
 
     private final Map<Group, Map<String, Member>> membersByGroup = new HashMap<>();
     private final Map<Connection, Map<Seat, Long>> heartbeatsNs = new HashMap<>();
@@ -74,6 +75,17 @@ final class GroupTable
         {
             remove(seat);
         }
+    }
+
+    /**
+     * Remove the members that have lost the right to their group.
+     */
+    void removeDenied()
+    {
+        heartbeatsNs.values().stream().flatMap((seats) -> seats.keySet().stream())
+            .filter((seat) ->
+                !membersByGroup.get(seat.group).get(seat.clientId).caller().may(Right.GROUPS, seat.group.name))
+            .toList().forEach(this::remove);
     }
 
     private Member find(final Seat seat, final Caller caller)
