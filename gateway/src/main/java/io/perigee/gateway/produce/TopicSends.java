@@ -122,11 +122,12 @@ final class TopicSends
     }
 
     /**
-     * Runs on a worker. Clients create the topics of traces and replies; for others the broker's setting decides.
+     * Runs on a worker. Clients create the topics of traces, replies and groups; for others the broker decides.
      */
     private ErrorCode awaitCreation(final Admin admin, final String name)
     {
-        final boolean isOfClients = SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name);
+        final boolean isOfClients =
+            SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
         final AdminRequest creation = admin.requestCreateTopic(name, isOfClients ? 1 : AUTOMATIC);
         final Deadline deadline = new Deadline(context, Admin.TIMEOUT_DEFAULT);
         while (!creation.isDone() && !deadline.isOver())
