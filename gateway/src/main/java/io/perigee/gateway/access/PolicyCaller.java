@@ -84,7 +84,7 @@ final class PolicyCaller implements Caller
     }
 
     @Override
-    public void charge(final int messages, final long bytes)
+    public void charge(final long bytes)
     {
         if (null != rules() && !broker.tryCharge(login.principal().name(), rules(), bytes))
         {

@@ -47,11 +47,6 @@ final class BatchSend extends Send
         bornTimestampMs = incoming.bornTimestampMs();
     }
 
-    int messageCount()
-    {
-        return batch.messageCount();
-    }
-
     @Override
     long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
     {

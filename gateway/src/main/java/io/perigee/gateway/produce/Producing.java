@@ -73,16 +73,12 @@ public final class Producing
     private void onSend(final Request request)
     {
         final IncomingMessage message = IncomingMessage.of(request.command());
+        request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            final BatchSend batch = new BatchSend(request, message);
-            request.caller().charge(batch.messageCount(), message.lengthBytes());
-            add(batch);
-            return;
+            add(new BatchSend(request, message));
         }
-
-        request.caller().charge(1, message.lengthBytes());
-        if (SystemTopics.groupStart(message.topic()) > 0)
+        else if (SystemTopics.groupStart(message.topic()) > 0)
         {
             message.properties().keySet().removeAll(OF_FIRST_SEND);
             groupTopics.accept(request, message, (routed) -> add(new MessageSend(request, routed)));
@@ -103,7 +99,7 @@ public final class Producing
 
     private void onRecall(final Request request)
     {
-        request.caller().charge(1, 0);
+        request.caller().charge(request.command().text("recallHandle").length());
         add(new Recall(request));
     }
 

@@ -96,7 +96,7 @@ final class RequestReply
             throw new Refusal(ResultCode.MESSAGE_ILLEGAL, "Make a reply with MessageUtil.createReplyMessage");
         }
 
-        request.caller().charge(1, reply.lengthBytes());
+        request.caller().charge(reply.lengthBytes());
         if (!tag.equals(replyTo))
         {
             reply.properties().put(MessageConst.PROPERTY_TAGS, replyTo);

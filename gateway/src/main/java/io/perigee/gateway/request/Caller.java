@@ -27,7 +27,7 @@ public interface Caller
     /**
      * Count a send against the user's quotas, or throw a {@link Refusal}.
      */
-    void charge(int messages, long bytes);
+    void charge(long bytes);
 
     /**
      * Audit an administrative change.
