@@ -1,11 +1,14 @@
 package io.perigee.gateway;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.testkit.process.Await;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -56,10 +60,15 @@ class MqAdminTest
     {
         final String topic = GatewayFixture.newName("made");
 
-        expect("updateTopic -t " + topic + CLUSTER, "success");
+        expect("updateTopic -a +message.type=TRANSACTION -t " + topic + CLUSTER, "success");
         expect("updateTopic -r 3 -w 2 -p 4 -t " + topic + CLUSTER, "success");
         expect("topicRoute -t " + topic, "\"perm\":4, \"readQueueNums\":3, .* \"writeQueueNums\":2");
         expect("topicList", topic);
+        try (RawClient raw = fixture.rawBroker())
+        {
+            assertEquals("TRANSACTION", raw.call(Command.request(RequestCode.GET_TOPIC_CONFIG).with("topic", topic))
+                .json().object("attributes").text("message.type"));
+        }
         expect("deleteTopic -t " + topic + CLUSTER, "NameServer success");
 
         assertThrows(PerigeeException.class, () -> fixture.admin((admin) -> admin.describeTopic(topic)));
@@ -82,6 +91,24 @@ class MqAdminTest
             assertEquals(16, raw.call(Command.request(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG).with("group", group))
                 .json().intValue("retryMaxTimes"));
         }
+    }
+
+    @Test
+    void shouldReadSettingsAsVersion03StoresThem()
+    {
+        expect("updateSubGroup -r 1 -g " + group + CLUSTER, "success");
+        final UnsafeBuffer key = new UnsafeBuffer("group:sample".getBytes(UTF_8));
+        final UnsafeBuffer value = new UnsafeBuffer(
+            "{\"groupName\":\"sample\",\"retryMaxTimes\":5,\"consumeMessageOrderly\":true}".getBytes(UTF_8));
+        try (Publisher publisher = fixture.client().addPublisher("PERIGEE_GATEWAY", 0))
+        {
+            publisher.awaitConnected(Duration.ofSeconds(30));
+            publisher.offer(new OutgoingMessage().topic(publisher.topic()).queueId(0)
+                .keys(key, 0, key.capacity()).body(value, 0, value.capacity()));
+            publisher.awaitAnswers(Duration.ofSeconds(30));
+        }
+
+        expect("getConsumerConfig -g sample", "consumeMessageOrderly = true .* retryMaxTimes = 5 ");
     }
 
     @Test

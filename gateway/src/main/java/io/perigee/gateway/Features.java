@@ -6,6 +6,7 @@ import io.perigee.gateway.admin.ClusterAdmin;
 import io.perigee.gateway.admin.GroupAdmin;
 import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.admin.OffsetAdmin;
+import io.perigee.gateway.admin.StoredSettings;
 import io.perigee.gateway.admin.TopicAdmin;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Cluster;
@@ -43,14 +44,14 @@ final class Features
         new Routes(cluster).addRequests(requests);
 
         final Consuming consuming = new Consuming(loop, cluster, clients);
-        final GroupAdmin groups = new GroupAdmin(loop, cluster, clients, consuming::release);
+        final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
-        new Popping(loop, cluster, consuming, groups::maxRetries).addRequests(requests);
+        new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);
         new Producing(loop, cluster, clients, consuming.retries()::route).addRequests(requests);
 
-        groups.addRequests(requests);
+        new GroupAdmin(settings, clients, consuming::release).addRequests(requests);
         new ClusterAdmin(cluster, access).addRequests(requests);
-        new TopicAdmin(loop, cluster).addRequests(requests);
+        new TopicAdmin(loop, cluster, settings).addRequests(requests);
         new OffsetAdmin(loop).addRequests(requests);
         new ClientAdmin(clients).addRequests(requests);
         MessageAdmin.addRequests(requests);

@@ -4,8 +4,6 @@ import io.perigee.client.Admin;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.cluster.Broker;
-import io.perigee.gateway.cluster.Cluster;
-import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
@@ -18,7 +16,6 @@ import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
-import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,10 +23,7 @@ import java.util.stream.Stream;
 /** Configures, lists and deletes consumer groups. A group needs no creation: it starts with the default settings. */
 public final class GroupAdmin
 {
-    private static final long REFRESH_INTERVAL_MS = 10_000;
-
-    private final Map<Broker, GroupSettingsTable> tables = new HashMap<>();
-    private final Loop loop;
+    private final StoredSettings tables;
     private final ClientTable clients;
     private final Memberships memberships;
 
@@ -40,16 +34,11 @@ public final class GroupAdmin
         void release(Broker broker, String group, Runnable then);
     }
 
-    public GroupAdmin(final Loop loop, final Cluster cluster, final ClientTable clients, final Memberships memberships)
+    public GroupAdmin(final StoredSettings tables, final ClientTable clients, final Memberships memberships)
     {
-        this.loop = loop;
+        this.tables = tables;
         this.clients = clients;
         this.memberships = memberships;
-        cluster.onBroker((broker) ->
-        {
-            tables.put(broker, new GroupSettingsTable(cluster.client(), broker.name()));
-            refresh(broker);
-        });
     }
 
     public void addRequests(final RequestTable requests)
@@ -61,18 +50,6 @@ public final class GroupAdmin
         requests.atBroker(RequestCode.GET_SUBSCRIPTIONGROUP_CONFIG, Needs.seeGroup("group"), this::onDescribe);
         requests.atBroker(RequestCode.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, Need.USER, this::onList);
         requests.atBroker(RequestCode.QUERY_TOPIC_CONSUME_BY_WHO, Needs.SEE_TOPIC, this::onGroupsOfTopic);
-    }
-
-    public int maxRetries(final Broker broker, final String group)
-    {
-        return tables.get(broker).get(group).maxRetries();
-    }
-
-    /** Follows the changes of other gateways. After a failure the known settings stay. */
-    private void refresh(final Broker broker)
-    {
-        broker.admin(tables.get(broker)::refresh,
-            (groups, failure) -> loop.after(REFRESH_INTERVAL_MS, () -> refresh(broker)));
     }
 
     private void onUpdate(final Request request)
@@ -111,8 +88,8 @@ public final class GroupAdmin
 
     private void store(final Request request, final String group, final GroupSettings settings)
     {
-        final GroupSettingsTable table = tables.get(request.broker());
-        request.admin((admin) -> table.put(admin, group, settings), (hasChanged) ->
+        final SettingsTable table = tables.at(request.broker());
+        request.admin((admin) -> table.putGroup(admin, group, settings), (hasChanged) ->
         {
             if (hasChanged)
             {
@@ -125,19 +102,19 @@ public final class GroupAdmin
     private void onDescribe(final Request request)
     {
         final String group = Names.checkGroup(request.command().text("group"));
-        final GroupSettingsTable table = tables.get(request.broker());
-        request.admin(table::refresh, (all) -> request.reply(Command.success().json(table.get(group).toJson(group))));
+        request.admin(tables.at(request.broker())::refresh,
+            (table) -> request.reply(Command.success().json(table.group(group).toJson(group))));
     }
 
     private void onList(final Request request)
     {
-        final GroupSettingsTable table = tables.get(request.broker());
+        final SettingsTable table = tables.at(request.broker());
         request.admin(
-            (admin) -> Stream.concat(table.refresh(admin).stream(), admin.listGroups().stream().map(Admin.Group::name)),
+            (admin) -> Stream.concat(table.refresh(admin).groups(), admin.listGroups().stream().map(Admin.Group::name)),
             (groups) ->
             {
                 final Map<String, Object> configs = groups.distinct().filter(request.caller()::seesGroup)
-                    .collect(Collectors.toMap((group) -> group, (group) -> table.get(group).toJson(group)));
+                    .collect(Collectors.toMap((group) -> group, (group) -> table.group(group).toJson(group)));
                 request.reply(Command.success().json(Map.of("subscriptionGroupTable", configs)));
             });
     }

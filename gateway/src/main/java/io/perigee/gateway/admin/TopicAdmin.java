@@ -1,9 +1,11 @@
 package io.perigee.gateway.admin;
 
+import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.request.Handler;
 import io.perigee.gateway.request.Need;
@@ -14,31 +16,40 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.Right;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Creates, alters, describes and deletes topics. */
 public final class TopicAdmin
 {
     private static final long ROUTE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long ROUTE_PAUSE_MS = 5;
+    /** Apache's proxy takes the checks of transactions only for a topic of the type TRANSACTION. */
+    private static final Pattern MESSAGE_TYPE = Pattern.compile("\\+message\\.type=([^,]*)|-message\\.type");
+    private static final List<String> TYPES = List.of("NORMAL", "FIFO", "DELAY", "TRANSACTION", "MIXED", "UNSPECIFIED");
 
     private final Loop loop;
     private final Cluster cluster;
+    private final StoredSettings tables;
 
-    public TopicAdmin(final Loop loop, final Cluster cluster)
+    public TopicAdmin(final Loop loop, final Cluster cluster, final StoredSettings tables)
     {
         this.loop = loop;
         this.cluster = cluster;
+        this.tables = tables;
     }
 
     public void addRequests(final RequestTable requests)
     {
         requests.atBroker(RequestCode.UPDATE_AND_CREATE_TOPIC, Need.right(Right.MANAGE, "topic"), this::onUpdate);
         requests.atBroker(RequestCode.DELETE_TOPIC_IN_BROKER, Need.right(Right.MANAGE, "topic"), this::onDelete);
-        requests.atBroker(RequestCode.GET_TOPIC_CONFIG, Needs.SEE_TOPIC, TopicAdmin::onDescribe);
+        requests.atBroker(RequestCode.GET_TOPIC_CONFIG, Needs.SEE_TOPIC, this::onDescribe);
 
         // Tools clean up at the NameServers after a deletion. Here the broker has done that.
         final Handler acknowledge = (request) -> request.reply(Command.success());
@@ -53,6 +64,8 @@ public final class TopicAdmin
         final int readCount = command.intValue("readQueueNums");
         final int writeCount = command.intValue("writeQueueNums");
         final int permission = command.intValue("perm") & Permission.READ_WRITE;
+        final String type = messageType(command);
+        final SettingsTable table = tables.at(request.broker());
         if (readCount < 1 || writeCount < 1)
         {
             throw Refusals.of(ErrorCode.QUEUE_COUNT_INVALID, topic);
@@ -62,6 +75,10 @@ public final class TopicAdmin
             (admin) ->
             {
                 Errors.ignore(ErrorCode.TOPIC_EXISTS, () -> admin.createTopic(topic, Math.max(readCount, writeCount)));
+                if (null != type)
+                {
+                    table.putMessageType(admin, topic, type);
+                }
                 return admin.alterTopic(topic, readCount, writeCount, permission);
             },
             (stored) ->
@@ -73,10 +90,31 @@ public final class TopicAdmin
             });
     }
 
+    /** Null if the request leaves it unchanged. */
+    private static String messageType(final Command update)
+    {
+        final Matcher change = MESSAGE_TYPE.matcher(update.text("attributes", ""));
+        final String type = change.find() ? Objects.toString(change.group(1), SettingsTable.ANY_TYPE) : null;
+        if (null != type && !TYPES.contains(type))
+        {
+            throw Refusal.invalid("message.type must be one of " + TYPES);
+        }
+
+        return type;
+    }
+
     private void onDelete(final Request request)
     {
         final String topic = request.command().text("topic");
-        request.admin((admin) -> Errors.ignore(ErrorCode.TOPIC_NOT_FOUND, () -> admin.deleteTopic(topic)), (existed) ->
+        final SettingsTable table = tables.at(request.broker());
+        final Function<Admin, Boolean> delete = (admin) ->
+        {
+            final boolean existed = Errors.ignore(ErrorCode.TOPIC_NOT_FOUND, () -> admin.deleteTopic(topic));
+            table.putMessageType(admin, topic, SettingsTable.ANY_TYPE);
+            return existed;
+        };
+
+        request.admin(delete, (existed) ->
         {
             if (existed)
             {
@@ -104,7 +142,7 @@ public final class TopicAdmin
         });
     }
 
-    private static void onDescribe(final Request request)
+    private void onDescribe(final Request request)
     {
         final String topic = request.command().text("topic");
         request.admin((admin) -> admin.describeTopic(topic), (info) -> request.reply(Command.success().json(Map.of(
@@ -112,6 +150,6 @@ public final class TopicAdmin
             "readQueueNums", info.readQueueCount(),
             "writeQueueNums", info.writeQueueCount(),
             "perm", info.permission(),
-            "attributes", Map.of("message.type", "MIXED")))));
+            "attributes", Map.of("message.type", tables.at(request.broker()).messageType(topic))))));
     }
 }

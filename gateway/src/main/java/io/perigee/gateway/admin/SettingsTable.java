@@ -19,78 +19,102 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * The groups of a broker whose settings differ from the default. They are the last values of a reserved topic, so they
- * are replicated, outlast retention, and reach the other gateways. Methods that take an {@link Admin} block.
+ * The settings of a broker's groups and topics that only RocketMQ has, where they differ from the default. They are the
+ * last values of a reserved topic, so they are replicated, outlast retention, and reach the other gateways. Methods
+ * that take an {@link Admin} block; the others serve any thread with the values that were read last.
  */
-final class GroupSettingsTable
+final class SettingsTable
 {
+    static final String ANY_TYPE = "MIXED";
+
     private static final String TOPIC = SystemTopics.GATEWAY;
-    private static final int MAX_GROUPS = 4096;
+    private static final String GROUP_PREFIX = "group:";
+    private static final String TYPE_PREFIX = "type:";
+    private static final int MAX_KEYS = 4096;
     private static final int MAX_VALUE_BYTES = 512;
 
     private final PerigeeClient client;
     private final String brokerName;
-    private volatile Map<String, GroupSettings> byGroup = Map.of();
+    private volatile Map<String, String> valueByKey = Map.of();
     /** The range of the topic when it was read; null if it did not exist. */
     private QueueOffsets readRange;
 
-    GroupSettingsTable(final PerigeeClient client, final String brokerName)
+    SettingsTable(final PerigeeClient client, final String brokerName)
     {
         this.client = client;
         this.brokerName = brokerName;
     }
 
-    /** As of the last {@link #refresh}. Any thread. */
-    GroupSettings get(final String group)
+    Stream<String> groups()
     {
-        return byGroup.getOrDefault(group, GroupSettings.DEFAULT);
+        return valueByKey.keySet().stream().filter((key) -> key.startsWith(GROUP_PREFIX))
+            .map((key) -> key.substring(GROUP_PREFIX.length()));
     }
 
-    /** Returns the names of the groups in the table. */
-    Set<String> refresh(final Admin admin)
+    GroupSettings group(final String name)
+    {
+        final String json = valueByKey.get(GROUP_PREFIX + name);
+
+        return null == json ? GroupSettings.DEFAULT : GroupSettings.of(Json.parse(json.getBytes(UTF_8)));
+    }
+
+    /** Returns whether the settings have changed. */
+    boolean putGroup(final Admin admin, final String name, final GroupSettings settings)
+    {
+        return put(admin, GROUP_PREFIX + name,
+            GroupSettings.DEFAULT.equals(settings) ? "" : new String(Json.write(settings.toJson(name)), UTF_8));
+    }
+
+    String messageType(final String topic)
+    {
+        return valueByKey.getOrDefault(TYPE_PREFIX + topic, ANY_TYPE);
+    }
+
+    void putMessageType(final Admin admin, final String topic, final String type)
+    {
+        put(admin, TYPE_PREFIX + topic, ANY_TYPE.equals(type) ? "" : type);
+    }
+
+    SettingsTable refresh(final Admin admin)
     {
         final QueueOffsets range = Errors.orElse(ErrorCode.TOPIC_NOT_FOUND, () -> admin.queueOffsets(TOPIC, 0), null);
         if (!Objects.equals(range, readRange))
         {
-            byGroup = null == range || 0 == range.maxOffset() ? Map.of() : read();
+            valueByKey = null == range || 0 == range.maxOffset() ? Map.of() : read();
             readRange = range;
         }
 
-        return byGroup.keySet();
+        return this;
     }
 
-    /** Returns whether the settings have changed. */
-    boolean put(final Admin admin, final String group, final GroupSettings settings)
+    /** An empty value deletes the key. */
+    private boolean put(final Admin admin, final String key, final String value)
     {
         refresh(admin);
-        if (settings.equals(get(group)))
+        if (value.equals(valueByKey.getOrDefault(key, "")))
         {
             return false;
         }
 
         admin.createTopic(TOPIC, 1);
-        admin.keepLastValues(TOPIC, MAX_GROUPS, MAX_VALUE_BYTES);
-        write(group, GroupSettings.DEFAULT.equals(settings) ? new byte[0] : Json.write(settings.toJson(group)));
+        admin.keepLastValues(TOPIC, MAX_KEYS, MAX_VALUE_BYTES);
+        write(key.getBytes(UTF_8), value.getBytes(UTF_8));
         refresh(admin);
 
         return true;
     }
 
-    private Map<String, GroupSettings> read()
+    private Map<String, String> read()
     {
-        final Map<String, GroupSettings> values = new HashMap<>();
-        final MessageHandler collector = (record) ->
-        {
-            final byte[] body = new byte[record.bodyLength()];
-            record.buffer().getBytes(record.bodyOffset(), body);
-            values.put(record.buffer().getStringWithoutLengthUtf8(record.keysOffset(), record.keysLength()),
-                0 == body.length ? GroupSettings.DEFAULT : GroupSettings.of(Json.parse(body)));
-        };
+        final Map<String, String> values = new HashMap<>();
+        final MessageHandler collector = (record) -> values.put(
+            record.buffer().getStringWithoutLengthUtf8(record.keysOffset(), record.keysLength()),
+            record.buffer().getStringWithoutLengthUtf8(record.bodyOffset(), record.bodyLength()));
 
         final Deadline deadline = new Deadline(client.context(), Admin.TIMEOUT_DEFAULT);
         final Subscription snapshot = new Subscription().topic(TOPIC).queue(0).fromLastValues().broker(brokerName);
@@ -100,17 +124,16 @@ final class GroupSettingsTable
             {
                 // The route of a new topic can be late, so no fault is final.
                 deadline.check(ErrorCode.OK, TOPIC);
-                deadline.idle(subscriber.poll(collector, MAX_GROUPS));
+                deadline.idle(subscriber.poll(collector, MAX_KEYS));
             }
         }
+        values.values().removeIf(String::isEmpty);
 
         return values;
     }
 
-    /** An empty value deletes the key. */
-    private void write(final String group, final byte[] value)
+    private void write(final byte[] key, final byte[] value)
     {
-        final byte[] key = group.getBytes(UTF_8);
         final MutableInteger result = new MutableInteger(ErrorCode.OUTCOME_UNKNOWN.status());
         final Deadline deadline = new Deadline(client.context(), Admin.TIMEOUT_DEFAULT);
         try (Publisher publisher = client.addPublisher("", brokerName, 0))
