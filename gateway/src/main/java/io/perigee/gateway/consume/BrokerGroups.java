@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 /**
  * The groups that the gateway serves at one broker, and the sessions that they share. It joins a group at its first
  * pull or commit, and leaves when the group has no more clients, so that native members can take over.
@@ -120,12 +122,12 @@ public final class BrokerGroups
     {
         if (!groups.containsKey(group) || isClustering(group))
         {
-            return CompletableFuture.completedFuture(null);
+            return completedFuture(null);
         }
         final Collection<GroupQueue> queues = groups.remove(group).values();
         queueCount -= queues.size();
         return CompletableFuture.allOf(queues.stream().map(GroupQueue::close).toArray(CompletableFuture<?>[]::new))
-            .thenCompose((ignored) -> session.leave(group));
+            .thenCompose((ignored) -> groups.containsKey(group) ? completedFuture(null) : session.leave(group));
     }
 
     /** A reset ends the session too. */

@@ -124,7 +124,7 @@ public final class GroupQueue
     public void reload()
     {
         isCurrent = false;
-        load();
+        enqueue(this::fetch);
     }
 
     boolean isInUse()

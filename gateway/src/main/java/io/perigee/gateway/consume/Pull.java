@@ -77,7 +77,7 @@ final class Pull
             {
                 end();
             }
-            else if ((null != reader || begin()) && key.connection().isWritable())
+            else if (key.connection().isWritable() && (null != reader || begin()))
             {
                 read();
             }
@@ -104,7 +104,15 @@ final class Pull
             groupQueue.advance(has(COMMITS) ? command.longValue("commitOffset") : GroupOffset.NONE);
         }
         reader = pulls.takeReader(key, filter, offset);
-        reader = null != reader ? reader : groups.readers().open(key.queue(), filter, offset);
+        if (null == reader)
+        {
+            reader = groups.readers().open(key.queue(), filter, offset);
+            if (null != groupQueue)
+            {
+                // The topic may have been recreated since the last reader.
+                groupQueue.reload();
+            }
+        }
         reader.listen(this::serve);
         return true;
     }

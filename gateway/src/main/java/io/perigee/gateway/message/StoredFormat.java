@@ -27,7 +27,7 @@ public final class StoredFormat
     public static final String RECONSUME_TIME = "RECONSUME_TIME";
 
     private static final int MAGIC = 0xDAA320A7;
-    /** Has a topic length of two bytes. Clients read it from version 5.1 on. */
+    /** Has a topic length of two bytes. Only retry and dead letter topics need it. */
     private static final int LONG_TOPIC_MAGIC = 0xDAA320AB;
     /** Without the two IP addresses. */
     private static final int FIXED_LENGTH = 83;

@@ -15,6 +15,7 @@ import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -98,7 +99,10 @@ public final class Popping
         request.reply(Pop.withReceipt(Command.success(), loop.epochMs(), invisibleMs));
     }
 
-    /** A push consumer that leaves rebalancing to the broker pops from all queues of each broker. */
+    /**
+     * A push consumer that leaves rebalancing to the broker pops from all queues of each broker. It gets none of its
+     * retry topic, because its acknowledgements would name another topic.
+     */
     private void assign(final Request request)
     {
         final String topic = Names.checkTopic(request.command().json().text("topic"));
@@ -110,6 +114,7 @@ public final class Popping
                 return;
             }
             request.reply(Command.success().json(Map.of("messageQueueAssignments", brokers.stream()
+                .filter((broker) -> !topic.startsWith(SystemTopics.RETRY_PREFIX))
                 .map((broker) -> Map.of("topic", topic, "brokerName", broker.name(), "queueId", Pop.ALL_QUEUES))
                 .distinct().map((queue) -> Map.of("mode", "POP", "messageQueue", queue)).toList())));
         });

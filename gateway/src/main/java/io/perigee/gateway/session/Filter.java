@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  */
 public record Filter(boolean isSql, String expression)
 {
-    private static final int MAX_TAGS = 1024;
+    /** Each tag becomes two arrays and an entry of a map. */
+    private static final int BYTES_PER_TAG_CHARACTER = 24;
 
     /** @param type as RocketMQ names it. */
     public static Filter of(final String type, final String expression)
@@ -30,6 +31,11 @@ public record Filter(boolean isSql, String expression)
         return new Filter("SQL92".equals(type), expression);
     }
 
+    int footprintBytes()
+    {
+        return expression.length() * (isSql ? Character.BYTES : BYTES_PER_TAG_CHARACTER);
+    }
+
     /** Empty for tags. */
     String sql()
     {
@@ -40,10 +46,6 @@ public record Filter(boolean isSql, String expression)
     {
         final List<String> tags = isSql || "*".equals(expression.trim()) ? List.of() :
             Stream.of(expression.split("\\|\\|")).map(String::trim).filter((tag) -> !tag.isEmpty()).toList();
-        if (tags.size() > MAX_TAGS)
-        {
-            throw new PerigeeException(ErrorCode.FILTER_TOO_COMPLEX, "it may have " + MAX_TAGS + " tags");
-        }
         return new TagFilter(tags);
     }
 }

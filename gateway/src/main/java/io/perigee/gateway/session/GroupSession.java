@@ -60,10 +60,10 @@ public final class GroupSession
         return requests.run(() -> membership(group));
     }
 
-    public CompletableFuture<?> leave(final String group)
+    public CompletableFuture<Void> leave(final String group)
     {
         return requests.run(() -> null == memberships.remove(group) ?
-            completedFuture(null) : groupReply(proxy.groupLeave(group), group));
+            completedFuture(null) : groupReply(proxy.groupLeave(group), group).thenApply((left) -> null));
     }
 
     /** Read a group's offset without joining it. */

@@ -69,6 +69,7 @@ final class PullSession implements SessionFrameHandler
         this.requests = requests;
         this.sql = sql.getBytes(StandardCharsets.UTF_8);
         session = Sessions.newSession(context, Lane.DELIVERY, this);
+        session.bulk(sql.isEmpty());
         proxy = new ConsumerProxy(session, Namespace.NONE);
         nowNs = context.nanoClock().nanoTime();
         nextTickNs = nowNs;

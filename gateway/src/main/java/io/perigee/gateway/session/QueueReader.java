@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class QueueReader
 {
     private static final int WINDOW_BYTES = 256 * 1024;
+    private static final int OBJECT_BYTES = 1024;
     private static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MISSING_TOPIC_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -28,6 +29,7 @@ public final class QueueReader
     private final ReadAhead memory;
     private final QueueName name;
     private final TagFilter tags;
+    private final int footprintBytes;
     private final ArrayDeque<StoredMessage> messages = new ArrayDeque<>();
     private final ReadPosition position = new ReadPosition();
     private final RecordView view = new RecordView();
@@ -50,12 +52,14 @@ public final class QueueReader
     private RuntimeException failure;
 
     QueueReader(
-        final PullSession pulls, final ReadAhead memory, final QueueName name, final TagFilter tags, final long offset)
+        final PullSession pulls, final ReadAhead memory, final QueueName name, final Filter filter, final long offset)
     {
         this.pulls = pulls;
         this.memory = memory;
         this.name = name;
-        this.tags = tags;
+        tags = filter.tags();
+        footprintBytes = OBJECT_BYTES + filter.footprintBytes();
+        memory.addReader(footprintBytes);
         position.queueOffset = offset;
         pauseEndNs = pulls.nowNs;
     }
@@ -69,14 +73,11 @@ public final class QueueReader
     /** The next message; null if it has not arrived. Throws the reason if the queue cannot be read. */
     public StoredMessage peek()
     {
-        if (null != failure)
+        if (null != failure && messages.isEmpty())
         {
-            if (messages.isEmpty())
-            {
-                throw failure;
-            }
+            throw failure;
         }
-        else if (!isWanted)
+        if (!isWanted)
         {
             isWanted = true;
             request();
@@ -125,6 +126,7 @@ public final class QueueReader
         listener = null;
         shed();
         pulls.readers.remove(this);
+        memory.removeReader(footprintBytes);
     }
 
     /** Free the memory. The messages are reread after the next {@link #peek()}. */

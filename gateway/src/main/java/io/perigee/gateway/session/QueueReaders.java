@@ -16,7 +16,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class QueueReaders
 {
     private static final int MAX_FILTERS = 256;
-    private static final int MAX_READERS = 16 * 1024;
 
     private final ClientContext context;
     private final GroupSession requests;
@@ -34,12 +33,8 @@ public final class QueueReaders
 
     public QueueReader open(final QueueName queue, final Filter filter, final long queueOffset)
     {
-        if (sessions.stream().mapToInt((pulls) -> pulls.readers.size()).sum() >= MAX_READERS)
-        {
-            throw new PerigeeException(ErrorCode.LIMIT_REACHED, "the gateway reads " + MAX_READERS + " queues");
-        }
         final PullSession pulls = sessionOf(filter.sql());
-        final QueueReader reader = new QueueReader(pulls, memory, queue, filter.tags(), queueOffset);
+        final QueueReader reader = new QueueReader(pulls, memory, queue, filter, queueOffset);
         pulls.readers.add(reader);
         reader.request();
         return reader;

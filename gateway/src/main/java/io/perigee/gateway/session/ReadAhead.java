@@ -1,5 +1,8 @@
 package io.perigee.gateway.session;
 
+import io.perigee.client.PerigeeException;
+import io.perigee.protocol.ErrorCode;
+
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -11,11 +14,29 @@ public final class ReadAhead
     private static final long MAX_BUFFERED_BYTES = 32L << 20;
     /** Of records whose parts are arriving. A single one may be longer. */
     private static final long MAX_PARTIAL_BYTES = 16L << 20;
+    /** Of the readers themselves, with their filters. */
+    private static final long MAX_READER_BYTES = 32L << 20;
 
     /** Those with messages; the first has had some for the longest time. */
     private final Set<QueueReader> readers = new LinkedHashSet<>();
     private long bufferedBytes;
     private long partialBytes;
+    private long readerBytes;
+
+    void addReader(final int footprintBytes)
+    {
+        if (readerBytes + footprintBytes > MAX_READER_BYTES)
+        {
+            throw new PerigeeException(ErrorCode.LIMIT_REACHED,
+                "the gateway's readers of queues and their filters take " + MAX_READER_BYTES + " bytes");
+        }
+        readerBytes += footprintBytes;
+    }
+
+    void removeReader(final int footprintBytes)
+    {
+        readerBytes -= footprintBytes;
+    }
 
     void onBuffered(final QueueReader reader, final int bytesBefore, final int bytesAfter)
     {
