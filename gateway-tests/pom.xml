@@ -49,6 +49,12 @@
     </dependency>
     <dependency>
       <groupId>io.perigee</groupId>
+      <artifactId>perigee-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.perigee</groupId>
       <artifactId>perigee-testkit-process</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

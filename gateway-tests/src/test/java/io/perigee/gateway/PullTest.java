@@ -1,5 +1,6 @@
 package io.perigee.gateway;
 
+import io.perigee.client.Admin;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.gateway.remoting.Command;
@@ -163,6 +164,25 @@ class PullTest
         {
             Await.until(() -> 1 == member.poll((message) -> assertEquals(1, message.queueOffset()), 1));
         }
+    }
+
+    @Test
+    void shouldNotCarryOffsetIntoRecreatedTopic() throws Exception
+    {
+        consumer.produce("old");
+        consumer.join("CONSUME_PASSIVELY");
+        consumer.commit(1);
+        raw.send(waiting(1, 20_000));
+        try (Admin admin = fixture.client().admin())
+        {
+            admin.deleteTopic(consumer.topic);
+            assertEquals(ResultCode.TOPIC_NOT_EXIST, raw.nextResponse().code());
+            admin.createTopic(consumer.topic, 1);
+        }
+
+        consumer.produce("a", "b");
+        assertResult(ResultCode.PULL_OFFSET_MOVED, 0, consumer.pull(1));
+        assertEquals(List.of("a", "b"), tags(raw.call(consumer.pull(0))));
     }
 
     @Test
