@@ -106,10 +106,7 @@ public final class GroupQueue
     CompletableFuture<GroupOffset> commit(final long queueOffset, final boolean mayMoveBack)
     {
         unsentOffset = mayMoveBack ? NONE : unsentOffset;
-        return NONE != resetOffset ? completedFuture(stored) : enqueue(() ->
-            (isCurrent && (stored.queue().exists() || 0 == queueOffset) ? completedFuture(stored) : fetch())
-            .thenCompose((last) -> NONE != resetOffset || !last.queue().exists() || queueOffset == last.queueOffset() ?
-            completedFuture(last) : session.commit(group, last, queueOffset, mayMoveBack)));
+        return NONE != resetOffset ? completedFuture(stored) : enqueue(() -> store(queueOffset, mayMoveBack));
     }
 
     void flush()
@@ -153,6 +150,17 @@ public final class GroupQueue
             commit(unsentOffset, false);
             unsentOffset = NONE;
         }
+    }
+
+    private CompletableFuture<GroupOffset> store(final long queueOffset, final boolean mayMoveBack)
+    {
+        // An offset in a missing retry topic means that the broker has created it since.
+        final boolean isKnown = isCurrent && (stored.queue().exists() || 0 == queueOffset);
+        return (isKnown ? completedFuture(stored) : fetch()).thenCompose((last) ->
+        {
+            final boolean moves = NONE == resetOffset && last.queue().exists() && queueOffset != last.queueOffset();
+            return moves ? session.commit(group, last, queueOffset, mayMoveBack) : completedFuture(last);
+        });
     }
 
     private CompletableFuture<GroupOffset> fetch()

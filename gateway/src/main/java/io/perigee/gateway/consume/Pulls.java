@@ -124,7 +124,6 @@ final class Pulls
         return request.command().json().object("subscriptionData");
     }
 
-    /** The pulls of one consumer in one queue. */
     record Key(Connection connection, String group, QueueName queue)
     {
     }

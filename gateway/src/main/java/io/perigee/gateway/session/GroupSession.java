@@ -96,9 +96,7 @@ public final class GroupSession
 
     public CompletableFuture<Range> range(final QueueName name)
     {
-        return requests.run(() -> find(name).thenCompose((queue) -> query(queue, 0, RequestProxy.OFFSET_MIN)
-            .thenCombine(query(queue, 0, RequestProxy.OFFSET_MAX),
-            (min, max) -> new Range(queue, min.queueOffset(), max.queueOffset()))));
+        return requests.run(() -> find(name).thenCompose(this::queryRange));
     }
 
     /** The offset of the first message that was stored at a time or later; the end of the queue if there is none. */
@@ -159,6 +157,12 @@ public final class GroupSession
     private <T> CompletableFuture<T> describe(final String topic, final Function<TopicReplyDecoder, T> field)
     {
         return topicReply(proxy.topicDescribe(Names.checkTopic(topic), 0), topic, field);
+    }
+
+    private CompletableFuture<Range> queryRange(final QueueId queue)
+    {
+        return query(queue, 0, RequestProxy.OFFSET_MIN).thenCombine(query(queue, 0, RequestProxy.OFFSET_MAX),
+            (min, max) -> new Range(queue, min.queueOffset(), max.queueOffset()));
     }
 
     private CompletableFuture<GroupOffset> query(final QueueId queue, final int groupId, final int kind)
