@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -77,6 +78,7 @@ class ConsumerTest
     }
 
     @Test
+    @Tag("long")
     void shouldLeaveOutNativePropertiesThatDoNotFit() throws Exception
     {
         newConsumer().start();
@@ -139,7 +141,35 @@ class ConsumerTest
         probe.produce("a", "b");
 
         assertEquals(List.of("a", "a", "b"), List.of(nextTag(), nextTag(), nextTag()));
-        assertEquals(2, probe.awaitDeadLetter().getReconsumeTimes());
+        final MessageExt deadLetter = probe.awaitDeadLetter();
+        assertEquals(2, deadLetter.getReconsumeTimes());
+        assertArrayEquals(new byte[100], deadLetter.getBody());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldRetryCopyThatClientSendsItself() throws Exception
+    {
+        newConsumer().start();
+        final Message copy = new Message("%RETRY%" + probe.group, "a", new byte[1]);
+        copy.getProperties().putAll(Map.of("RETRY_TOPIC", probe.topic, "RECONSUME_TIME", "3", "DELAY", "1"));
+        fixture.producer().send(copy);
+
+        final MessageExt retry = received.take();
+        assertEquals(probe.topic, retry.getTopic());
+        assertEquals(3, retry.getReconsumeTimes());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldFollowResetWhileItRuns() throws Exception
+    {
+        newConsumer().start();
+        probe.produce("a");
+        assertEquals("a", nextTag());
+
+        probe.reset(0);
+        assertEquals("a", nextTag());
     }
 
     @Test
@@ -160,6 +190,7 @@ class ConsumerTest
     }
 
     @Test
+    @Tag("long")
     void shouldBroadcastWithoutGroupAtBroker() throws Exception
     {
         probe.produce("a");
@@ -189,6 +220,7 @@ class ConsumerTest
     }
 
     @Test
+    @Tag("long")
     void shouldPopWhenBrokerRebalances() throws Exception
     {
         final DefaultMQPushConsumer consumer = newConsumer();

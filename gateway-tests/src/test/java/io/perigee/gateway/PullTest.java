@@ -90,6 +90,7 @@ class PullTest
     }
 
     @Test
+    @Tag("long")
     void shouldRereadLongMessagesThatExceedItsMemory() throws Exception
     {
         final byte[] body = new byte[3 << 20];

@@ -14,6 +14,7 @@ import io.perigee.gateway.session.ReadAhead;
 import io.perigee.testkit.Node;
 import io.perigee.testkit.SimulatedCluster;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /**
  * The sessions of the gateway's consumers, in a simulated Raft group whose leaders are killed.
  */
+@Tag("long")
 class ReaderFailoverTest
 {
     private static final QueueName QUEUE = new QueueName("orders", 0);
