@@ -79,7 +79,8 @@ public enum FrameRight
         OffsetResetDecoder.TEMPLATE_ID, SendBackDecoder.TEMPLATE_ID, MessageQueryDecoder.TEMPLATE_ID,
         TransactionEndDecoder.TEMPLATE_ID, TransactionReadDecoder.TEMPLATE_ID, TransactionQueryDecoder.TEMPLATE_ID,
         LatencyQueryDecoder.TEMPLATE_ID, ReplicaRequestDecoder.TEMPLATE_ID, MemberRequestDecoder.TEMPLATE_ID,
-        PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID, GroupLeaveDecoder.TEMPLATE_ID),
+        PolicyApplyDecoder.TEMPLATE_ID, PolicyReadDecoder.TEMPLATE_ID, AccessQueryDecoder.TEMPLATE_ID,
+        GroupLeaveDecoder.TEMPLATE_ID),
     /** Needs the certificate of a broker with the name of this one. */
     PEER(LogFetchDecoder.TEMPLATE_ID, LogAckDecoder.TEMPLATE_ID, SnapshotFetchDecoder.TEMPLATE_ID,
         PeerHelloDecoder.TEMPLATE_ID, PeerMessageDecoder.TEMPLATE_ID);
