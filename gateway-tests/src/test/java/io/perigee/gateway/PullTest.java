@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -200,6 +201,17 @@ class PullTest
         assertEquals(1, raw.call(search.with("boundaryType", "UPPER")).longValue("offset"));
         assertEquals(0, raw.call(query).longValue("offset"));
         assertEquals(ResultCode.QUERY_NOT_FOUND, raw.call(query.with("setZeroIfNotFound", false)).code());
+    }
+
+    @Test
+    void shouldNotSendOldClientAnErrorThatItTakesForNoOffset()
+    {
+        final Command query = consumer.request(RequestCode.QUERY_CONSUMER_OFFSET).with("queueId", "x");
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.call(query).code());
+
+        raw.write(new String(RawClient.frame(query), StandardCharsets.ISO_8859_1)
+            .replace("\"version\":" + Command.VERSION, "\"version\":409").getBytes(StandardCharsets.ISO_8859_1));
+        assertEquals(ResultCode.PULL_NOT_FOUND, raw.call(consumer.pull(0)).code());
     }
 
     @Test
