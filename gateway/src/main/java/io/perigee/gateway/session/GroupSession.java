@@ -62,8 +62,8 @@ public final class GroupSession
 
     public CompletableFuture<Void> leave(final String group)
     {
-        return requests.run(() -> null == memberships.remove(group) ?
-            completedFuture(null) : groupReply(proxy.groupLeave(group), group).thenApply((left) -> null));
+        return requests.run(() -> !memberships.containsKey(group) ? completedFuture(null) :
+            groupReply(proxy.groupLeave(group), group).thenRun(() -> memberships.remove(group)));
     }
 
     /** Read a group's offset without joining it. */
