@@ -49,10 +49,11 @@ public final class GroupQueue
     }
 
     /** Join the group if necessary, and return its offset after all earlier commits. */
-    public CompletableFuture<GroupOffset> load()
+    public CompletableFuture<Long> load()
     {
         sendUnsent();
-        return enqueue(() -> isCurrent ? completedFuture(stored) : fetch());
+        return enqueue(() -> isCurrent ? completedFuture(stored) : fetch())
+            .thenApply((last) -> NONE == resetOffset ? last.queueOffset() : resetOffset);
     }
 
     /** Move the offset forward, with the next periodic commit. */
@@ -62,6 +63,18 @@ public final class GroupQueue
         {
             unsentOffset = Math.max(unsentOffset, queueOffset);
         }
+    }
+
+    /** The log has lost its messages from an offset on. That is a reset: commits past it would skip new messages. */
+    public CompletableFuture<GroupOffset> onCut(final long cutOffset)
+    {
+        isCurrent = false;
+        return enqueue(() -> fetch().thenCompose((last) ->
+        {
+            resetOffset = NONE == last.queueOffset() ? cutOffset : Math.min(cutOffset, last.queueOffset());
+            unsentOffset = NONE;
+            return session.commit(group, last, resetOffset, true);
+        }));
     }
 
     /** The offset of a reset that the caller must follow now; negative for none. */

@@ -56,15 +56,17 @@ final class Offsets
         final QueueName name = Requests.queue(request);
         final boolean mayAssumeZero = !"false".equals(request.command().text("setZeroIfNotFound", ""));
         final boolean isServed = null != groups.find(group, name) || groups.isClustering(group);
-        then(request, isServed ? groups.queue(group, name).load() : groups.session().committed(group, name), (stored) ->
+        final CompletableFuture<Long> committed = isServed ? groups.queue(group, name).load() :
+            groups.session().committed(group, name).thenApply(GroupOffset::queueOffset);
+        then(request, committed, (offset) ->
         {
-            if (GroupOffset.NONE == stored.queueOffset() && mayAssumeZero)
+            if (GroupOffset.NONE == offset && mayAssumeZero)
             {
                 then(request, groups.isYoung(name), (isYoung) -> reply(request, isYoung ? 0 : GroupOffset.NONE));
             }
             else
             {
-                reply(request, stored.queueOffset());
+                reply(request, offset);
             }
         });
     }

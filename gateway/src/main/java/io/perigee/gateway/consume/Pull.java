@@ -141,15 +141,20 @@ final class Pull
 
     private void read()
     {
-        if (null != groupQueue && !groupQueue.isCurrent() && !groupQueue.isClosed())
+        final boolean hasGroup = null != groupQueue && !groupQueue.isClosed();
+        if (hasGroup && !groupQueue.isCurrent())
         {
             await(groupQueue.load());
             return;
         }
 
-        final long resetOffset = null == groupQueue ? GroupOffset.NONE : groupQueue.redirect(offset);
+        final long resetOffset = hasGroup ? groupQueue.redirect(offset) : GroupOffset.NONE;
         final long movedOffset = resetOffset >= 0 ? resetOffset : reader.movedOffset();
-        if (movedOffset >= 0)
+        if (hasGroup && resetOffset < 0 && reader.isCut() && movedOffset < offset)
+        {
+            await(groupQueue.onCut(movedOffset));
+        }
+        else if (movedOffset >= 0)
         {
             reply(Command.response(ResultCode.PULL_OFFSET_MOVED, "the offset has moved"), movedOffset);
         }

@@ -138,8 +138,8 @@ final class PopQueue
     {
         if (null == joining && (startOffset < 0 || !group.isCurrent()))
         {
-            joining = group.load().thenCompose((stored) -> stored.queueOffset() >= 0 ?
-                CompletableFuture.completedFuture(stored.queueOffset()) : firstOffset(pop.startsAtFirst));
+            joining = group.load().thenCompose((stored) -> stored >= 0 ?
+                CompletableFuture.completedFuture(stored) : firstOffset(pop.startsAtFirst));
         }
         if (null != joining && joining.isDone())
         {
@@ -171,6 +171,10 @@ final class PopQueue
     {
         if (null != reader && reader.movedOffset() >= 0)
         {
+            if (reader.isCut())
+            {
+                group.onCut(reader.movedOffset());
+            }
             restartAt(reader.movedOffset());
             removeFrom(startOffset);
         }

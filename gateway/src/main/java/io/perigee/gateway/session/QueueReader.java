@@ -47,6 +47,7 @@ public final class QueueReader
     private long pauseEndNs;
     private boolean isWanted = true;
     private boolean isLocating;
+    private boolean isCut;
     private boolean isUnreported;
     private long movedOffset = GroupOffset.NONE;
     private RuntimeException failure;
@@ -119,6 +120,12 @@ public final class QueueReader
     public long movedOffset()
     {
         return messages.isEmpty() ? movedOffset : GroupOffset.NONE;
+    }
+
+    /** Whether the offset has moved because the log has lost messages, whose offsets new ones get. */
+    public boolean isCut()
+    {
+        return isCut && movedOffset() >= 0;
     }
 
     public void close()
@@ -219,6 +226,7 @@ public final class QueueReader
         minOffset = frame.minQueueOffset();
         maxOffset = frame.maxQueueOffset();
         final ErrorCode status = ErrorCode.of(frame.status());
+        isCut = ErrorCode.OFFSET_MOVED == status;
         switch (status)
         {
             case LONG_POLL_EXPIRED -> onReadTo(frame.nextQueueOffset(), maxOffset);
