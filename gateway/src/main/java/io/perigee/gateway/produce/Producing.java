@@ -15,7 +15,6 @@ import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -23,10 +22,6 @@ import java.util.function.Consumer;
  */
 public final class Producing
 {
-    /** Properties that must not hold a message back again when a consumer returns it. */
-    private static final Set<String> OF_FIRST_SEND = Set.of(MessageConst.PROPERTY_TRANSACTION_PREPARED,
-        MessageConst.PROPERTY_TIMER_DELAY_SEC, MessageConst.PROPERTY_TIMER_DELAY_MS);
-
     private final Map<Broker, BrokerSends> sends = new HashMap<>();
     private final Map<Broker, Transactions> transactions = new HashMap<>();
     private final RequestReply requestReply;
@@ -80,7 +75,7 @@ public final class Producing
         }
         else if (SystemTopics.groupStart(message.topic()) > 0)
         {
-            message.properties().keySet().removeAll(OF_FIRST_SEND);
+            message.properties().remove(MessageConst.PROPERTY_TRANSACTION_PREPARED);
             groupTopics.accept(request, message, (routed) -> add(new MessageSend(request, routed)));
         }
         else if (null != message.transactionGroup())
