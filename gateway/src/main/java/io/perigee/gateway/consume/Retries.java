@@ -1,8 +1,5 @@
 package io.perigee.gateway.consume;
 
-import io.perigee.client.Admin;
-import io.perigee.client.PerigeeException;
-import io.perigee.client.TopicInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.IncomingMessage;
@@ -15,7 +12,6 @@ import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -61,7 +57,7 @@ public final class Retries
         // The copy has the properties of the first delivery, which may have been delayed too.
         message.properties().keySet()
             .removeIf((name) -> name.startsWith("TIMER_DEL") || isDead && "DELAY".equals(name));
-        request.admin((admin) -> findOrCreate(admin, topic), (ignored) -> send.accept(message.to(topic, 0)));
+        send.accept(message.to(topic, 0));
     }
 
     void addRequests(final RequestTable requests)
@@ -87,21 +83,5 @@ public final class Retries
                 then(request, queue.sendBack(message, delayLevel, maxRetries),
                     (ignored) -> request.reply(Command.success()));
             }));
-    }
-
-    private static TopicInfo findOrCreate(final Admin admin, final String topic)
-    {
-        try
-        {
-            return admin.describeTopic(topic);
-        }
-        catch (final PerigeeException ex)
-        {
-            if (ErrorCode.TOPIC_NOT_FOUND != ex.code())
-            {
-                throw ex;
-            }
-            return admin.createTopic(topic, 1);
-        }
     }
 }
