@@ -215,6 +215,18 @@ class PullTest
     }
 
     @Test
+    void shouldNotFilterByOutdatedSubscription() throws Exception
+    {
+        consumer.produce("a", "b");
+        consumer.join("CONSUME_PASSIVELY");
+        final Command pull = consumer.pull(0).with("sysFlag", 0).with("expressionType", "TAG");
+
+        assertEquals(List.of("a"), tags(raw.call(pull)));
+        assertEquals(List.of("a", "b"), tags(raw.call(pull.with("subVersion", 1))));
+        assertEquals(ResultCode.SUBSCRIPTION_NOT_LATEST, raw.call(pull.with("expressionType", "SQL92")).code());
+    }
+
+    @Test
     void shouldLockQueueForOneClient()
     {
         assertTrue(locks("first"));

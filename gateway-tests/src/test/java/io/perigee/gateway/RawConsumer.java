@@ -64,7 +64,8 @@ final class RawConsumer implements AutoCloseable
     void join(final String consumeType)
     {
         assertEquals(ResultCode.SUCCESS, raw.call(Command.request(RequestCode.HEART_BEAT).json(Map.of("clientID", "raw",
-            "consumerDataSet", List.of(Map.of("groupName", group, "consumeType", consumeType))))).code());
+            "consumerDataSet", List.of(Map.of("groupName", group, "consumeType", consumeType,
+            "subscriptionDataSet", List.of(Map.of("topic", topic, "subString", "a"))))))).code());
     }
 
     int commit(final long offset)

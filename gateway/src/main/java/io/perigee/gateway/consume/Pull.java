@@ -131,6 +131,11 @@ final class Pull
         {
             return Filter.of(newest.type(), newest.expression());
         }
+        if (null != newest && "TAG".equals(request.command().text("expressionType", "")))
+        {
+            // The heartbeat can be 30 s late. The client compares the tags too, so all messages are a safe answer.
+            return Filter.of("TAG", "*");
+        }
         if (hasWaited(HEARTBEAT_WAIT_MS))
         {
             throw new Refusal(null == newest ? ResultCode.SUBSCRIPTION_NOT_EXIST : ResultCode.SUBSCRIPTION_NOT_LATEST,
