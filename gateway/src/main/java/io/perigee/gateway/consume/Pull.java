@@ -163,7 +163,15 @@ final class Pull
         {
             reply(Command.response(ResultCode.PULL_OFFSET_MOVED, "the offset has moved"), movedOffset);
         }
-        else if (null == reader.peek())
+        else
+        {
+            deliver();
+        }
+    }
+
+    private void deliver()
+    {
+        if (null == reader.peek())
         {
             awaitMessages();
         }
