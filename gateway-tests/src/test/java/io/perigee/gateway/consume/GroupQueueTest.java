@@ -1,7 +1,6 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.gateway.GatewayFixture;
-import io.perigee.gateway.consume.GroupQueue;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.testkit.process.Await;
