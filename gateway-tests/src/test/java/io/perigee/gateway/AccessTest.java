@@ -267,7 +267,7 @@ class AccessTest
             "ops", new UserRules(all, all, all, all, true, Quotas.NONE)), Quotas.NONE, Set.of(revoked));
 
         fixture.admin((admin) -> admin.applyPolicy(policy));
-        Await.until(() -> policy.equals(fixture.gateway().policy()));
+        Await.until(() -> policy.equals(fixture.gateway().policy().decode()));
     }
 
     private static SendResult sendOverTls(final DefaultMQProducer producer) throws Exception

@@ -8,7 +8,7 @@ import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Server;
-import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 
@@ -101,7 +101,7 @@ public final class Gateway implements AutoCloseable
     /**
      * The policy of the first broker that has one, as it was read last.
      */
-    public Policy policy()
+    public EncodedPolicy policy()
     {
         return access.policy();
     }

@@ -14,7 +14,7 @@ import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
-import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.tls.CredentialsFile;
@@ -75,10 +75,10 @@ public final class AccessControl implements Access
     }
 
     /** The policy of the first broker by name that has one. Any thread. */
-    public Policy policy()
+    public EncodedPolicy policy()
     {
-        return policies.values().stream().map(BrokerPolicy::policy).filter((policy) -> Policy.EMPTY != policy)
-            .findFirst().orElse(Policy.EMPTY);
+        return policies.values().stream().map(BrokerPolicy::encoded).filter((policy) -> EncodedPolicy.EMPTY != policy)
+            .findFirst().orElse(EncodedPolicy.EMPTY);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.PolicySession;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
 import io.perigee.protocol.access.SecurityMode;
@@ -32,7 +33,8 @@ final class BrokerPolicy
     private final String brokerName;
     private final PolicySession session;
     private final boolean hasUsers;
-    private volatile Policy policy = Policy.EMPTY;
+    private Policy policy = Policy.EMPTY;
+    private volatile EncodedPolicy encoded = EncodedPolicy.EMPTY;
     private SecurityMode mode;
     private long digest;
     private boolean isFailing;
@@ -56,6 +58,11 @@ final class BrokerPolicy
     }
 
     /** Any thread. */
+    EncodedPolicy encoded()
+    {
+        return encoded;
+    }
+
     Policy policy()
     {
         return policy;
@@ -108,8 +115,9 @@ final class BrokerPolicy
 
         return session.policy().thenAccept((read) ->
         {
-            policy = read;
-            digest = Policy.EMPTY == read ? 0 : read.digest();
+            policy = read.decode();
+            encoded = read;
+            digest = EncodedPolicy.EMPTY == read ? 0 : policy.digest();
             usedUntilNs.clear();
         });
     }

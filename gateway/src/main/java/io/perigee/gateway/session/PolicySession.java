@@ -9,6 +9,7 @@ import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.PolicyPartDecoder;
 import io.perigee.protocol.PolicyReadEncoder;
+import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.session.BrokerSession;
@@ -59,12 +60,12 @@ public final class PolicySession
             requests.answer(proxy.accessQuery(), AccessReplyDecoder.class, PolicySession::decode));
     }
 
-    public CompletableFuture<Policy> policy()
+    public CompletableFuture<EncodedPolicy> policy()
     {
         return requests.run(() -> readRest(new ByteArrayOutputStream(), 0));
     }
 
-    private CompletableFuture<Policy> readRest(final ByteArrayOutputStream bytes, final long version)
+    private CompletableFuture<EncodedPolicy> readRest(final ByteArrayOutputStream bytes, final long version)
     {
         return requests.answer(proxy.policyRead(bytes.size()), PolicyPartDecoder.class, (reply) ->
         {
@@ -82,7 +83,7 @@ public final class PolicySession
                 return readRest(bytes, reply.policyVersion());
             }
             return CompletableFuture.completedFuture(
-                0 == bytes.size() ? Policy.EMPTY : Policy.decode(bytes.toByteArray()));
+                0 == bytes.size() ? EncodedPolicy.EMPTY : new EncodedPolicy(bytes.toByteArray()));
         }).thenCompose(Function.identity());
     }
 
