@@ -31,7 +31,6 @@ final class DriverLoop implements Agent, IdleStrategy
     private static final long MAX_PARK_NS = TimeUnit.MILLISECONDS.toNanos(8);
     /** Cycles that a command or a NAK takes. Some of its steps count as no work. */
     private static final int FOLLOW_UP_CYCLES = 3;
-    private static final int MAX_CONDUCTOR_STEPS = 8;
     /** Waits for datagrams are short for this time after a loss, a command or many bytes, which have later steps. */
     private static final long ALERT_NS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A closed socket is freed only by a selection. */
@@ -228,11 +227,14 @@ final class DriverLoop implements Agent, IdleStrategy
         return isProbeDue ? TimeUnit.NANOSECONDS.toMillis(TailProbes.DELAY_NS) : PeerWait.MAX_WAIT_MS;
     }
 
-    /** A command takes several steps, which must not each wait for a sleep. */
+    /**
+     * A command takes several steps, which must not each wait for a sleep. And each step of the sockets can queue a
+     * command, so with fewer steps than those the conductor would fall behind while many links connect.
+     */
     private int conduct() throws Exception
     {
         int workCount = conductor.doWork();
-        for (int steps = 1, last = workCount; !isServing && last > 0 && steps < MAX_CONDUCTOR_STEPS; steps++)
+        for (int steps = 1, last = workCount; last > 0 && steps < DriverSockets.MAX_STEPS; steps++)
         {
             last = conductor.doWork();
             workCount += last;
