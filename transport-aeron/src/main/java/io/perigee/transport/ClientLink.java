@@ -25,8 +25,9 @@ public interface ClientLink extends Link
     String explanation();
 
     /**
-     * Whether a link that is not connected yet deserves more time, because the broker has answered it. In a wave of
-     * clients, a new attempt would only repeat the work of both ends. True for a limited time. Any thread.
+     * Whether a link that is not connected yet deserves more time, because the broker has answered it or the links
+     * ahead of it. In a wave of clients, a new attempt would only repeat the work of both ends. True for a limited
+     * time. Any thread.
      */
     default boolean isProgressing()
     {

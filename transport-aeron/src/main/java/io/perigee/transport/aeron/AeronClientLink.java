@@ -11,6 +11,8 @@ import io.perigee.transport.aeron.driver.Failures;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 
+import java.util.List;
+
 /**
  * The client's end of a link. The polling thread performs the steps of the handshake: subscribe to responses, create
  * the request publication with the correlation id of that subscription, and wait until the server has connected to
@@ -28,10 +30,14 @@ final class AeronClientLink extends AeronLink implements ClientLink
     private final Wire offeredWire;
     private final ErrorHandler errorHandler;
     private final NanoClock nanoClock;
-    private final long startNs;
     private final long connectTimeoutNs;
     private volatile ErrorCode fault = ErrorCode.BROKER_UNREACHABLE;
     private volatile String explanation = "";
+    /** Null in shared memory. */
+    private ConnectTurns turns;
+    private boolean needsTurn;
+    private boolean hasWaited;
+    private long startNs;
     private long subscriptionId = AeronConnection.NOT_NOW;
     private long publicationId = AeronConnection.NOT_NOW;
     private Subscription subscription;
@@ -74,7 +80,6 @@ final class AeronClientLink extends AeronLink implements ClientLink
         errorHandler = null;
         nanoClock = null;
         connectTimeoutNs = 0;
-        startNs = 0;
         isReleased = true;
         this.explanation = explanation;
         markClosed();
@@ -115,6 +120,11 @@ final class AeronClientLink extends AeronLink implements ClientLink
     @Override
     public synchronized boolean isProgressing()
     {
+        if (hasWaited && nanoClock.nanoTime() - startNs <= connectTimeoutNs)
+        {
+            return !isClosed();
+        }
+
         return !isClosed() && null != subscription && !isSharedMemory() && subscription.isConnected() &&
             (null == requests || requests.isConnected()) &&
             nanoClock.nanoTime() - startNs <= TIMEOUTS_WITH_PROGRESS * connectTimeoutNs;
@@ -160,6 +170,15 @@ final class AeronClientLink extends AeronLink implements ClientLink
     void markRungByDriver()
     {
         isRungByDriver = true;
+    }
+
+    /** Connect in turn with the other links to the same broker. Call it before the link is polled. */
+    void takeTurnsWith(final List<AeronClientLink> others)
+    {
+        turns = others.stream()
+            .filter((other) -> null != other.turns && other.channels.description().equals(channels.description()))
+            .findAny().map((other) -> other.turns).orElseGet(() -> new ConnectTurns(connectTimeoutNs / 2, startNs));
+        needsTurn = true;
     }
 
     /** Frames received so far; wraps around. */
@@ -214,6 +233,11 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return 0;
         }
 
+        if (null != turns)
+        {
+            takeTurn(nanoClock.nanoTime());
+        }
+
         final long waitedNs = nanoClock.nanoTime() - startNs;
         if (waitedNs > connectTimeoutNs && !isProgressing())
         {
@@ -223,7 +247,13 @@ final class AeronClientLink extends AeronLink implements ClientLink
 
         try
         {
-            return connectStep(waitedNs > OVERDUE_NS);
+            // A caller that polls rarely must not need a poll for each step.
+            int steps = 0;
+            while (!needsTurn && null == image() && !super.isClosed() && connectStep(waitedNs > OVERDUE_NS) > 0)
+            {
+                steps++;
+            }
+            return steps;
         }
         catch (final RuntimeException ex)
         {
@@ -237,6 +267,19 @@ final class AeronClientLink extends AeronLink implements ClientLink
             onRefused(ex);
             errorHandler.onError(ex);
             return 0;
+        }
+    }
+
+    /** The timeout of a link that waits starts again with each link that opens before it, and with its own turn. */
+    private void takeTurn(final long nowNs)
+    {
+        final boolean hasTurn = turns.tryTake(this, nowNs);
+        if (needsTurn)
+        {
+            needsTurn = !hasTurn;
+            hasWaited |= needsTurn;
+            final long progressNs = hasTurn ? nowNs : turns.lastOpenedNs();
+            startNs = hasWaited && progressNs - startNs > 0 ? progressNs : startNs;
         }
     }
 
@@ -350,6 +393,10 @@ final class AeronClientLink extends AeronLink implements ClientLink
         wire(null != offeredWire && offeredWire.tryComplete() ? offeredWire : null);
         image(responses);
         publication(requests);
+        if (null != turns)
+        {
+            turns.onOpened(this, nanoClock.nanoTime());
+        }
         return true;
     }
 
@@ -375,6 +422,10 @@ final class AeronClientLink extends AeronLink implements ClientLink
             markClosed();
             cancel(requestMemory);
             cancel(responseMemory);
+            if (null != turns)
+            {
+                turns.onClosed(this);
+            }
             try
             {
                 connection.remove(publicationId, subscriptionId);

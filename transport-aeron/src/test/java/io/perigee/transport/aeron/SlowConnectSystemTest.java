@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -102,6 +105,29 @@ class SlowConnectSystemTest
 
         pair.server.listen(Lane.PEER);
         assertFalse(Deadline.after(THREE_SETUP_INTERVALS).await(() -> pair.logs("images") > 2));
+    }
+
+    @Test
+    void shouldGiveLinksThatWaitBehindOthersTheirWholeTimeout()
+    {
+        final List<ClientLink> links = Stream.generate(() -> pair.client.connect(pair.server.address(), Lane.REQUEST))
+            .limit(ConnectTurns.MAX_TURNS).toList();
+        links.forEach((link) -> link.poll(TransportPair.IGNORE, 1));
+        final ClientLink last = links.get(links.size() - 1);
+        assertEquals(0, last.poll(TransportPair.IGNORE, 1));
+
+        // The others are never polled again, and lose their turns.
+        clock.advance(timeoutNs);
+        last.poll(TransportPair.IGNORE, 1);
+        clock.advance(timeoutNs);
+
+        pair.await("the last link", () ->
+        {
+            last.poll(TransportPair.IGNORE, 1);
+            assertFalse(last.isClosed(), last::explanation);
+            pair.pollServer();
+            return last.isConnected();
+        });
     }
 
     /** The answer to the session's link comes before a later link has finished its handshake. */
