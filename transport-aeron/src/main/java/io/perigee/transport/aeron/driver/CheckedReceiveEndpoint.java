@@ -2,6 +2,7 @@ package io.perigee.transport.aeron.driver;
 
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
@@ -33,6 +34,7 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
     private SocketSelector.Gate gate;
     /** Null if the conductor never sleeps while datagrams arrive. */
     private GapWatch gaps;
+    private QuietStreams quiet = new QuietStreams(() -> 0);
 
     public CheckedReceiveEndpoint(
         final UdpChannel channel,
@@ -122,8 +124,25 @@ public class CheckedReceiveEndpoint extends ReceiveChannelEndpoint
         return insertedLength;
     }
 
-    CheckedReceiveEndpoint share(final SocketSelector.Gate newGate, final GapWatch newGaps)
+    @Override
+    public final void sendStatusMessage(
+        final ImageConnection[] sources,
+        final int sessionId,
+        final int streamId,
+        final int termId,
+        final int termOffset,
+        final int windowLength,
+        final short flags)
     {
+        if (0 != flags || quiet.isDue(sessionId, streamId, termId, termOffset, windowLength))
+        {
+            super.sendStatusMessage(sources, sessionId, streamId, termId, termOffset, windowLength, flags);
+        }
+    }
+
+    CheckedReceiveEndpoint share(final SocketSelector.Gate newGate, final GapWatch newGaps, final QuietStreams newQuiet)
+    {
+        quiet = newQuiet;
         gate = newGate;
         gaps = newGaps;
         return this;

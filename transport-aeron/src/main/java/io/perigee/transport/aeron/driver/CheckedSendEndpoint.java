@@ -6,6 +6,7 @@ import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.status.SystemCounterDescriptor;
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
@@ -26,6 +27,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
 
     private final StatusMessageFlyweight status = new StatusMessageFlyweight();
     private final SetupFlyweight setup = new SetupFlyweight();
+    private final DataHeaderFlyweight data = new DataHeaderFlyweight();
     private final LongHashSet abandoned = new LongHashSet();
     private final LastDatagrams lastDatagrams = new LastDatagrams();
     private final AtomicCounter invalidPackets;
@@ -33,6 +35,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     private SocketSelector.Gate gate;
     /** Null until the first status message. */
     private DriverConductorProxy conductor;
+    private QuietStreams quiet = new QuietStreams(() -> 0);
     private int streamCount;
 
     CheckedSendEndpoint(
@@ -120,7 +123,7 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     @Override
     public int send(final ByteBuffer datagram)
     {
-        if (!abandoned.isEmpty() && isAbandonedSetup(datagram))
+        if (!abandoned.isEmpty() && isAbandonedSetup(datagram) || isSpareHeartbeat(datagram))
         {
             return datagram.remaining();
         }
@@ -131,6 +134,11 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
     @Override
     public int send(final ByteBuffer datagram, final InetSocketAddress address)
     {
+        if (isSpareHeartbeat(datagram))
+        {
+            return datagram.remaining();
+        }
+
         lastDatagrams.onSend(datagram);
         return super.send(datagram, address);
     }
@@ -151,13 +159,27 @@ final class CheckedSendEndpoint extends SendChannelEndpoint
             abandoned.contains(Hashing.compoundKey(setup.sessionId(), setup.streamId()));
     }
 
+    private boolean isSpareHeartbeat(final ByteBuffer datagram)
+    {
+        if (DataHeaderFlyweight.HEADER_LENGTH != datagram.remaining())
+        {
+            return false;
+        }
+
+        data.wrap(datagram, datagram.position(), datagram.remaining());
+        return HeaderFlyweight.HDR_TYPE_DATA == data.headerType() && 0 == data.frameLength() &&
+            DataHeaderFlyweight.BEGIN_AND_END_FLAGS == data.flags() &&
+            !quiet.isDue(data.sessionId(), data.streamId(), data.termId(), data.termOffset(), 0);
+    }
+
     LastDatagrams lastDatagrams()
     {
         return lastDatagrams;
     }
 
-    CheckedSendEndpoint share(final SocketSelector.Gate newGate)
+    CheckedSendEndpoint share(final SocketSelector.Gate newGate, final QuietStreams newQuiet)
     {
+        quiet = newQuiet;
         gate = newGate;
         return this;
     }

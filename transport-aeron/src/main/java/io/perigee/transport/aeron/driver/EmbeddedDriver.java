@@ -156,7 +156,7 @@ public final class EmbeddedDriver implements AutoCloseable
     /** For a link of a client; null if the driver has dedicated threads. */
     public Pacer newPacer(final NanoClock clock)
     {
-        return null == shared ? null : null != invoker() ? invoker() : new SendPacer(sockets(), clock);
+        return null == shared ? null : shared.newPacer(clock);
     }
 
     /** Whether datagrams reach the endpoints that it was launched with, although no link is polled. */

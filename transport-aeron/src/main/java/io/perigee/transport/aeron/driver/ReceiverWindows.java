@@ -27,6 +27,7 @@ final class ReceiverWindows
     private final Map<String, Socket> sockets = new HashMap<>();
     private final int socketLength;
     private volatile int shortestLength = Integer.MAX_VALUE;
+    private volatile int count;
     private boolean hasStatus;
 
     /** @param socketLength of the window that the streams of a socket share. */
@@ -51,6 +52,12 @@ final class ReceiverWindows
         return shortestLength;
     }
 
+    /** Of all streams that arrive. Any thread. */
+    int count()
+    {
+        return count;
+    }
+
     /** Whether the conductor has scheduled a status message since the last call. */
     boolean takeStatus()
     {
@@ -62,6 +69,7 @@ final class ReceiverWindows
     private void onChange()
     {
         sockets.values().removeIf((socket) -> socket.windows.isEmpty());
+        count = sockets.values().stream().mapToInt((socket) -> socket.windows.size()).sum();
         shortestLength = sockets.values().stream().flatMap((socket) -> socket.windows.stream())
             .mapToInt(Window::quietShare).min().orElse(Integer.MAX_VALUE);
     }

@@ -3,6 +3,7 @@ package io.perigee.transport.aeron.driver;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /**
  * Serves the sockets of a client's media driver in the calls of one link. A frame after a pause, or after an answer,
@@ -23,8 +24,14 @@ final class SendPacer implements Pacer
     static final int BURST_POLLS = 16;
     /** The sender reads the status messages, which open its windows, in one of so many polls. */
     static final int POLLS_PER_SEND = 8;
+    /**
+     * Each step visits all streams, so a step for each of many links would take a time that grows with the square of
+     * their number. There a link steps only if the others have made at most so many visits since its last poll.
+     */
+    static final int ENOUGH_VISITS = 8;
 
     private final DriverSockets sockets;
+    private final IntSupplier linkCount;
     private final NanoClock clock;
     private long sentNs;
     private long pauseNs = MIN_PAUSE_NS;
@@ -32,10 +39,13 @@ final class SendPacer implements Pacer
     private int unsentLength;
     private boolean hasWritten;
     private int polls;
+    private int seenVisits;
+    private boolean isServedByOthers;
 
-    SendPacer(final DriverSockets sockets, final NanoClock clock)
+    SendPacer(final DriverSockets sockets, final IntSupplier linkCount, final NanoClock clock)
     {
         this.sockets = sockets;
+        this.linkCount = linkCount;
         this.clock = clock;
         this.sentNs = clock.nanoTime() - pauseNs;
     }
@@ -113,6 +123,14 @@ final class SendPacer implements Pacer
     @Override
     public boolean onEmptyPoll()
     {
+        final int visits = sockets.visits() - seenVisits;
+        seenVisits += visits;
+        isServedByOthers = visits > ENOUGH_VISITS && linkCount.getAsInt() >= QuietStreams.MANY_STREAMS;
+        if (isServedByOthers)
+        {
+            return false;
+        }
+
         final boolean hasUnsent = sockets.hasUnsent();
         final boolean isInBurst = hasWritten && hasUnsent;
         hasWritten = false;
@@ -141,7 +159,7 @@ final class SendPacer implements Pacer
 
     private boolean isPauseOver()
     {
-        return isAnswered || clock.nanoTime() - sentNs >= pauseNs;
+        return !isServedByOthers && (isAnswered || clock.nanoTime() - sentNs >= pauseNs);
     }
 
     private void send()

@@ -13,6 +13,7 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CountedErrorHandler;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.status.CountersReader;
 
@@ -117,6 +118,11 @@ final class SharedDriver implements AutoCloseable
         return invoker;
     }
 
+    Pacer newPacer(final NanoClock clock)
+    {
+        return null != invoker ? invoker : new SendPacer(sockets, windows::count, clock);
+    }
+
     DriverSockets sockets()
     {
         return sockets;
@@ -160,12 +166,13 @@ final class SharedDriver implements AutoCloseable
         {
             final ReceiveChannelEndpoint endpoint = receiveEndpoints.newInstance(channel, dispatcher, status, context);
             return endpoint instanceof CheckedReceiveEndpoint checked ?
-                checked.share(newGate(), new GapWatch(rest::hurry)) : endpoint;
+                checked.share(newGate(), new GapWatch(rest::hurry), new QuietStreams(windows::count)) : endpoint;
         });
         driver.sendChannelEndpointSupplier((channel, status, context) ->
         {
             final SendChannelEndpoint endpoint = sendEndpoints.newInstance(channel, status, context);
-            return endpoint instanceof CheckedSendEndpoint checked ? checked.share(newGate()) : endpoint;
+            return endpoint instanceof CheckedSendEndpoint checked ?
+                checked.share(newGate(), new QuietStreams(windows::count)) : endpoint;
         });
     }
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,14 +22,15 @@ class DriverSocketsTest
     private final List<Throwable> errors = new ArrayList<>();
     private final Backlog sender = new Backlog();
     private final Backlog receiver = new Backlog();
+    private final Backlog conductor = new Backlog();
     private long datagramBytes;
     private int wakeUps;
     private final ConductorRest rest =
         new ConductorRest(() -> datagramBytes, () -> Integer.MAX_VALUE, Integer.MAX_VALUE, () -> wakeUps++);
     private final DriverSockets sockets = new DriverSockets(sender, receiver, null, () -> false, rest, errors::add);
-    private final SendPacer pacer = new SendPacer(sockets, clock);
+    private final SendPacer pacer = new SendPacer(sockets, () -> 1, clock);
     private final DriverLoop loop = new DriverLoop(
-        new Backlog(), sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, () -> false, clock);
+        conductor, sockets, rest, NoOpIdleStrategy.INSTANCE, () -> datagramBytes, () -> 0, () -> false, clock);
 
     @Test
     void shouldSendAFrameAfterAPauseInTheCallThatWritesIt()
@@ -96,6 +98,33 @@ class DriverSocketsTest
             pacer.onEmptyPoll();
         }
         assertEquals(0, receiver.waiting);
+    }
+
+    @Test
+    void shouldStepForOnlySomeOfManyLinks()
+    {
+        final List<SendPacer> links =
+            Stream.generate(() -> new SendPacer(sockets, () -> 500, clock)).limit(500).toList();
+        for (int round = 0; round < 100; round++)
+        {
+            final int before = sockets.visits();
+            receiver.waiting = 1;
+            links.forEach(SendPacer::onEmptyPoll);
+
+            assertEquals(0, receiver.waiting);
+            assertTrue(sockets.visits() - before <= 2 * SendPacer.ENOUGH_VISITS, "visits in round " + round);
+        }
+    }
+
+    @Test
+    void shouldTakeAsManyCommandsAsDatagramsInACycle() throws Exception
+    {
+        receiver.waiting = 1000;
+        conductor.waiting = 1000;
+
+        loop.doWork();
+
+        assertEquals(receiver.waiting, conductor.waiting);
     }
 
     @Test
