@@ -298,6 +298,12 @@ public final class BrokerSession
         return null != endCode;
     }
 
+    /** Whether the session is being opened with a broker that answers. */
+    public boolean isProgressing()
+    {
+        return State.LINKING == state && link.isProgressing();
+    }
+
     /** Whether there is no session and none is being opened. */
     public boolean isIdle()
     {

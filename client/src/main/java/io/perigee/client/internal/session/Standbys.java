@@ -36,6 +36,7 @@ final class Standbys
     private long nextPollNs;
     private long lastQueryNs;
     private long pauseNs;
+    private boolean hadSession;
 
     /** The session with one member. */
     final class Standby implements SessionFrameHandler
@@ -86,6 +87,7 @@ final class Standbys
     void onSessionOpen(final int newMemberCount)
     {
         memberCount = newMemberCount;
+        hadSession = true;
         // Its first requests go before new links, which keep the media driver busy.
         lastQueryNs = nextPollNs;
         pauseNs = Math.min(pauseNs, context.get(ClientContext.RECONNECT_MIN));
@@ -121,7 +123,8 @@ final class Standbys
                 }
                 standby.session.close();
             }
-            reached += standby.session.isOpen() || leaderId == standby.member.memberId() ? 1 : 0;
+            final boolean isAnswered = standby.session.isOpen() || standby.session.isProgressing();
+            reached += isAnswered || leaderId == standby.member.memberId() ? 1 : 0;
             reportedCount = Math.max(reportedCount, standby.session.isOpen() ? handshake.memberCount() : 0);
         }
         // Members end these sessions when their number changes.
@@ -151,7 +154,9 @@ final class Standbys
         else if (nowNs - lastQueryNs >= (isComplete ? context.get(ClientContext.ROUTE_INTERVAL) : pauseNs))
         {
             lastQueryNs = nowNs;
-            pauseNs = Math.min(context.get(ClientContext.RECONNECT_MAX) / 2,
+            // Before its first session the owner rereads the route itself after each attempt.
+            pauseNs = Math.min(
+                hadSession ? context.get(ClientContext.RECONNECT_MAX) / 2 : context.get(ClientContext.ROUTE_INTERVAL),
                 Math.max(context.get(ClientContext.RECONNECT_MIN), 2 * pauseNs));
             query.skipServer();
             query.begin("", nowNs);
@@ -169,6 +174,12 @@ final class Standbys
         }
         for (final BrokerInfo member : members)
         {
+            // Links to followers wait for the first session: in a wave of clients they would triple the attempts.
+            if (!hadSession && (!member.isMaster() || leaderId == member.memberId()))
+            {
+                continue;
+            }
+
             final Standby known = standbys.stream()
                 .filter((standby) -> member.memberId() == standby.member.memberId()).findAny().orElse(null);
             if (null == known)
