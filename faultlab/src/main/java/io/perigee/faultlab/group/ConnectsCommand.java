@@ -5,10 +5,12 @@ import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.faultlab.experiment.ExperimentRun;
 import io.perigee.transport.aeron.AeronServerContext;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -50,34 +52,45 @@ public final class ConnectsCommand extends GroupFaultCommand
     @Override
     public List<String> jvmOptions()
     {
-        // The heap of a real server: to grow a smaller one takes full collections.
-        return List.of("-Xms256m", "-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + Wave.TERM_LENGTH);
+        // The heap that the launcher gives a member.
+        return List.of("-Xms256m", "-XX:MaxNewSize=16m", "-XX:MetaspaceSize=64m",
+            "-D" + AeronServerContext.ACK_TERM_LENGTH + "=" + Wave.TERM_LENGTH);
     }
 
     @Override
     public void inject(final GroupRig rig, final ExperimentRun run)
     {
         final long term = rig.leader().term();
-        try (Admin admin = rig.client().admin(GroupRig.NAME); Wave wave = new Wave())
+        final List<Wave> parts = new ArrayList<>();
+        try (Admin admin = rig.client().admin(GroupRig.NAME))
         {
             admin.createTopic(Wave.TOPIC, 1);
             final List<BrokerInfo> members = admin.replicas("");
             final BrokerInfo leader = members.stream()
                 .filter((member) -> rig.leader().memberId() == member.memberId()).findAny().orElseThrow();
-            wave.prepare(rig, leader, clients, isLeaderOnly);
+            for (int left = clients; left > 0; left -= Wave.MAX_CLIENTS)
+            {
+                final Wave part = new Wave();
+                parts.add(part);
+                part.prepare(rig, leader, Math.min(left, Wave.MAX_CLIENTS), isLeaderOnly);
+            }
 
             final long startNs = System.nanoTime();
-            wave.start(rig.load()::onError);
-            rig.await(TIMEOUT, () -> clients == wave.served() || rig.load().term() > term);
+            parts.forEach((part) -> part.start(rig.load()::onError));
+            rig.await(TIMEOUT, () -> clients == served(parts) || rig.load().term() > term);
             final long durationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-            if (wave.served() < clients)
+            if (served(parts) < clients)
             {
-                throw new AssertionError("only " + wave.served() + " of " + clients + " clients were served in " +
+                throw new AssertionError("only " + served(parts) + " of " + clients + " clients were served in " +
                     durationMs + " ms, with " + (rig.load().term() > term ? "an" : "no") + " election");
             }
             run.counts().add("clients served", clients);
             run.counts().add("ms in waves", durationMs);
             (isLeaderOnly ? List.of(leader) : members).forEach((member) -> awaitSessions(rig, member));
+        }
+        finally
+        {
+            CloseHelper.closeAll(parts);
         }
 
         rig.awaitRecovery();
@@ -85,6 +98,11 @@ public final class ConnectsCommand extends GroupFaultCommand
         {
             throw new AssertionError("the wave has caused an election: term " + rig.leader().term() + " after " + term);
         }
+    }
+
+    private static int served(final List<Wave> parts)
+    {
+        return parts.stream().mapToInt(Wave::served).sum();
     }
 
     private void awaitSessions(final GroupRig rig, final BrokerInfo member)

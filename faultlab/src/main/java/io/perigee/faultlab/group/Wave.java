@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Clients that connect at once and stay connected, in one thread. They are publishers that store one message each, or
- * admins that query the leader and have no standby links.
+ * Clients that connect at once and stay connected, with one thread and one media driver. They are publishers that store
+ * one message each, or admins that query the leader and have no standby links.
  */
 final class Wave implements Agent, AutoCloseable
 {
@@ -34,27 +34,23 @@ final class Wave implements Agent, AutoCloseable
     static final int TERM_LENGTH = 128 * 1024;
 
     /** A poll visits all streams of its media driver, so one driver for all clients would be the bottleneck. */
-    private static final int CLIENTS_OF_A_DRIVER = 100;
+    static final int MAX_CLIENTS = 100;
 
-    private final List<PerigeeClient> drivers = new ArrayList<>();
     private final List<Publisher> publishers = new ArrayList<>();
     private final List<Publisher> unsent = new ArrayList<>();
     private final UnsafeBuffer body = new UnsafeBuffer(new byte[Long.BYTES]);
     private final List<Admin> admins = new ArrayList<>();
     private final Map<Admin, AdminRequest> requests = new HashMap<>();
     private final Set<AutoCloseable> served = ConcurrentHashMap.newKeySet();
+    private PerigeeClient driver;
     private AgentRunner runner;
 
-    /** Create the clients, which do not connect yet. The caller closes the wave also after a failure. */
+    /** Create the clients, which do not connect yet. The caller closes this also after a failure. */
     void prepare(final GroupRig rig, final BrokerInfo leader, final int count, final boolean isLeaderOnly)
     {
+        driver = newDriver(rig, leader);
         for (int i = 0; i < count; i++)
         {
-            if (0 == i % CLIENTS_OF_A_DRIVER)
-            {
-                drivers.add(newDriver(rig, leader));
-            }
-            final PerigeeClient driver = drivers.get(drivers.size() - 1);
             if (isLeaderOnly)
             {
                 admins.add(driver.admin(leader));
@@ -98,7 +94,7 @@ final class Wave implements Agent, AutoCloseable
         CloseHelper.close(runner);
         CloseHelper.closeAll(publishers);
         CloseHelper.closeAll(admins);
-        CloseHelper.closeAll(drivers);
+        CloseHelper.close(driver);
     }
 
     private int pollAdmin(final Admin admin)
