@@ -123,9 +123,7 @@ final class SendPacer implements Pacer
     @Override
     public boolean onEmptyPoll()
     {
-        final int visits = sockets.visits() - seenVisits;
-        seenVisits += visits;
-        isServedByOthers = visits > ENOUGH_VISITS && linkCount.getAsInt() >= QuietStreams.MANY_STREAMS;
+        isServedByOthers = linkCount.getAsInt() >= QuietStreams.MANY_STREAMS && takeVisits() > ENOUGH_VISITS;
         if (isServedByOthers)
         {
             return false;
@@ -155,6 +153,13 @@ final class SendPacer implements Pacer
     public void onFrames()
     {
         isAnswered = true;
+    }
+
+    private int takeVisits()
+    {
+        final int visits = sockets.visits() - seenVisits;
+        seenVisits += visits;
+        return visits;
     }
 
     private boolean isPauseOver()
