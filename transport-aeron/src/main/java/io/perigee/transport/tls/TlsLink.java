@@ -207,7 +207,14 @@ abstract class TlsLink implements Link
         final Outbox frames = outbox;
         if (null != frames && (frames.length() > 0 || records.hasUnsent()))
         {
-            isFlushDue = true;
+            if (tryTake())
+            {
+                writeAndLeave();
+            }
+            else
+            {
+                isFlushDue = true;
+            }
             flushIfDue();
         }
     }
@@ -371,19 +378,24 @@ abstract class TlsLink implements Link
     {
         while (isFlushDue && tryTake())
         {
-            try
+            isFlushDue = false;
+            writeAndLeave();
+        }
+    }
+
+    private void writeAndLeave()
+    {
+        try
+        {
+            if (null == failure && !records.write(outbox) && !carrier.isClosed())
             {
-                isFlushDue = false;
-                if (null == failure && !records.write(outbox) && !carrier.isClosed())
-                {
-                    fail(ErrorCode.BROKER_UNREACHABLE, "a TLS record could not be written");
-                }
-                checkKeyAge();
+                fail(ErrorCode.BROKER_UNREACHABLE, "a TLS record could not be written");
             }
-            finally
-            {
-                isTaken.set(false);
-            }
+            checkKeyAge();
+        }
+        finally
+        {
+            isTaken.set(false);
         }
     }
 

@@ -176,7 +176,7 @@ public final class DriverSockets implements Sockets
     /** Send now, or have the driver's thread do it if another thread is sending. */
     void sendNow()
     {
-        if (trySend() < 0)
+        if (trySend(false) < 0)
         {
             sendSoon();
         }
@@ -217,6 +217,12 @@ public final class DriverSockets implements Sockets
     /** Returns -1 if another thread is sending. */
     int trySend()
     {
+        return trySend(true);
+    }
+
+    /** @param mustFlush also if no link has announced kept frames. The driver's thread does so in each cycle. */
+    int trySend(final boolean mustFlush)
+    {
         if (!tryTake(isSending))
         {
             return -1;
@@ -224,11 +230,12 @@ public final class DriverSockets implements Sockets
 
         try
         {
-            if (hasUnsent)
+            final boolean hadUnsent = hasUnsent;
+            if (hadUnsent)
             {
                 hasUnsent = false;
             }
-            if (flushes.length > 0)
+            if ((hadUnsent || mustFlush) && flushes.length > 0)
             {
                 flush();
             }
