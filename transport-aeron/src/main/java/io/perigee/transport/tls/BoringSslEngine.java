@@ -8,8 +8,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import javax.net.ssl.SSLException;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
 /**
  * BoringSSL, called without Netty's engine so that a record allocates nothing. {@link TlsLibrary} loads it first.
  */
@@ -17,7 +15,6 @@ final class BoringSslEngine implements TlsEngine
 {
     /** Holds the flight that BoringSSL writes while it reads one. */
     private static final int FLIGHT_BUFFER_LENGTH = 8 * 1024;
-    private static final int RECORD_HEADER_LENGTH = 5;
     private static final ThreadLocal<BoringSslEngine> IN_HANDSHAKE = new ThreadLocal<>();
 
     private final Credentials credentials;
@@ -91,20 +88,15 @@ final class BoringSslEngine implements TlsEngine
     {
         SSL.bioSetByteBuffer(bio, scratch.cipher().addressOffset(), Scratch.LENGTH, true);
         return length == SSL.writeToSSL(ssl, scratch.plain().addressOffset(), length) ?
-            recordLength(scratch) : failed();
+            Scratch.LENGTH - SSL.bioLengthByteBuffer(bio) : failed();
     }
 
     @Override
     public int decrypt(final Scratch scratch, final int length)
     {
-        if (length != recordLength(scratch))
-        {
-            return FAILED;
-        }
-
         SSL.bioSetByteBuffer(bio, scratch.cipher().addressOffset(), length, false);
         final int plainLength = SSL.readFromSSL(ssl, scratch.plain().addressOffset(), Scratch.LENGTH);
-        return plainLength > 0 ? plainLength : failed();
+        return plainLength > 0 && 0 == SSL.bioLengthByteBuffer(bio) ? plainLength : failed();
     }
 
     @Override
@@ -137,12 +129,6 @@ final class BoringSslEngine implements TlsEngine
             }
             throw new SSLException(error.substring(error.lastIndexOf(':') + 1));
         }
-    }
-
-    /** By the header of the record, which saves a native call. */
-    private static int recordLength(final Scratch scratch)
-    {
-        return RECORD_HEADER_LENGTH + scratch.cipher().getChar(RECORD_HEADER_LENGTH - Short.BYTES, BIG_ENDIAN);
     }
 
     private static int failed()

@@ -207,14 +207,7 @@ abstract class TlsLink implements Link
         final Outbox frames = outbox;
         if (null != frames && (frames.length() > 0 || records.hasUnsent()))
         {
-            if (tryTake())
-            {
-                writeAndLeave();
-            }
-            else
-            {
-                isFlushDue = true;
-            }
+            isFlushDue = true;
             flushIfDue();
         }
     }
@@ -378,24 +371,19 @@ abstract class TlsLink implements Link
     {
         while (isFlushDue && tryTake())
         {
-            isFlushDue = false;
-            writeAndLeave();
-        }
-    }
-
-    private void writeAndLeave()
-    {
-        try
-        {
-            if (null == failure && !records.write(outbox) && !carrier.isClosed())
+            try
             {
-                fail(ErrorCode.BROKER_UNREACHABLE, "a TLS record could not be written");
+                isFlushDue = false;
+                if (null == failure && !records.write(outbox) && !carrier.isClosed())
+                {
+                    fail(ErrorCode.BROKER_UNREACHABLE, "a TLS record could not be written");
+                }
+                checkKeyAge();
             }
-            checkKeyAge();
-        }
-        finally
-        {
-            isTaken.set(false);
+            finally
+            {
+                isTaken.set(false);
+            }
         }
     }
 

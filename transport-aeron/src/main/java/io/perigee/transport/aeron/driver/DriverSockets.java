@@ -176,7 +176,7 @@ public final class DriverSockets implements Sockets
     /** Send now, or have the driver's thread do it if another thread is sending. */
     void sendNow()
     {
-        if (trySend(false) < 0)
+        if (trySend() < 0)
         {
             sendSoon();
         }
@@ -217,12 +217,6 @@ public final class DriverSockets implements Sockets
     /** Returns -1 if another thread is sending. */
     int trySend()
     {
-        return trySend(true);
-    }
-
-    /** @param mustFlush also if no link has announced kept frames. The driver's thread does so in each cycle. */
-    int trySend(final boolean mustFlush)
-    {
         if (!tryTake(isSending))
         {
             return -1;
@@ -230,12 +224,11 @@ public final class DriverSockets implements Sockets
 
         try
         {
-            final boolean hadUnsent = hasUnsent;
-            if (hadUnsent)
+            if (hasUnsent)
             {
                 hasUnsent = false;
             }
-            if ((hadUnsent || mustFlush) && flushes.length > 0)
+            if (flushes.length > 0)
             {
                 flush();
             }

@@ -144,7 +144,7 @@ final class SendPacer implements Pacer
         }
         else if (!hasUnsent && 0 == polls % POLLS_PER_SEND)
         {
-            sockets.trySend(false);
+            sockets.trySend();
         }
         return sockets.receive() > 0;
     }
