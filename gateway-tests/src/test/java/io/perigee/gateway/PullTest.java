@@ -7,12 +7,20 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.testkit.process.Await;
+import org.apache.rocketmq.common.compression.CompressionType;
+import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageDecoder;
+import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -214,6 +222,34 @@ class PullTest
         assertEquals(ResultCode.PULL_NOT_FOUND, raw.call(consumer.pull(0)).code());
     }
 
+    @ParameterizedTest
+    @CsvSource({ "LZ4, JAVA, 399, 0", "ZSTD, JAVA, 399, 0", "ZSTD, GO, 479, 0", "ZSTD, JAVA, 401, 513" })
+    void shouldRestoreBodyForClientThatReadsOnlyZlib(
+        final CompressionType type, final String language, final int version, final int sysFlag) throws Exception
+    {
+        sendCompressed(type, 10_000);
+
+        raw.write(new String(RawClient.frame(consumer.pull(0)), StandardCharsets.ISO_8859_1)
+            .replace("\"JAVA\"", "%6s".formatted('"' + language + '"'))
+            .replace("\"version\":" + Command.VERSION, "\"version\":" + version).getBytes(StandardCharsets.ISO_8859_1));
+
+        final byte[] stored = raw.nextResponse().body();
+        assertEquals(sysFlag, MessageDecoder.decode(ByteBuffer.wrap(stored), true, false).getSysFlag());
+        assertArrayEquals(new byte[10_000], MessageDecoder.decode(ByteBuffer.wrap(stored)).getBody());
+    }
+
+    @Test
+    void shouldEndResponseWithMarkedBodyThatIsTooLongToRestore() throws Exception
+    {
+        sendCompressed(CompressionType.ZSTD, 9 << 20);
+        consumer.produce("a");
+
+        final List<MessageExt> popped = messages(raw.call(consumer.request(RequestCode.POP_MESSAGE)
+            .with("maxMsgNums", 32).with("invisibleTime", 60_000).with("pollTime", 20_000)));
+
+        assertEquals(List.of("ZSTD:stream"), popped.stream().map((one) -> one.getProperty("__COMPRESSED")).toList());
+    }
+
     @Test
     void shouldNotFilterByOutdatedSubscription() throws Exception
     {
@@ -236,6 +272,12 @@ class PullTest
 
         raw.call(lockRequest(RequestCode.UNLOCK_BATCH_MQ, "first"));
         assertTrue(locks("second"));
+    }
+
+    private void sendCompressed(final CompressionType type, final int length) throws IOException
+    {
+        raw.call(consumer.request(RequestCode.SEND_MESSAGE).with("sysFlag", 1 | type.getCompressionFlag())
+            .body(CompressorFactory.getCompressor(type).compress(new byte[length], 1)));
     }
 
     private boolean locks(final String clientId)

@@ -3,6 +3,7 @@ package io.perigee.gateway.admin;
 import io.perigee.client.Admin;
 import io.perigee.client.FoundMessages;
 import io.perigee.client.StoredMessage;
+import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
@@ -14,7 +15,6 @@ import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Finds stored messages by key, unique id or position. */
 public final class MessageAdmin
@@ -74,6 +74,7 @@ public final class MessageAdmin
 
     private static byte[] encode(final Request request, final StoredMessage message)
     {
-        return StoredFormat.encode(message.record(), message.topic(), request.broker().address(), Map.of());
+        return StoredFormat.encode(
+            message.record(), message.topic(), request.broker().address(), Compression.of(request.command()));
     }
 }

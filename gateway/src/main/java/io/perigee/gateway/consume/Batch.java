@@ -1,6 +1,7 @@
 package io.perigee.gateway.consume;
 
 import io.perigee.client.StoredMessage;
+import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
@@ -24,6 +25,7 @@ public final class Batch
 
     private final List<byte[]> messages = new ArrayList<>();
     private final InetSocketAddress host;
+    private final Compression compression;
     private final Map<String, String> addedProperties;
     private final int maxCount;
     private final int maxBytes;
@@ -32,6 +34,7 @@ public final class Batch
     public Batch(final Request request, final String clusterName)
     {
         host = request.broker().address();
+        compression = Compression.of(request.command());
         // A reply to the message needs it.
         addedProperties = Map.of("CLUSTER", clusterName);
         maxCount = Math.max(1, request.command().intValue("maxMsgNums"));
@@ -46,14 +49,14 @@ public final class Batch
     /** The last message may exceed the limit of bytes. */
     public boolean hasRoom()
     {
-        return isEmpty() || messages.size() < maxCount && lengthBytes < maxBytes;
+        return isEmpty() || messages.size() < maxCount && lengthBytes < maxBytes && !compression.hasFailed();
     }
 
     /** @param redeliveries that the record does not count. */
     public void add(final StoredMessage message, final int redeliveries)
     {
         final RecordView record = message.record();
-        final byte[] encoded = StoredFormat.encode(record, message.topic(), host, addedProperties, 0,
+        final byte[] encoded = StoredFormat.encode(record, message.topic(), host, compression, addedProperties, 0,
             StoredFormat.reconsumeTimes(record, message.topic()) + redeliveries);
         if (encoded.length > MAX_MESSAGE_BYTES)
         {

@@ -3,15 +3,17 @@ package io.perigee.gateway.message;
 import io.perigee.client.internal.message.BodyCompression;
 import io.perigee.common.compression.CompressionType;
 import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.FrameCodec;
 import io.perigee.gateway.remoting.Refusal;
+import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 
 import java.util.Map;
 
 /**
- * Translates between RocketMQ's compression flags and Perigee's mark. Compressed bytes pass unchanged, except for
- * the LZ4 blocks of Perigee's client, which RocketMQ's cannot read.
+ * Translates between RocketMQ's compression flags and Perigee's mark. Compressed bytes pass unchanged if the client
+ * can read them. An instance serves one client.
  */
 public final class Compression
 {
@@ -21,6 +23,10 @@ public final class Compression
     private static final int ZSTD = 0x200;
     private static final int ZLIB = 0x300;
     private static final int MAX_RESTORED_LENGTH = FrameCodec.MAX_FRAME_LENGTH / 2;
+    private static final int VERSION_4_9_4 = 401;
+
+    private final boolean readsOnlyZlib;
+    private boolean hasFailed;
 
     /**
      * A body for a client of RocketMQ.
@@ -32,14 +38,34 @@ public final class Compression
     {
     }
 
-    private Compression()
+    private Compression(final boolean readsOnlyZlib)
     {
+        this.readsOnlyZlib = readsOnlyZlib;
+    }
+
+    /** Other clients than Java's from 4.9.4 on take every compressed body for zlib, and skip it if it is not. */
+    public static Compression of(final String language, final int version)
+    {
+        return new Compression(!"JAVA".equals(language) || version < VERSION_4_9_4);
+    }
+
+    /** Apache's proxy pops, and does not pass the algorithm on to its gRPC clients. */
+    public static Compression of(final Command request)
+    {
+        return RequestCode.POP_MESSAGE == request.code() ?
+            new Compression(true) : of(request.language(), request.version());
+    }
+
+    /** Whether a body could not be restored. The attempt can take as long as for the longest body. */
+    public boolean hasFailed()
+    {
+        return hasFailed;
     }
 
     /**
      * Convert a stored body, and remove its mark from the properties. A body that cannot be converted keeps its mark.
      */
-    public static Body outwards(final Map<String, String> properties, final byte[] stored)
+    public Body outwards(final Map<String, String> properties, final byte[] stored)
     {
         final String mark = properties.get(MessageConst.PROPERTY_COMPRESSED);
         final Body body = null == mark ? null : convert(mark, stored);
@@ -69,21 +95,22 @@ public final class Compression
         }
     }
 
-    private static Body convert(final String mark, final byte[] stored)
+    private Body convert(final String mark, final byte[] stored)
     {
         if (mark.startsWith(CompressionType.ZLIB.name()))
         {
             return new Body(COMPRESSED | ZLIB, stored);
         }
-        if (mark.startsWith(CompressionType.ZSTD.name()))
+        if (!readsOnlyZlib && mark.startsWith(CompressionType.ZSTD.name()))
         {
             return new Body(COMPRESSED | ZSTD, stored);
         }
-        if (mark.equals(BodyCompression.streamMark(CompressionType.LZ4)))
+        if (!readsOnlyZlib && mark.equals(BodyCompression.streamMark(CompressionType.LZ4)))
         {
             return new Body(COMPRESSED | LZ4, stored);
         }
         final byte[] restored = BodyCompression.restore(stored, mark, MAX_RESTORED_LENGTH);
+        hasFailed |= null == restored;
         return null == restored ? null : new Body(0, restored);
     }
 }

@@ -38,9 +38,9 @@ public final class StoredFormat
     }
 
     public static byte[] encode(
-        final RecordView record, final String topic, final InetSocketAddress host, final Map<String, String> added)
+        final RecordView record, final String topic, final InetSocketAddress host, final Compression compression)
     {
-        return encode(record, topic, host, added, 0, reconsumeTimes(record, topic));
+        return encode(record, topic, host, compression, Map.of(), 0, reconsumeTimes(record, topic));
     }
 
     /**
@@ -51,6 +51,7 @@ public final class StoredFormat
         final RecordView record,
         final String topic,
         final InetSocketAddress host,
+        final Compression compression,
         final Map<String, String> added,
         final int sysFlag,
         final int reconsumeTimes)
@@ -66,7 +67,7 @@ public final class StoredFormat
 
         final byte[] storedBody = new byte[record.bodyLength()];
         record.buffer().getBytes(record.bodyOffset(), storedBody);
-        final Compression.Body body = Compression.outwards(properties, storedBody);
+        final Compression.Body body = compression.outwards(properties, storedBody);
         final CRC32 crc = new CRC32();
         crc.update(body.bytes());
 

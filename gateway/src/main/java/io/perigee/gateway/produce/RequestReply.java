@@ -79,7 +79,8 @@ final class RequestReply
         final String ttl = message.properties().getOrDefault(MessageConst.PROPERTY_MESSAGE_TTL, "");
         final long ttlNs = MILLISECONDS.toNanos(TTL.matcher(ttl).matches() ? Long.parseLong(ttl) : TTL_DEFAULT_MS);
         final Send send = new MessageSend(request, message);
-        final Waiter waiter = new Waiter(id, clientId, request.connection(), loop.nowNs() + ttlNs);
+        final Waiter waiter =
+            new Waiter(id, clientId, request.connection(), Compression.of(request.command()), loop.nowNs() + ttlNs);
         if (null == waiterById.putIfAbsent(id, waiter))
         {
             waiter.connection.hold(waiter.footprintBytes());
@@ -130,7 +131,7 @@ final class RequestReply
         {
             remove(waiter);
             properties.put(REPLY_TO, waiter.clientId);
-            final Compression.Body body = Compression.outwards(properties, data);
+            final Compression.Body body = waiter.compression.outwards(properties, data);
             waiter.connection.sendOneWay(Command.request(RequestCode.PUSH_REPLY_MESSAGE_TO_CLIENT)
                 .with("producerGroup", "")
                 .with("topic", broker.replyTopic())
@@ -161,7 +162,7 @@ final class RequestReply
         waiter.connection.hold(-waiter.footprintBytes());
     }
 
-    private record Waiter(String id, String clientId, Connection connection, long deadlineNs)
+    private record Waiter(String id, String clientId, Connection connection, Compression compression, long deadlineNs)
     {
         private int footprintBytes()
         {

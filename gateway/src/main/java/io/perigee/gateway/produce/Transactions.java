@@ -9,6 +9,7 @@ import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Duty;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;
 import io.perigee.gateway.remoting.Command;
@@ -73,7 +74,7 @@ final class Transactions
     {
         final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
-        use(group).lastSender = new Producer(request.connection(), request.caller());
+        use(group).lastSender = new Producer(request.connection(), request.caller(), Compression.of(request.command()));
         return new MessageSend(request, half)
         {
             @Override
@@ -162,7 +163,7 @@ final class Transactions
     {
     }
 
-    private record Producer(Connection connection, Caller caller)
+    private record Producer(Connection connection, Caller caller, Compression compression)
     {
     }
 
@@ -203,8 +204,9 @@ final class Transactions
             if (!producers.isEmpty())
             {
                 remember(transaction.id(), name, transaction.topic());
-                producers.get(Math.floorMod(transaction.id() + transaction.checkCount(), producers.size()))
-                    .connection.sendOneWay(check(transaction, message));
+                final Producer next =
+                    producers.get(Math.floorMod(transaction.id() + transaction.checkCount(), producers.size()));
+                next.connection.sendOneWay(check(transaction, message, next.compression));
             }
         }
 
@@ -214,7 +216,8 @@ final class Transactions
             // RocketMQ's protocol has no way to report it.
         }
 
-        private Command check(final TransactionInfo transaction, final RecordView message)
+        private Command check(
+            final TransactionInfo transaction, final RecordView message, final Compression compression)
         {
             final String uniqueId = message.property(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
             final Map<String, String> added = Map.of(
@@ -228,14 +231,16 @@ final class Transactions
                 .with("offsetMsgId", broker.messageId(message.position()))
                 .with("msgId", uniqueId)
                 .with("transactionId", uniqueId)
-                .body(StoredFormat.encode(message, transaction.topic(), broker.address(), added, PREPARED, 0));
+                .body(StoredFormat.encode(
+                    message, transaction.topic(), broker.address(), compression, added, PREPARED, 0));
         }
 
         private List<Producer> producers()
         {
             final Collection<Member> members = clients.producers(broker, name);
             final Stream<Producer> known = members.isEmpty() ? Stream.ofNullable(lastSender) :
-                members.stream().map((member) -> new Producer(member.connection(), member.caller()));
+                members.stream().map((member) -> new Producer(
+                    member.connection(), member.caller(), Compression.of(member.language(), member.version())));
             return known.filter((it) -> it.connection.isWritable() && it.caller.may(Right.GROUPS, name)).toList();
         }
 
