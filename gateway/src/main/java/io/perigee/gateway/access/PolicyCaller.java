@@ -37,6 +37,12 @@ final class PolicyCaller implements Caller
     }
 
     @Override
+    public Object owner()
+    {
+        return null == login.principal() ? connection.remoteAddress() : login.principal();
+    }
+
+    @Override
     public boolean may(final Right right, final String name)
     {
         if (null == broker || ErrorCode.OK != status() || SystemTopics.GATEWAY.equals(name))

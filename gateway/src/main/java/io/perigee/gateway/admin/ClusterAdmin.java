@@ -86,7 +86,7 @@ public final class ClusterAdmin
         }
 
         final Caller caller = access.authenticate(request.connection(), request.command(), remaining.get(0));
-        remaining.get(0).admin(ClusterAdmin::topicNames, (names, failure) -> request.attempt(() ->
+        remaining.get(0).admin(caller.owner(), ClusterAdmin::topicNames, (names, failure) -> request.attempt(() ->
         {
             if (null != failure)
             {

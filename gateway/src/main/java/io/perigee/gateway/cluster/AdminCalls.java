@@ -2,10 +2,13 @@ package io.perigee.gateway.cluster;
 
 import io.perigee.client.Admin;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -14,7 +17,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * Lends the {@link Admin} of a broker to a worker for one blocking call after the other. Between calls the loop keeps
- * its session alive.
+ * its session alive. The owners of calls take turns.
  */
 final class AdminCalls
 {
@@ -23,8 +26,9 @@ final class AdminCalls
     private static final long MAX_WAIT_NS = SECONDS.toNanos(10);
     private static final long POLL_INTERVAL_MS = 100;
 
-    /** The first one is running. */
-    private final ArrayDeque<Runnable> calls = new ArrayDeque<>();
+    /** By owner. The first call of the first one is running. */
+    private final Map<Object, ArrayDeque<Runnable>> calls = new LinkedHashMap<>();
+    private final Budget budget = new Budget(MAX_WAITING);
     private final Loop loop;
     private final Admin admin;
 
@@ -36,17 +40,19 @@ final class AdminCalls
         loop.onClose(admin::close);
     }
 
-    <T> void add(final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
+    <T> void add(final Object owner, final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
     {
-        if (calls.size() >= MAX_WAITING)
+        if (!budget.hasRoom(owner))
         {
             onDone.accept(null, busy());
             return;
         }
 
         final long deadlineNs = loop.nowNs() + MAX_WAIT_NS;
-        calls.add(() -> run(call, onDone, deadlineNs));
-        if (1 == calls.size())
+        final boolean wasIdle = calls.isEmpty();
+        budget.take(owner, 1);
+        calls.computeIfAbsent(owner, (key) -> new ArrayDeque<>()).add(() -> run(call, onDone, deadlineNs));
+        if (wasIdle)
         {
             startFirst();
         }
@@ -76,7 +82,14 @@ final class AdminCalls
 
     private void startNext()
     {
-        calls.remove();
+        final Object owner = calls.keySet().iterator().next();
+        final ArrayDeque<Runnable> ofOwner = calls.remove(owner);
+        ofOwner.remove();
+        budget.take(owner, -1);
+        if (!ofOwner.isEmpty())
+        {
+            calls.put(owner, ofOwner);
+        }
         if (!calls.isEmpty())
         {
             startFirst();
@@ -87,7 +100,7 @@ final class AdminCalls
     {
         try
         {
-            loop.workers().execute(calls.element());
+            loop.workers().execute(calls.values().iterator().next().element());
         }
         catch (final RejectedExecutionException ex)
         {

@@ -99,13 +99,22 @@ public final class Broker
     }
 
     /**
-     * Make a blocking call on a worker, after the earlier calls to this broker.
+     * Make a blocking call on a worker, after the gateway's own earlier calls to this broker.
      *
      * @param onDone runs on the loop, with the result or else the failure.
      */
     public <T> void admin(final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
     {
-        adminCalls.add(call, onDone);
+        admin(this, call, onDone);
+    }
+
+    /**
+     * The same for a client, within its share of the calls.
+     */
+    public <T> void admin(
+        final Object owner, final Function<Admin, T> call, final BiConsumer<T, RuntimeException> onDone)
+    {
+        adminCalls.add(owner, call, onDone);
     }
 
     void info(final BrokerInfo info)

@@ -106,7 +106,7 @@ final class Pull
         reader = pulls.takeReader(key, filter, offset);
         if (null == reader)
         {
-            reader = groups.readers().open(key.queue(), filter, offset);
+            reader = groups.readers().open(request.caller().owner(), key.queue(), filter, offset);
             if (null != groupQueue)
             {
                 // The topic may have been recreated since the last reader.
@@ -240,7 +240,7 @@ final class Pull
     private void end()
     {
         isOver = true;
-        pulls.onEnd(key.connection(), this);
+        pulls.onEnd(request, this);
         if (null != reader)
         {
             reader.close();

@@ -3,6 +3,7 @@ package io.perigee.gateway.consume;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.JsonObject;
@@ -39,7 +40,7 @@ final class Pulls
     private final Function<Broker, BrokerGroups> brokers;
     private final Map<Connection, Set<Pull>> held = new HashMap<>();
     private final Map<Key, IdleReader> idle = new HashMap<>();
-    private int heldCount;
+    private final Budget budget = new Budget(MAX_HELD);
 
     Pulls(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
     {
@@ -74,24 +75,24 @@ final class Pulls
         }
     }
 
-    void onEnd(final Connection connection, final Pull pull)
+    void onEnd(final Request request, final Pull pull)
     {
-        held.get(connection).remove(pull);
-        heldCount--;
+        held.get(request.connection()).remove(pull);
+        budget.take(request.caller().owner(), -1);
     }
 
     private void pull(final Request request)
     {
         final Set<Pull> ofConnection = held.computeIfAbsent(request.connection(), (ignored) -> new HashSet<>());
-        if (heldCount >= MAX_HELD || ofConnection.size() >= MAX_HELD_PER_CONNECTION)
+        if (!budget.hasRoom(request.caller().owner()) || ofConnection.size() >= MAX_HELD_PER_CONNECTION)
         {
-            throw new Refusal(ResultCode.SYSTEM_BUSY,
-                "the gateway holds " + MAX_HELD + " pulls, and " + MAX_HELD_PER_CONNECTION + " of one connection");
+            throw new Refusal(ResultCode.SYSTEM_BUSY, "the gateway holds " + MAX_HELD +
+                " pulls, at most half of them for one user, and " + MAX_HELD_PER_CONNECTION + " of one connection");
         }
 
         final Pull pull = new Pull(this, brokers.apply(request.broker()), request);
         ofConnection.add(pull);
-        heldCount++;
+        budget.take(request.caller().owner(), 1);
         pull.serve();
     }
 
@@ -99,7 +100,7 @@ final class Pulls
     {
         final JsonObject subscription = subscription(request);
         final Filter filter = Filter.of(subscription.text("expressionType", ""), subscription.text("subString", ""));
-        Requests.then(request, brokers.apply(request.broker()).readers().check(filter),
+        Requests.then(request, brokers.apply(request.broker()).readers().check(request.caller().owner(), filter),
             (ignored) -> request.reply(Command.success()));
     }
 

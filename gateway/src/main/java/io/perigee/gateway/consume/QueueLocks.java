@@ -3,6 +3,7 @@ package io.perigee.gateway.consume;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
@@ -31,11 +32,12 @@ final class QueueLocks
 
     private final Loop loop;
     private final Map<Key, Lock> locks = new HashMap<>();
+    private final Budget budget = new Budget(MAX_LOCKS);
 
     QueueLocks(final Loop loop)
     {
         this.loop = loop;
-        loop.every(SCAN_INTERVAL_MS, () -> locks.values().removeIf((lock) -> loop.nowNs() - lock.endNs >= 0));
+        loop.every(SCAN_INTERVAL_MS, this::expire);
     }
 
     void addRequests(final RequestTable requests)
@@ -54,15 +56,17 @@ final class QueueLocks
     private void lock(final Request request)
     {
         final JsonObject body = request.command().json();
-        final Lock wanted = new Lock(owner(request, body), loop.nowNs() + LIFETIME_NS);
+        final Lock wanted = new Lock(owner(request, body), request.caller().owner(), loop.nowNs() + LIFETIME_NS);
         final List<Map<String, Object>> granted = new ArrayList<>();
         for (final Key key : keys(request, body))
         {
             final Lock held = locks.get(key);
             if (request.caller().may(Right.READ, key.topic) &&
-                (null == held ? locks.size() < MAX_LOCKS : held.owner.equals(wanted.owner)))
+                (null == held ? budget.hasRoom(wanted.share) : held.owner.equals(wanted.owner)))
             {
+                remove(key);
                 locks.put(key, wanted);
+                budget.take(wanted.share, 1);
                 granted.add(Map.of("topic", key.topic, "brokerName", key.broker.name(), "queueId", key.queueId));
             }
         }
@@ -75,9 +79,27 @@ final class QueueLocks
         final Owner owner = owner(request, body);
         for (final Key key : keys(request, body))
         {
-            locks.computeIfPresent(key, (ignored, held) -> held.owner.equals(owner) ? null : held);
+            if (locks.containsKey(key) && locks.get(key).owner.equals(owner))
+            {
+                remove(key);
+            }
         }
         request.reply(Command.success());
+    }
+
+    private void expire()
+    {
+        final long nowNs = loop.nowNs();
+        locks.keySet().stream().filter((key) -> nowNs - locks.get(key).endNs >= 0).toList().forEach(this::remove);
+    }
+
+    private void remove(final Key key)
+    {
+        final Lock lock = locks.remove(key);
+        if (null != lock)
+        {
+            budget.take(lock.share, -1);
+        }
     }
 
     private static Owner owner(final Request request, final JsonObject body)
@@ -105,7 +127,7 @@ final class QueueLocks
     {
     }
 
-    private record Lock(Owner owner, long endNs)
+    private record Lock(Owner owner, Object share, long endNs)
     {
     }
 }

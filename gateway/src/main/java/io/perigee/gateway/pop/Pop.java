@@ -20,6 +20,7 @@ final class Pop
     private static final long MAX_WAIT_MS = 120_000;
 
     final Request request;
+    final Object owner;
     final Batch batch;
     final Filter filter;
     final int queueId;
@@ -35,6 +36,7 @@ final class Pop
         this.request = request;
         this.batch = batch;
         this.invisibleMs = invisibleMs;
+        owner = request.caller().owner();
         filter = Filter.of(command.text("expType", ""), command.text("exp", ""));
         queueId = Math.max(ALL_QUEUES, command.intValue("queueId"));
         deadlineNs = nowNs + TimeUnit.MILLISECONDS.toNanos(

@@ -65,13 +65,14 @@ final class PopQueue
             return;
         }
 
-        StoredMessage message = peek(newFilter);
-        for (; null != message && pop.batch.hasRoom() && topic.invisibleBytes.hasRoom(); message = reader.advance())
+        StoredMessage message = peek(pop.owner, newFilter);
+        while (null != message && pop.batch.hasRoom() && topic.invisibleBytes.hasRoom(topic))
         {
             final Delivered delivered = new Delivered(message, topic.loop.epochMs());
             deliver(delivered, pop);
             byOffset.put(delivered.offset(), delivered);
-            topic.invisibleBytes.take(delivered.lengthBytes());
+            topic.invisibleBytes.take(topic, delivered.lengthBytes());
+            message = reader.advance();
         }
     }
 
@@ -167,7 +168,7 @@ final class PopQueue
         }
     }
 
-    private StoredMessage peek(final Filter newFilter)
+    private StoredMessage peek(final Object owner, final Filter newFilter)
     {
         if (null != reader && reader.movedOffset() >= 0)
         {
@@ -182,7 +183,7 @@ final class PopQueue
         {
             restartAt(nextOffset());
             filter = newFilter;
-            reader = topic.groups.readers().open(name, filter, startOffset);
+            reader = topic.groups.readers().open(owner, name, filter, startOffset);
             reader.listen(topic::serve);
         }
 
@@ -253,7 +254,7 @@ final class PopQueue
         if (byOffset.remove(delivered.offset(), delivered))
         {
             byTime.remove(delivered);
-            topic.invisibleBytes.take(-delivered.lengthBytes());
+            topic.invisibleBytes.take(topic, -delivered.lengthBytes());
         }
     }
 

@@ -5,6 +5,7 @@ import io.perigee.gateway.consume.BrokerGroups;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
@@ -32,11 +33,11 @@ final class PopTopic
     final Loop loop;
     final BrokerGroups groups;
     final IntSupplier maxRetries;
-    final Budget.Share invisibleBytes;
+    final Budget invisibleBytes;
 
     private final String group;
     private final String topic;
-    private final Budget.Share heldPops;
+    private final Budget heldPops;
     private final ArrayDeque<Pop> pops = new ArrayDeque<>();
     private final List<PopQueue> queues = new ArrayList<>();
     private Filter filter;
@@ -50,8 +51,8 @@ final class PopTopic
         final String group,
         final String topic,
         final IntSupplier maxRetries,
-        final Budget.Share heldPops,
-        final Budget.Share invisibleBytes)
+        final Budget heldPops,
+        final Budget invisibleBytes)
     {
         this.loop = loop;
         this.groups = groups;
@@ -65,15 +66,15 @@ final class PopTopic
 
     void add(final Pop pop)
     {
-        if (!heldPops.hasRoom())
+        if (!heldPops.hasRoom(pop.owner))
         {
-            throw new Refusal(ResultCode.POLLING_FULL, "too many pops of group '" + group + "' wait");
+            throw new Refusal(ResultCode.POLLING_FULL, "too many pops of this client wait");
         }
         filter = pop.filter;
         lastPopNs = loop.nowNs();
         if (!tryAnswer(pop))
         {
-            heldPops.take(1);
+            heldPops.take(pop.owner, 1);
             pops.add(pop);
         }
         describeIfDue();
@@ -87,9 +88,15 @@ final class PopTopic
 
     void serve()
     {
-        final int countBefore = pops.size();
-        pops.removeIf(this::tryAnswer);
-        heldPops.take(pops.size() - countBefore);
+        pops.removeIf((pop) ->
+        {
+            final boolean isOver = tryAnswer(pop);
+            if (isOver)
+            {
+                heldPops.take(pop.owner, -1);
+            }
+            return isOver;
+        });
     }
 
     /** Serve what time has changed. Returns false if the topic is no longer popped, and has released everything. */
@@ -204,7 +211,7 @@ final class PopTopic
 
     private void endPops(final Consumer<Pop> answer)
     {
-        heldPops.take(-pops.size());
+        pops.forEach((pop) -> heldPops.take(pop.owner, -1));
         pops.forEach(answer);
         pops.clear();
     }

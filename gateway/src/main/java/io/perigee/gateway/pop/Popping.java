@@ -7,6 +7,7 @@ import io.perigee.gateway.consume.Batch;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
@@ -73,7 +74,7 @@ public final class Popping
             throw new Refusal(ResultCode.POLLING_FULL, "the gateway's groups pop " + MAX_TOPICS + " topics");
         }
         topics.computeIfAbsent(key, (ignored) -> new PopTopic(loop, consuming.at(key.broker), key.group, key.topic,
-            () -> maxRetries.applyAsInt(key.broker, key.group), heldPops.newShare(), invisibleBytes.newShare()))
+            () -> maxRetries.applyAsInt(key.broker, key.group), heldPops, invisibleBytes))
             .add(pop);
     }
 

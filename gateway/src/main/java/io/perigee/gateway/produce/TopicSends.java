@@ -65,7 +65,7 @@ final class TopicSends
         waiting.forEach((other) -> other.isRepeated = true);
         if (Publisher.TOPIC_NOT_FOUND == result)
         {
-            create();
+            create(send.request.caller().owner());
         }
         else
         {
@@ -108,12 +108,12 @@ final class TopicSends
             Math.min(send.queueId, queueCount);
     }
 
-    private void create()
+    private void create(final Object owner)
     {
         final String name = target.name();
         isCreating = true;
         wasMissing = true;
-        broker.admin((admin) -> awaitCreation(admin, name), (status, failure) ->
+        broker.admin(owner, (admin) -> awaitCreation(admin, name), (status, failure) ->
         {
             isCreating = false;
             creationStatus = null == failure ? status : ErrorCode.BROKER_UNREACHABLE;

@@ -11,6 +11,11 @@ public interface Caller
     String name();
 
     /**
+     * The key of its share of the gateway's limits: the user, or else the client's end of the connection.
+     */
+    Object owner();
+
+    /**
      * Whether the user has a right to a topic or group.
      */
     boolean may(Right right, String name);

@@ -106,7 +106,7 @@ public final class Request
      */
     public <T> void admin(final Function<Admin, T> call, final Consumer<T> onResult)
     {
-        broker.admin(call, (result, failure) ->
+        broker.admin(caller.owner(), call, (result, failure) ->
         {
             if (null == failure)
             {

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * A session on the delivery lane, with the replica that the {@link GroupSession} uses. It carries the pulls of all
+ * A session on the delivery lane, with the replica that the {@link GroupSession} uses. It carries the pulls of
  * readers with the same SQL filter, or with none: a broker frees a filter only at the end of its session.
  */
 final class PullSession implements SessionFrameHandler

@@ -27,6 +27,7 @@ public final class QueueReader
 
     private final PullSession pulls;
     private final ReadAhead memory;
+    private final Object owner;
     private final QueueName name;
     private final TagFilter tags;
     private final int footprintBytes;
@@ -53,14 +54,20 @@ public final class QueueReader
     private RuntimeException failure;
 
     QueueReader(
-        final PullSession pulls, final ReadAhead memory, final QueueName name, final Filter filter, final long offset)
+        final PullSession pulls,
+        final ReadAhead memory,
+        final Object owner,
+        final QueueName name,
+        final Filter filter,
+        final long offset)
     {
         this.pulls = pulls;
         this.memory = memory;
+        this.owner = owner;
         this.name = name;
         tags = filter.tags();
         footprintBytes = OBJECT_BYTES + filter.footprintBytes();
-        memory.addReader(footprintBytes);
+        memory.addReader(owner, footprintBytes);
         position.queueOffset = offset;
         pauseEndNs = pulls.nowNs;
     }
@@ -133,7 +140,7 @@ public final class QueueReader
         listener = null;
         shed();
         pulls.readers.remove(this);
-        memory.removeReader(footprintBytes);
+        memory.removeReader(owner, footprintBytes);
     }
 
     /** Free the memory. The messages are reread after the next {@link #peek()}. */

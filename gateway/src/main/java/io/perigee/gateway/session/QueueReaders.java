@@ -2,27 +2,28 @@ package io.perigee.gateway.session;
 
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The readers of one broker, with a session for each SQL filter that is in use.
+ * The readers of one broker, with sessions for each SQL filter that is in use.
  */
 public final class QueueReaders
 {
     private static final int MAX_FILTERS = 256;
+    /** Half of a broker's default limit, since the pulls of closed readers count until they are stopped. */
+    private static final int READERS_PER_SESSION = 2048;
 
     private final ClientContext context;
     private final GroupSession requests;
     private final ReadAhead memory;
-    private final Map<String, PullSession> bySql = new HashMap<>();
+    private final Budget filters = new Budget(MAX_FILTERS);
     /** A listener may open a session during the poll. */
-    private final List<PullSession> sessions = new CopyOnWriteArrayList<>();
+    private final List<Entry> sessions = new CopyOnWriteArrayList<>();
 
     public QueueReaders(final ClientContext context, final GroupSession requests, final ReadAhead memory)
     {
@@ -31,27 +32,27 @@ public final class QueueReaders
         this.memory = memory;
     }
 
-    public QueueReader open(final QueueName queue, final Filter filter, final long queueOffset)
+    public QueueReader open(final Object owner, final QueueName queue, final Filter filter, final long queueOffset)
     {
-        final PullSession pulls = sessionOf(filter.sql());
-        final QueueReader reader = new QueueReader(pulls, memory, queue, filter, queueOffset);
+        final PullSession pulls = sessionOf(owner, filter.sql());
+        final QueueReader reader = new QueueReader(pulls, memory, owner, queue, filter, queueOffset);
         pulls.readers.add(reader);
         reader.request();
         return reader;
     }
 
     /** Fails if the broker refuses the filter. */
-    public CompletableFuture<Void> check(final Filter filter)
+    public CompletableFuture<Void> check(final Object owner, final Filter filter)
     {
-        return sessionOf(filter.sql()).accepted;
+        return sessionOf(owner, filter.sql()).accepted;
     }
 
     public int poll(final long nowNs)
     {
         int workCount = 0;
-        for (final PullSession pulls : sessions)
+        for (final Entry entry : sessions)
         {
-            workCount += pulls.poll(nowNs);
+            workCount += entry.pulls.poll(nowNs);
             memory.trim();
         }
         return workCount;
@@ -59,35 +60,44 @@ public final class QueueReaders
 
     public void closeUnusedFilters()
     {
-        bySql.entrySet().removeIf((entry) ->
+        for (final Entry entry : sessions)
         {
-            final PullSession pulls = entry.getValue();
-            final boolean isUnused = !entry.getKey().isEmpty() && pulls.readers.isEmpty() && pulls.accepted.isDone();
-            if (isUnused)
+            if (!entry.sql.isEmpty() && entry.pulls.readers.isEmpty() && entry.pulls.accepted.isDone())
             {
-                pulls.session.close();
-                sessions.remove(pulls);
+                entry.pulls.session.close();
+                sessions.remove(entry);
+                filters.take(entry.owner, -1);
             }
-            return isUnused;
-        });
+        }
     }
 
     public void close()
     {
-        sessions.forEach((pulls) -> pulls.session.close());
+        sessions.forEach((entry) -> entry.pulls.session.close());
     }
 
-    private PullSession sessionOf(final String sql)
+    private PullSession sessionOf(final Object owner, final String sql)
     {
-        if (!bySql.containsKey(sql))
+        for (final Entry entry : sessions)
         {
-            if (!sql.isEmpty() && bySql.size() >= MAX_FILTERS)
+            if (entry.sql.equals(sql) && entry.pulls.readers.size() < READERS_PER_SESSION)
             {
-                throw new PerigeeException(ErrorCode.TOO_MANY_FILTERS, "the gateway has " + MAX_FILTERS + " filters");
+                return entry.pulls;
             }
-            bySql.put(sql, new PullSession(context, requests, sql));
-            sessions.add(bySql.get(sql));
         }
-        return bySql.get(sql);
+        if (!sql.isEmpty() && !filters.hasRoom(owner))
+        {
+            throw new PerigeeException(
+                ErrorCode.TOO_MANY_FILTERS, "this client has its share of the gateway's " + MAX_FILTERS + " filters");
+        }
+
+        final PullSession pulls = new PullSession(context, requests, sql);
+        sessions.add(new Entry(owner, sql, pulls));
+        filters.take(owner, sql.isEmpty() ? 0 : 1);
+        return pulls;
+    }
+
+    private record Entry(Object owner, String sql, PullSession pulls)
+    {
     }
 }

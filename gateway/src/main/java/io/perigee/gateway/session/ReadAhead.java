@@ -1,6 +1,7 @@
 package io.perigee.gateway.session;
 
 import io.perigee.client.PerigeeException;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.LinkedHashSet;
@@ -19,23 +20,23 @@ public final class ReadAhead
 
     /** Those with messages; the first has had some for the longest time. */
     private final Set<QueueReader> readers = new LinkedHashSet<>();
+    private final Budget readerBytes = new Budget(MAX_READER_BYTES);
     private long bufferedBytes;
     private long partialBytes;
-    private long readerBytes;
 
-    void addReader(final int footprintBytes)
+    void addReader(final Object owner, final int footprintBytes)
     {
-        if (readerBytes + footprintBytes > MAX_READER_BYTES)
+        if (!readerBytes.hasRoom(owner))
         {
             throw new PerigeeException(ErrorCode.LIMIT_REACHED,
-                "the gateway's readers of queues and their filters take " + MAX_READER_BYTES + " bytes");
+                "this client's readers of queues and their filters have their share of " + MAX_READER_BYTES + " bytes");
         }
-        readerBytes += footprintBytes;
+        readerBytes.take(owner, footprintBytes);
     }
 
-    void removeReader(final int footprintBytes)
+    void removeReader(final Object owner, final int footprintBytes)
     {
-        readerBytes -= footprintBytes;
+        readerBytes.take(owner, -footprintBytes);
     }
 
     void onBuffered(final QueueReader reader, final int bytesBefore, final int bytesAfter)
