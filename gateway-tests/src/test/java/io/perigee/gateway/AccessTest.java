@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -48,6 +49,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -209,6 +212,35 @@ class AccessTest
 
             assertEquals(NO_PERMISSION, raw.nextResponse().code());
         }
+    }
+
+    /** A member at the broker itself can do so too, by correcting the group's start. */
+    @Test
+    void shouldLetConsumerSeekBackOnlyInItsOwnGroup()
+    {
+        final IntFunction<Command> commit =
+            (offset) -> request(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", offset);
+        call("ann", request(RequestCode.SEND_MESSAGE));
+        assertEquals(SUCCESS, call("ann", commit.apply(1)).code());
+
+        assertEquals(NO_PERMISSION, call("ann", commit.apply(0).with("consumerGroup", "bob-1")).code());
+        assertEquals(SUCCESS, call("ann", commit.apply(0)).code());
+        assertEquals(0, (long)fixture.admin((admin) -> admin.committedOffset("ann", "ann", 0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 8, 12 })
+    void shouldEndTransactionOnlyWithRightToWriteItsTopic(final int decision)
+    {
+        final Command half = request(RequestCode.SEND_MESSAGE).with("properties", "TRAN_MSG\1true\2PGROUP\1bob-1");
+        final long id = call("ops", half).longValue("queueOffset");
+        final Supplier<Command> end = () -> request(RequestCode.END_TRANSACTION).with("topic", "bob-1")
+            .with("producerGroup", "bob-1").with("tranStateTableOffset", id).with("commitOrRollback", decision);
+
+        assertTrue(call("bob", end.get()).remark().contains("lacks the right write for ann"));
+        assertEquals(1, fixture.admin((admin) -> admin.listTransactions("bob-1", 2)).size());
+        assertEquals(SUCCESS, call("ops", end.get()).code());
+        Await.until(() -> fixture.admin((admin) -> admin.listTransactions("bob-1", 2)).isEmpty());
     }
 
     @Test
