@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -261,6 +262,38 @@ class AccessTest
         assertEquals(SUCCESS, call("ann", request(RequestCode.SEND_MESSAGE).body(new byte[512 * 1024])).code());
         assertEquals(ResultCode.SYSTEM_BUSY, call("ann", request(RequestCode.SEND_MESSAGE)).code());
         assertEquals(SUCCESS, call("ops", request(RequestCode.SEND_MESSAGE)).code());
+    }
+
+    @Test
+    void shouldAdmitTwoConnectionsForEachSession()
+    {
+        apply("ann*", new Quotas(1, Quotas.UNSET, Quotas.UNSET));
+        final Command query = sign("ann", request(RequestCode.GET_MAX_OFFSET));
+        try (RawClient first = new RawClient(brokerAddress); RawClient second = new RawClient(brokerAddress))
+        {
+            Await.until(() -> SUCCESS == first.call(query).code() && SUCCESS == second.call(query).code());
+
+            assertEquals(ResultCode.SYSTEM_BUSY, call(query).code());
+            assertEquals(SUCCESS, first.call(query).code());
+            assertEquals(SUCCESS, call("ops", request(RequestCode.GET_MAX_OFFSET)).code());
+        }
+        Await.until(() -> SUCCESS == call(query).code());
+    }
+
+    @Test
+    void shouldCountStoredDelaysAndRetriesUntilTheyAreDue()
+    {
+        apply("ann*", new Quotas(Quotas.UNSET, Quotas.UNSET, 1));
+        final Function<String, Command> send = (delay) -> request(RequestCode.SEND_MESSAGE).with("properties", delay);
+        assertEquals(ResultCode.SYSTEM_ERROR, call("ann", send.apply("DELAY\00118").with("queueId", 9)).code());
+        assertEquals(SUCCESS, call("ann", send.apply("TIMER_DELAY_MS\0011")).code());
+        Await.until(() -> SUCCESS == call("ann", send.apply("DELAY\00199")).code());
+
+        assertEquals(ResultCode.SYSTEM_BUSY, call("ann", send.apply("DELAY\00118")).code());
+        assertEquals(ResultCode.SYSTEM_BUSY,
+            call("ann", request(RequestCode.CONSUMER_SEND_MSG_BACK).with("offset", 0)).code());
+        assertEquals(SUCCESS, call("ann", send.apply("")).code());
+        assertEquals(SUCCESS, call("ops", send.apply("DELAY\00118")).code());
     }
 
     @ParameterizedTest

@@ -13,8 +13,8 @@ import io.perigee.gateway.request.Access;
 import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.EncodedPolicy;
+import io.perigee.protocol.access.Identity;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.SecurityMode;
 import io.perigee.transport.tls.CredentialsFile;
@@ -112,6 +112,7 @@ public final class AccessControl implements Access
             caller.onRefusal("connect", "", status);
             throw Refusals.of(status, (ErrorCode.ACCESS_DENIED == status ? "it has no " : "") + caller.name());
         }
+        caller.chargeConnection();
 
         return caller;
     }

@@ -2,8 +2,10 @@ package io.perigee.gateway.access;
 
 import io.perigee.client.ClientContext;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.PolicySession;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
@@ -11,7 +13,9 @@ import io.perigee.protocol.access.SecurityMode;
 import io.perigee.protocol.access.UserRules;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -24,11 +28,15 @@ final class BrokerPolicy
     private static final long POLL_INTERVAL_MS = 250;
     /** Unused time that a user may catch up on, as at a broker. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Quotas DEFAULTS = new Quotas(Quotas.UNLIMITED, Quotas.UNLIMITED, 1_000_000);
 
     /** Completes after the first attempt to read the policy, whatever its outcome. */
     final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
     private final Map<String, Long> usedUntilNs = new HashMap<>();
+    private final Map<String, Set<Connection>> connections = new HashMap<>();
+    private final Map<String, WaitingMessages> delayed = new HashMap<>();
+    private final Map<String, WaitingMessages> recalls = new HashMap<>();
     private final Loop loop;
     private final String brokerName;
     private final PolicySession session;
@@ -71,8 +79,8 @@ final class BrokerPolicy
     /** Count the bytes of a send, unless the user's rate does not cover the earlier ones yet. */
     boolean tryCharge(final String user, final UserRules rules, final long bytes)
     {
-        final long rate = rules.quotas().or(policy.defaults()).bytesPerSecond();
-        if (Quotas.UNSET == rate || Quotas.UNLIMITED == rate)
+        final long rate = quotas(rules).bytesPerSecond();
+        if (Quotas.UNLIMITED == rate)
         {
             return true;
         }
@@ -85,6 +93,37 @@ final class BrokerPolicy
         }
 
         return debtNs <= 0;
+    }
+
+    /** Count a connection until it closes. The quota is of sessions to send and as many to receive, so it doubles. */
+    boolean tryAdmit(final String user, final UserRules rules, final Connection connection)
+    {
+        final Set<Connection> admitted = connections.computeIfAbsent(user, (key) -> new HashSet<>());
+        final boolean isNew = admitted.add(connection);
+        if ((admitted.size() - 1) / 2 >= quotas(rules).sessions())
+        {
+            admitted.remove(connection);
+            return false;
+        }
+        if (isNew)
+        {
+            connection.onClose(() -> admitted.remove(connection));
+        }
+        return true;
+    }
+
+    /** Returns the action that takes the charge back; null beyond the quota. Recalls count apart, as at a broker. */
+    Runnable tryChargeWaiting(final String user, final UserRules rules, final int delayKind, final long delay)
+    {
+        final WaitingMessages waiting =
+            (Delay.RECALL == delayKind ? recalls : delayed).computeIfAbsent(user, (key) -> new WaitingMessages());
+        final long nowMs = loop.epochMs();
+        return waiting.count(nowMs) < quotas(rules).waiting() ? waiting.add(delayKind, delay, nowMs) : null;
+    }
+
+    private Quotas quotas(final UserRules rules)
+    {
+        return rules.quotas().or(policy.defaults()).or(DEFAULTS);
     }
 
     private void poll()

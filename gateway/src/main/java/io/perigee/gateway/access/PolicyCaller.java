@@ -99,9 +99,31 @@ final class PolicyCaller implements Caller
     }
 
     @Override
+    public Runnable chargeWaiting(final int delayKind, final long delay)
+    {
+        final Runnable refund =
+            null == rules() ? () -> {} : broker.tryChargeWaiting(login.principal().name(), rules(), delayKind, delay);
+        if (null == refund)
+        {
+            onRefusal("send-delayed", "", ErrorCode.QUOTA_EXCEEDED);
+            throw Refusals.of(ErrorCode.QUOTA_EXCEEDED, "waiting messages of " + name());
+        }
+        return refund;
+    }
+
+    @Override
     public void onChange(final String action, final String resource)
     {
         audit.onEvent(name(), login.serial(), connection.source(), action, resource, ErrorCode.OK, true);
+    }
+
+    void chargeConnection()
+    {
+        if (null != rules() && !broker.tryAdmit(login.principal().name(), rules(), connection))
+        {
+            onRefusal("connect", "", ErrorCode.QUOTA_EXCEEDED);
+            throw Refusals.of(ErrorCode.QUOTA_EXCEEDED, "sessions of " + name());
+        }
     }
 
     void onRefusal(final String action, final String detail, final ErrorCode code)

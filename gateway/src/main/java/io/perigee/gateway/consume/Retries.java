@@ -12,6 +12,7 @@ import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.QueueName;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -27,6 +28,8 @@ public final class Retries
 {
     /** RocketMQ's default. */
     public static final int MAX_RETRIES = 16;
+    /** Of a first retry. The broker does not report the level that it chooses for a later one. */
+    private static final int FIRST_LEVEL = 3;
 
     private final Function<Broker, BrokerGroups> brokers;
     private final QueueLocks locks;
@@ -72,6 +75,10 @@ public final class Retries
         final String group = Names.checkGroup(command.text("group"));
         final int delayLevel = command.intValue("delayLevel", 0);
         final int maxRetries = command.intValue("maxReconsumeTimes", MAX_RETRIES);
+        if (delayLevel >= 0)
+        {
+            request.chargeWaiting(Delay.LEVEL, 0 == delayLevel ? FIRST_LEVEL : delayLevel);
+        }
         then(request, groups.session().messageAt(command.longValue("offset")), (message) ->
             then(request, groups.session().topicName(message.topicId()), (topic) ->
             {

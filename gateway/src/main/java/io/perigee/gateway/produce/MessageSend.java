@@ -29,6 +29,10 @@ class MessageSend extends Send
         bornTimestampMs = incoming.bornTimestampMs();
         uniqueId = incoming.properties().get(MessageConst.PROPERTY_UNIQ_CLIENT_MESSAGE_ID_KEYIDX);
         isHalf = null != incoming.transactionGroup();
+        if (Delay.NONE != message.delayKind())
+        {
+            request.chargeWaiting(message.delayKind(), message.delay());
+        }
     }
 
     @Override

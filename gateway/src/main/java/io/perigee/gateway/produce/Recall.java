@@ -8,6 +8,7 @@ import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.Base64;
@@ -32,6 +33,7 @@ final class Recall extends Send
         {
             throw Refusals.of(ErrorCode.RECALL_INVALID, "the handle is not one of " + topic + " at this broker");
         }
+        request.chargeWaiting(Delay.RECALL, handle.dueTime());
     }
 
     static String text(final RecallHandle handle)

@@ -35,6 +35,13 @@ public interface Caller
     void charge(long bytes);
 
     /**
+     * Count a message against the user's quota until it is due, or throw a {@link Refusal}.
+     *
+     * @return the action that takes the charge back.
+     */
+    Runnable chargeWaiting(int delayKind, long delay);
+
+    /**
      * Audit an administrative change.
      */
     void onChange(String action, String resource);

@@ -25,6 +25,7 @@ public final class Request
     private final Broker broker;
     private final int heldBytes;
     private Caller caller;
+    private Runnable refund = () -> {};
     private boolean isAnswered;
 
     Request(final Loop loop, final Connection connection, final Command command, final Broker broker)
@@ -61,6 +62,14 @@ public final class Request
     }
 
     /**
+     * Count the message against the user's quota until it is due, or until this request is refused.
+     */
+    public void chargeWaiting(final int delayKind, final long delay)
+    {
+        refund = caller.chargeWaiting(delayKind, delay);
+    }
+
+    /**
      * End the request; further calls have no effect. A one-way request needs this too, but nothing is sent for it.
      */
     public void reply(final Command response)
@@ -78,6 +87,10 @@ public final class Request
 
     public void refuse(final int resultCode, final String remark)
     {
+        if (!isAnswered)
+        {
+            refund.run();
+        }
         reply(Command.response(resultCode, remark));
     }
 
