@@ -47,7 +47,8 @@ final class Features
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);
-        new Producing(loop, cluster, clients, consuming.retries()::route).addRequests(requests);
+        new Producing(loop, cluster, clients, consuming.retries()::route, (broker) -> consuming.at(broker).session())
+            .addRequests(requests);
 
         new GroupAdmin(settings, clients, consuming::release).addRequests(requests);
         new ClusterAdmin(cluster, access).addRequests(requests);

@@ -1,13 +1,16 @@
 package io.perigee.gateway.produce;
 
 import io.perigee.client.MessageBatch;
+import io.perigee.client.MessageLocation;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.ErrorCode;
@@ -15,6 +18,7 @@ import io.perigee.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
@@ -23,14 +27,23 @@ import java.util.stream.IntStream;
 final class BatchSend extends Send
 {
     private static final int MAX_MESSAGES = 65_536;
+    /** Wrong ids do less harm than a timeout, after which the client sends the batch again. */
+    private static final long LOOKUP_WAIT_MS = 500;
 
+    private final Loop loop;
+    private final GroupSession session;
     private final MessageBatch batch;
     private final int[] recordLengths;
     private final long bornTimestampMs;
+    private int maxMessageLength;
+    /** Of the segment that begins within the batch; 0 for none. */
+    private long segmentPosition;
 
-    BatchSend(final Request request, final IncomingMessage incoming)
+    BatchSend(final Request request, final IncomingMessage incoming, final Loop loop, final GroupSession session)
     {
         super(request, incoming.topic(), incoming.queueId());
+        this.loop = loop;
+        this.session = session;
         final List<OutgoingMessage> messages = new ArrayList<>();
         incoming.forEachOfBatch((message) ->
         {
@@ -50,13 +63,36 @@ final class BatchSend extends Send
     @Override
     long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
+        maxMessageLength = publisher.maxMessageLengthBytes();
         publisher.nextBornTimestampMs(bornTimestampMs);
         return publisher.offerBatch(target, toQueueId, batch);
     }
 
     /**
-     * The broker reports only the first position. The others are too low after the padding at the end of a segment.
+     * The broker reports only the first position, and pads the end of a segment. A segment's length is a power of two
+     * above that of any message or batch. So only the roundest position within the batch can start one, and rarely is
+     * round enough. If it does, a message starts there.
      */
+    @Override
+    void answer(final Command response, final long queueOffset, final long position)
+    {
+        final long last = position + IntStream.of(recordLengths).sum() - 1;
+        final long alignment = Long.highestOneBit(position ^ last);
+        if (alignment <= maxMessageLength)
+        {
+            super.answer(response, queueOffset, position);
+            return;
+        }
+
+        final CompletableFuture<MessageLocation> lookup = session.messageAt(last & -alignment);
+        loop.after(LOOKUP_WAIT_MS, () -> lookup.complete(null));
+        lookup.whenComplete((found, failure) ->
+        {
+            segmentPosition = null == found ? 0 : found.position();
+            super.answer(response, queueOffset, position);
+        });
+    }
+
     @Override
     void describe(final Command response, final long queueOffset, final long position)
     {
@@ -64,6 +100,7 @@ final class BatchSend extends Send
         long next = position;
         for (final int length : recordLengths)
         {
+            next = next + length > segmentPosition ? Math.max(next, segmentPosition) : next;
             ids.add(request.broker().messageId(next));
             next += length;
         }

@@ -119,8 +119,8 @@ final class BrokerSends implements Duty, AckHandler
         {
             final Command response = ErrorCode.OK == code ?
                 Command.success() : Command.response(ResultCode.SLAVE_NOT_AVAILABLE, code.sentence());
-            send.describe(response.with("queueId", HalfSend.queueId(queueId)), queueOffset, position);
-            release(send).reply(response);
+            release(send);
+            send.answer(response.with("queueId", HalfSend.queueId(queueId)), queueOffset, position);
         }
         else if (ErrorCode.TOPIC_NOT_FOUND == code && !send.isRepeated)
         {

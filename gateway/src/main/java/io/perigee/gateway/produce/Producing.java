@@ -10,12 +10,14 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The requests of producers.
@@ -26,6 +28,8 @@ public final class Producing
     private final Map<Broker, Transactions> transactions = new HashMap<>();
     private final RequestReply requestReply;
     private final GroupTopics groupTopics;
+    private final Loop loop;
+    private final Function<Broker, GroupSession> sessions;
 
     /**
      * Takes the messages that consumers send to the retries or dead letters of their group.
@@ -39,8 +43,15 @@ public final class Producing
         void accept(Request request, IncomingMessage message, Consumer<IncomingMessage> send);
     }
 
-    public Producing(final Loop loop, final Cluster cluster, final ClientTable clients, final GroupTopics groupTopics)
+    public Producing(
+        final Loop loop,
+        final Cluster cluster,
+        final ClientTable clients,
+        final GroupTopics groupTopics,
+        final Function<Broker, GroupSession> sessions)
     {
+        this.loop = loop;
+        this.sessions = sessions;
         this.groupTopics = groupTopics;
         this.requestReply = new RequestReply(loop, cluster, sends::get);
         cluster.onBroker((broker) ->
@@ -71,7 +82,7 @@ public final class Producing
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            add(new BatchSend(request, message));
+            add(new BatchSend(request, message, loop, sessions.apply(request.broker())));
         }
         else if (SystemTopics.groupStart(message.topic()) > 0)
         {

@@ -39,4 +39,13 @@ abstract class Send
      * @param queueOffset or the due time of a delayed message, or the id of a transaction.
      */
     abstract void describe(Command response, long queueOffset, long position);
+
+    /**
+     * Answer a stored send, now or soon.
+     */
+    void answer(final Command response, final long queueOffset, final long position)
+    {
+        describe(response, queueOffset, position);
+        request.reply(response);
+    }
 }
