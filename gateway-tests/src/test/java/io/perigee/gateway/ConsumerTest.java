@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.client.Admin;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
+import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.testkit.process.Await;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -230,6 +231,19 @@ class ConsumerTest
 
         assertNotNull(received.take().getProperty("POP_CK"));
         Await.until(() -> 1 == probe.committed());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldGivePopConsumerTheRetriesOfFormerConsumers() throws Exception
+    {
+        probe.raw.call(probe.request(RequestCode.SEND_MESSAGE).with("topic", "%RETRY%" + probe.group)
+            .with("properties", "TAGS\1left").body(new byte[1]));
+        final DefaultMQPushConsumer consumer = newConsumer();
+        consumer.setClientRebalance(false);
+        consumer.start();
+
+        assertEquals("left", nextTag());
     }
 
     private String nextTag() throws InterruptedException

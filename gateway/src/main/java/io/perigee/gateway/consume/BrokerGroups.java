@@ -100,7 +100,7 @@ public final class BrokerGroups
         return groups.getOrDefault(group, Map.of()).get(name);
     }
 
-    Collection<Member> members(final String group)
+    public Collection<Member> members(final String group)
     {
         return clients.consumers(broker, group);
     }

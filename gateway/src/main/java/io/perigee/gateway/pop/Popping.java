@@ -1,5 +1,6 @@
 package io.perigee.gateway.pop;
 
+import io.perigee.client.BrokerInfo;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
@@ -19,9 +20,12 @@ import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Serves pops, acknowledgements and changes of the invisible time.
@@ -101,12 +105,13 @@ public final class Popping
     }
 
     /**
-     * A push consumer that leaves rebalancing to the broker pops from all queues of each broker. It gets none of its
-     * retry topic, because its acknowledgements would name another topic.
+     * A push consumer that leaves rebalancing to the broker pops from all queues of each broker. As in RocketMQ, the
+     * group's retry topic is pulled instead, by its first member.
      */
     private void assign(final Request request)
     {
         final String topic = Names.checkTopic(request.command().json().text("topic"));
+        final String clientId = request.command().json().text("clientId", "");
         cluster.route(topic, (status, brokers) ->
         {
             if (ErrorCode.OK != status && ErrorCode.TOPIC_NOT_FOUND != status)
@@ -114,11 +119,20 @@ public final class Popping
                 request.refuse(status, topic);
                 return;
             }
-            request.reply(Command.success().json(Map.of("messageQueueAssignments", brokers.stream()
-                .filter((broker) -> !topic.startsWith(SystemTopics.RETRY_PREFIX))
-                .map((broker) -> Map.of("topic", topic, "brokerName", broker.name(), "queueId", Pop.ALL_QUEUES))
-                .distinct().map((queue) -> Map.of("mode", "POP", "messageQueue", queue)).toList())));
+            final boolean isPulled = topic.startsWith(SystemTopics.RETRY_PREFIX);
+            final boolean isAssigned = !isPulled || consuming.at(request.broker())
+                .members(topic.substring(SystemTopics.RETRY_PREFIX.length())).stream().limit(1)
+                .anyMatch((first) -> clientId.equals(first.clientId()));
+            request.reply(Command.success().json(Map.of("messageQueueAssignments", !isAssigned ? List.of() :
+                brokers.stream().flatMap((broker) -> assignments(topic, broker, isPulled)).distinct().toList())));
         });
+    }
+
+    private static Stream<Object> assignments(final String topic, final BrokerInfo broker, final boolean isPulled)
+    {
+        return (isPulled ? IntStream.range(0, broker.readQueueCount()) : IntStream.of(Pop.ALL_QUEUES))
+            .mapToObj((queueId) -> Map.of("mode", isPulled ? "PULL" : "POP",
+                "messageQueue", Map.of("topic", topic, "brokerName", broker.name(), "queueId", queueId)));
     }
 
     private PopQueue queue(final Request request)
