@@ -12,6 +12,10 @@ import org.apache.rocketmq.common.compression.CompressorFactory;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.body.ConsumerRunningInfo;
+import org.apache.rocketmq.remoting.protocol.body.ProcessQueueInfo;
+import org.apache.rocketmq.remoting.protocol.filter.FilterAPI;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -260,6 +264,23 @@ class PullTest
         assertEquals(List.of("a"), tags(raw.call(pull)));
         assertEquals(List.of("a", "b"), tags(raw.call(pull.with("subVersion", 1))));
         assertEquals(ResultCode.SUBSCRIPTION_NOT_LATEST, raw.call(pull.with("expressionType", "SQL92")).code());
+    }
+
+    @Test
+    void shouldQuerySubscriptionWhoseHeartbeatIsLate() throws Exception
+    {
+        final ConsumerRunningInfo info = new ConsumerRunningInfo();
+        info.getMqTable().put(new MessageQueue(consumer.topic, "b0", 0), new ProcessQueueInfo());
+        info.getSubscriptionSet().add(FilterAPI.build(consumer.topic, "TAGS = 'b'", "SQL92"));
+        final Command answer = Command.success().body(info.encode());
+        consumer.produce("a", "b");
+        consumer.join("CONSUME_PASSIVELY");
+        assertEquals(RequestCode.NOTIFY_CONSUMER_IDS_CHANGED, raw.nextRequest().code());
+
+        raw.send(consumer.pull(0).with("sysFlag", 0).with("expressionType", "SQL92").with("subVersion", 1));
+        raw.send(answer.answering(raw.nextRequest()));
+
+        assertEquals(List.of("b"), tags(raw.nextResponse()));
     }
 
     @Test

@@ -4,6 +4,8 @@ import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.Connection;
+import io.perigee.gateway.remoting.Json;
 import io.perigee.gateway.remoting.JsonObject;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
@@ -13,9 +15,13 @@ import io.perigee.gateway.request.RequestTable;
 import io.perigee.protocol.access.Right;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * Serves heartbeats, and lists the producers and consumers at each broker, sorted by client id.
@@ -23,8 +29,10 @@ import java.util.Set;
 public final class ClientTable
 {
     private static final int MAX_CLIENT_ID_LENGTH = 255;
+    private static final long QUERY_TIMEOUT_MS = 1000;
 
     private final List<Listener> listeners = new ArrayList<>();
+    private final Set<Connection> queried = new HashSet<>();
     private final GroupTable producers;
     private final GroupTable consumers;
 
@@ -80,6 +88,45 @@ public final class ClientTable
     public Set<String> producerGroups(final Broker broker)
     {
         return producers.groups(broker);
+    }
+
+    /**
+     * Query a consumer for its subscriptions. Java's client omits the heartbeat after a change if another one is under
+     * way, and the next comes up to 30 s later.
+     */
+    public void refresh(final Broker broker, final String group, final Connection connection)
+    {
+        for (final Member member : List.copyOf(consumers(broker, group)))
+        {
+            if (connection == member.connection() && "JAVA".equals(member.language()) && queried.add(connection))
+            {
+                connection.call(Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
+                    .with("consumerGroup", group).with("clientId", member.clientId()),
+                    QUERY_TIMEOUT_MS, (info) -> onRunningInfo(broker, group, member, info));
+            }
+        }
+    }
+
+    /**
+     * The tables before the subscriptions have objects as keys, which is not JSON.
+     */
+    private void onRunningInfo(final Broker broker, final String group, final Member member, final Command info)
+    {
+        queried.remove(member.connection());
+        final int start = null == info ? -1 : new String(info.body(), ISO_8859_1).lastIndexOf("\"subscriptionSet\":");
+        if (start > 0 && consumers(broker, group).contains(member))
+        {
+            final byte[] rest = Arrays.copyOfRange(info.body(), start - 1, info.body().length);
+            rest[0] = '{';
+            try
+            {
+                consumers.join(broker, group, member.withSubscriptions(Json.parse(rest).objects("subscriptionSet")));
+            }
+            catch (final Refusal ignored)
+            {
+                // The next heartbeat brings them.
+            }
+        }
     }
 
     /**

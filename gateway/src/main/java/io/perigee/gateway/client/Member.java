@@ -44,12 +44,6 @@ public record Member(
 
     static Member of(final Request heartbeat, final String clientId, final JsonObject data)
     {
-        final Map<String, Selector> subscriptions = new HashMap<>();
-        for (final JsonObject item : data.objects("subscriptionDataSet"))
-        {
-            subscriptions.put(item.text("topic"), new Selector(
-                item.text("expressionType", "TAG"), item.text("subString", "*"), item.longValue("subVersion", 0)));
-        }
         return new Member(
             clientId,
             heartbeat.connection(),
@@ -59,7 +53,13 @@ public record Member(
             constant(data.text("consumeType", ""), TYPES, "CONSUME_PASSIVELY"),
             constant(data.text("messageModel", ""), MODELS, "CLUSTERING"),
             constant(data.text("consumeFromWhere", ""), STARTS, "CONSUME_FROM_LAST_OFFSET"),
-            subscriptions);
+            selectors(data.objects("subscriptionDataSet")));
+    }
+
+    Member withSubscriptions(final List<JsonObject> items)
+    {
+        return new Member(clientId, connection, caller, language, version, consumeType, messageModel, consumeFromWhere,
+            selectors(items));
     }
 
     public boolean isBroadcasting()
@@ -81,6 +81,17 @@ public record Member(
     {
         return OBJECT_BYTES * (2L + subscriptions.size()) +
             filters().stream().flatMap(List::stream).mapToLong(String::length).sum();
+    }
+
+    private static Map<String, Selector> selectors(final List<JsonObject> items)
+    {
+        final Map<String, Selector> subscriptions = new HashMap<>();
+        for (final JsonObject item : items)
+        {
+            subscriptions.put(item.text("topic"), new Selector(
+                item.text("expressionType", "TAG"), item.text("subString", "*"), item.longValue("subVersion", 0)));
+        }
+        return subscriptions;
     }
 
     /**

@@ -5,6 +5,7 @@ import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.session.GroupSession;
@@ -103,6 +104,11 @@ public final class BrokerGroups
     public Collection<Member> members(final String group)
     {
         return clients.consumers(broker, group);
+    }
+
+    void refreshSubscriptions(final String group, final Connection connection)
+    {
+        clients.refresh(broker, group, connection);
     }
 
     /** Whether the group has members that share its offsets. Broadcasting members keep their own. */

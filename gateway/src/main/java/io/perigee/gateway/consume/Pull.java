@@ -24,6 +24,8 @@ final class Pull
     private static final int HAS_SUBSCRIPTION = 4;
     /** A client starts to pull before it sends the heartbeat with its new subscription. */
     private static final long HEARTBEAT_WAIT_MS = 1000;
+    /** Until the client is queried for that subscription. */
+    private static final long QUERY_WAIT_MS = 200;
     /** For more messages that are on their way. */
     private static final long FILL_WAIT_MS = 20;
     /** Until the client gets the offset after messages that do not match, so that it can commit it. */
@@ -135,6 +137,10 @@ final class Pull
         {
             // The heartbeat can be 30 s late. The client compares the tags too, so all messages are a safe answer.
             return Filter.of("TAG", "*");
+        }
+        if (hasWaited(QUERY_WAIT_MS))
+        {
+            groups.refreshSubscriptions(key.group(), key.connection());
         }
         if (hasWaited(HEARTBEAT_WAIT_MS))
         {
