@@ -233,17 +233,13 @@ class PullTest
     {
         sendCompressed(type, 10_000);
 
-        raw.write(new String(RawClient.frame(consumer.pull(0)), StandardCharsets.ISO_8859_1)
-            .replace("\"JAVA\"", "%6s".formatted('"' + language + '"'))
-            .replace("\"version\":" + Command.VERSION, "\"version\":" + version).getBytes(StandardCharsets.ISO_8859_1));
-
-        final byte[] stored = raw.nextResponse().body();
+        final byte[] stored = pullAs(language, version).body();
         assertEquals(sysFlag, MessageDecoder.decode(ByteBuffer.wrap(stored), true, false).getSysFlag());
         assertArrayEquals(new byte[10_000], MessageDecoder.decode(ByteBuffer.wrap(stored)).getBody());
     }
 
     @Test
-    void shouldEndResponseWithMarkedBodyThatIsTooLongToRestore() throws Exception
+    void shouldEndResponseWithBodyThatIsTooLongToRestore() throws Exception
     {
         sendCompressed(CompressionType.ZSTD, 9 << 20);
         consumer.produce("a");
@@ -251,7 +247,9 @@ class PullTest
         final List<MessageExt> popped = messages(raw.call(consumer.request(RequestCode.POP_MESSAGE)
             .with("maxMsgNums", 32).with("invisibleTime", 60_000).with("pollTime", 20_000)));
 
-        assertEquals(List.of("ZSTD:stream"), popped.stream().map((one) -> one.getProperty("__COMPRESSED")).toList());
+        assertEquals(List.of(9 << 20), popped.stream().map((one) -> one.getBody().length).toList());
+        assertEquals(List.of("ZSTD:stream"),
+            messages(pullAs("JAVA", 399)).stream().map((one) -> one.getProperty("__COMPRESSED")).toList());
     }
 
     @Test
@@ -293,6 +291,14 @@ class PullTest
 
         raw.call(lockRequest(RequestCode.UNLOCK_BATCH_MQ, "first"));
         assertTrue(locks("second"));
+    }
+
+    private Command pullAs(final String language, final int version)
+    {
+        raw.write(new String(RawClient.frame(consumer.pull(0)), StandardCharsets.ISO_8859_1)
+            .replace("\"JAVA\"", "%6s".formatted('"' + language + '"'))
+            .replace("\"version\":" + Command.VERSION, "\"version\":" + version).getBytes(StandardCharsets.ISO_8859_1));
+        return raw.nextResponse();
     }
 
     private void sendCompressed(final CompressionType type, final int length) throws IOException

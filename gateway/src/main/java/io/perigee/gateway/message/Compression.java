@@ -26,6 +26,7 @@ public final class Compression
     private static final int VERSION_4_9_4 = 401;
 
     private final boolean readsOnlyZlib;
+    private final boolean prefersRestored;
     private boolean hasFailed;
 
     /**
@@ -38,22 +39,22 @@ public final class Compression
     {
     }
 
-    private Compression(final boolean readsOnlyZlib)
+    private Compression(final boolean readsOnlyZlib, final boolean mayBeProxy)
     {
         this.readsOnlyZlib = readsOnlyZlib;
+        this.prefersRestored = readsOnlyZlib || mayBeProxy;
     }
 
-    /** Other clients than Java's from 4.9.4 on take every compressed body for zlib, and skip it if it is not. */
     public static Compression of(final String language, final int version)
     {
-        return new Compression(!"JAVA".equals(language) || version < VERSION_4_9_4);
+        return new Compression(readsOnlyZlib(language, version), false);
     }
 
     /** Apache's proxy pops, and does not pass the algorithm on to its gRPC clients. */
     public static Compression of(final Command request)
     {
-        return RequestCode.POP_MESSAGE == request.code() ?
-            new Compression(true) : of(request.language(), request.version());
+        return new Compression(
+            readsOnlyZlib(request.language(), request.version()), RequestCode.POP_MESSAGE == request.code());
     }
 
     /** Whether a body could not be restored. The attempt can take as long as for the longest body. */
@@ -101,16 +102,23 @@ public final class Compression
         {
             return new Body(COMPRESSED | ZLIB, stored);
         }
-        if (!readsOnlyZlib && mark.startsWith(CompressionType.ZSTD.name()))
+        final int type = mark.startsWith(CompressionType.ZSTD.name()) ? ZSTD :
+            mark.equals(BodyCompression.streamMark(CompressionType.LZ4)) ? LZ4 : 0;
+        if (0 == type || prefersRestored)
         {
-            return new Body(COMPRESSED | ZSTD, stored);
+            final byte[] restored = BodyCompression.restore(stored, mark, MAX_RESTORED_LENGTH);
+            if (null != restored)
+            {
+                return new Body(0, restored);
+            }
+            hasFailed = true;
         }
-        if (!readsOnlyZlib && mark.equals(BodyCompression.streamMark(CompressionType.LZ4)))
-        {
-            return new Body(COMPRESSED | LZ4, stored);
-        }
-        final byte[] restored = BodyCompression.restore(stored, mark, MAX_RESTORED_LENGTH);
-        hasFailed |= null == restored;
-        return null == restored ? null : new Body(0, restored);
+        return 0 == type || readsOnlyZlib ? null : new Body(COMPRESSED | type, stored);
+    }
+
+    /** Such a client takes every compressed body for zlib, and skips it if it is not. */
+    private static boolean readsOnlyZlib(final String language, final int version)
+    {
+        return !"JAVA".equals(language) || version < VERSION_4_9_4;
     }
 }
