@@ -19,6 +19,9 @@ import java.util.Map;
  */
 public final class Batch
 {
+    static final String NO_ZSTD = "a consumer cannot read a message that is compressed with ZSTD: add the jar " +
+        "com.github.luben:zstd-jni to the gateway's lib directory, or use a Java client from 4.9.4 on";
+
     private static final int MAX_BYTES = 256 * 1024;
     /** RocketMQ's longest frame, less the other messages and the header. */
     private static final int MAX_MESSAGE_BYTES = 16 * 1024 * 1024 - 2 * MAX_BYTES;
@@ -58,6 +61,10 @@ public final class Batch
         final RecordView record = message.record();
         final byte[] encoded = StoredFormat.encode(record, message.topic(), host, compression, addedProperties, 0,
             StoredFormat.reconsumeTimes(record, message.topic()) + redeliveries);
+        if (lacksLibrary())
+        {
+            throw new Refusal(ResultCode.SYSTEM_ERROR, NO_ZSTD);
+        }
         if (encoded.length > MAX_MESSAGE_BYTES)
         {
             throw new Refusal(ResultCode.SYSTEM_ERROR, "message " + record.queueOffset() + " of queue " +
@@ -70,6 +77,11 @@ public final class Batch
     public Command toResponse()
     {
         return Command.response(ResultCode.SUCCESS, "FOUND").body(StoredFormat.join(messages));
+    }
+
+    boolean lacksLibrary()
+    {
+        return compression.lacksLibrary();
     }
 
     int maxCount()

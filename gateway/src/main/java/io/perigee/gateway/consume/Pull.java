@@ -240,6 +240,10 @@ final class Pull
     private void fail(final Throwable failure)
     {
         end();
+        if (batch.lacksLibrary())
+        {
+            pulls.onMissingLibrary();
+        }
         Requests.fail(request, failure);
     }
 

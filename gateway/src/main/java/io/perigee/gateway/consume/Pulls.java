@@ -41,6 +41,7 @@ final class Pulls
     private final Map<Connection, Set<Pull>> held = new HashMap<>();
     private final Map<Key, IdleReader> idle = new HashMap<>();
     private final Budget budget = new Budget(MAX_HELD);
+    private boolean isLibraryReported;
 
     Pulls(final Loop loop, final Cluster cluster, final Function<Broker, BrokerGroups> brokers)
     {
@@ -79,6 +80,15 @@ final class Pulls
     {
         held.get(request.connection()).remove(pull);
         budget.take(request.caller().owner(), -1);
+    }
+
+    void onMissingLibrary()
+    {
+        if (!isLibraryReported)
+        {
+            isLibraryReported = true;
+            loop.notice(Batch.NO_ZSTD);
+        }
     }
 
     private void pull(final Request request)

@@ -28,6 +28,7 @@ public final class Compression
     private final boolean readsOnlyZlib;
     private final boolean prefersRestored;
     private boolean hasFailed;
+    private boolean lacksLibrary;
 
     /**
      * A body for a client of RocketMQ.
@@ -61,6 +62,12 @@ public final class Compression
     public boolean hasFailed()
     {
         return hasFailed;
+    }
+
+    /** Whether the client cannot read a body because the gateway has no library for ZSTD. */
+    public boolean lacksLibrary()
+    {
+        return lacksLibrary;
     }
 
     /**
@@ -112,6 +119,8 @@ public final class Compression
                 return new Body(0, restored);
             }
             hasFailed = true;
+            lacksLibrary |= readsOnlyZlib &&
+                BodyCompression.libraryHint(CompressionType.ZSTD).equals(BodyCompression.explainFailure(mark));
         }
         return 0 == type || readsOnlyZlib ? null : new Body(COMPRESSED | type, stored);
     }
