@@ -73,7 +73,7 @@ final class SecretsFile
         if (!text.equals(contents))
         {
             require(text.indexOf(0) < 0, "is UTF-16 or no text; save it as UTF-8");
-            secrets = parse(text.replace("\uFEFF", "").lines().map(String::strip).toList());
+            secrets = parse(text.replace("\uFEFF", "").replaceAll("\\h", " ").lines().map(String::strip).toList());
             contents = text;
         }
     }
@@ -109,9 +109,10 @@ final class SecretsFile
                 final String where = " in line " + (i + 1);
                 require(2 == parts.length && Principal.isValidName(user),
                     "has no user" + where + "; write USER = SECRET, with a name from the policy");
-                require(SECRET.matcher(parts[1].strip()).matches(),
+                final String secret = parts[1].strip().split(" #", 2)[0].strip();
+                require(SECRET.matcher(secret).matches(),
                     "has no valid secret" + where + "; use 8 to 256 ASCII characters without blanks or quotes");
-                require(null == parsed.put(user, parts[1].strip()), "repeats a user" + where + "; keep one line");
+                require(null == parsed.put(user, secret), "repeats a user" + where + "; keep one line");
             }
         }
 

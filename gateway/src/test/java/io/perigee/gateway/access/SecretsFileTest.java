@@ -30,7 +30,9 @@ class SecretsFileTest
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = { "ann=hidden+/==", "\uFEFFann = hidden+/== \r\n", "# caf\u00e9\r\r\tann\t=\thidden+/==\r" })
+    @ValueSource(strings = {
+        "ann\u00a0=\u00a0hidden+/==\u00a0", "ann = hidden+/== \t# until May",
+        "ann=hidden+/==", "\uFEFFann = hidden+/== \r\n", "# caf\u00e9\r\r\tann\t=\thidden+/==\r" })
     void shouldReadFileAsEditorsSaveIt(final String text) throws IOException
     {
         assertEquals("hidden+/==", open(text.getBytes(UTF_8)).secret("ann"));
