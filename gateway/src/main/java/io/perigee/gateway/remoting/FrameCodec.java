@@ -28,6 +28,7 @@ public final class FrameCodec
     private static final int MAX_FIELDS = 128;
     private static final int PREFIX_LENGTH = 8;
     private static final int JSON = 0;
+    private static final byte TLS_HANDSHAKE = 0x16;
     private static final int BINARY = 1;
     private static final List<String> LANGUAGES = List.of("JAVA", "CPP", "DOTNET", "PYTHON", "DELPHI", "ERLANG", "RUBY",
         "OTHER", "HTTP", "GO", "PHP", "OMS", "RUST", "NODE_JS");
@@ -53,7 +54,7 @@ public final class FrameCodec
         final long length = Integer.BYTES + in.getUnsignedInt(start);
         final int format = in.getUnsignedByte(start + Integer.BYTES);
         final int headerLength = in.getUnsignedMedium(start + Integer.BYTES + 1);
-        require(length <= MAX_FRAME_LENGTH, "a frame is longer than 16 MiB");
+        require(length <= MAX_FRAME_LENGTH, oversizeReason(in.getByte(start)));
         require(format <= BINARY, "a header has an unknown format");
         require(headerLength <= MAX_HEADER_LENGTH, "a header is longer than 256 KiB");
         require(PREFIX_LENGTH + headerLength <= length, "a header is longer than its frame");
@@ -183,6 +184,17 @@ public final class FrameCodec
     private static void setLength(final ByteBuf out, final int index)
     {
         out.setInt(index, out.writerIndex() - index - Integer.BYTES);
+    }
+
+    /** The first bytes of other protocols read as a huge length. */
+    private static String oversizeReason(final byte first)
+    {
+        return switch (first)
+        {
+            case TLS_HANDSHAKE -> "it uses TLS, for which the gateway needs --credentials";
+            case 'G', 'H', 'P' -> "it uses HTTP or gRPC; metrics have another port, and gRPC needs RocketMQ's proxy";
+            default -> "a frame is longer than 16 MiB";
+        };
     }
 
     private static void require(final boolean isValid, final String fault)

@@ -5,6 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.ByteBuffer;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class FrameCodecTest
 {
@@ -70,6 +72,16 @@ class FrameCodecTest
                 assertEquals(CorruptedFrameException.class, ex.getClass(), "seed " + seed);
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "1603030200010001, TLS", "505249202a204854, gRPC", "474554202f204854, HTTP", "7f00000000000000, MiB" })
+    void shouldNameTheProtocolOfAMisdirectedClient(final String hex, final String cause)
+    {
+        final ByteBuf in = Unpooled.wrappedBuffer(HexFormat.of().parseHex(hex));
+        final String message = assertThrows(CorruptedFrameException.class, () -> FrameCodec.decode(in)).getMessage();
+
+        assertTrue(message.contains(cause), message);
     }
 
     @ParameterizedTest
