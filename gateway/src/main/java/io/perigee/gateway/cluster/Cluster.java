@@ -41,6 +41,7 @@ public final class Cluster
     private final String nameServerAddress;
     private final RouteLookups lookups;
     private List<Broker> registered = List.of();
+    private ErrorCode lastResult = ErrorCode.OK;
 
     public Cluster(final Loop loop, final PerigeeClient client, final Ports ports, final String nameServerAddress)
     {
@@ -132,7 +133,15 @@ public final class Cluster
     private void refresh()
     {
         route(ALL_BROKERS, (code, route) ->
-            loop.after(registered.isEmpty() ? SEARCH_INTERVAL_MS : REFRESH_INTERVAL_MS, this::refresh));
+        {
+            loop.after(registered.isEmpty() ? SEARCH_INTERVAL_MS : REFRESH_INTERVAL_MS, this::refresh);
+            if (code != lastResult)
+            {
+                lastResult = code;
+                loop.notice("NameServers " + client.context().nameServers() + ": " + (ErrorCode.OK == code ?
+                    "brokers found" : code.sentence() + " (" + code.label() + "). " + code.hint()));
+            }
+        });
     }
 
     private List<BrokerInfo> served(final List<BrokerInfo> route)

@@ -41,6 +41,7 @@ class GatewayCommandSystemTest
         {
             gateway.awaitLine("ready  gateway " + HOST + ":" + port);
             assertEquals(503, get("/health").status());
+            Await.until(() -> gateway.errors().contains(nameServer + ": no NameServer answered"));
 
             final Commands.Result second = Commands.run(arguments);
             assertNotEquals(ExitCode.OK, second.exitCode());
