@@ -1,6 +1,7 @@
 package io.perigee.server.command;
 
 import io.perigee.server.terminal.ExitCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,8 +34,9 @@ class ClusterSystemTest
     @BeforeEach
     void createLauncher() throws IOException
     {
-        launcher = Files.writeString(directory.resolve("perigee"), "#!/bin/sh\nexec '" +
-            String.join("' '", ChildCommand.java(List.of("perigee.broker.idle.strategy=backoff"))) + "' \"$@\"\n");
+        final List<String> java = ChildCommand.java(List.of("perigee.broker.idle.strategy=backoff"));
+        launcher = Files.writeString(directory.resolve("perigee"), "#!/bin/sh\nexec '" + java.get(0) +
+            "' $PERIGEE_JVM_OPTS '" + String.join("' '", java.subList(1, java.size())) + "' \"$@\"\n");
         Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
     }
 
@@ -111,6 +114,10 @@ class ClusterSystemTest
         final List<String> restarted = start("--brokers", "2");
         assertEquals(states(started), states(restarted));
         assertEquals(started.get(5), restarted.get(5));
+
+        final Path log = Path.of(cluster(), "g1.log");
+        Await.until(() -> Files.readString(log).contains("serving broker b2"));
+        assertFalse(Files.readString(log).contains("may move the port"));
     }
 
     /** Names and states of the four servers. */

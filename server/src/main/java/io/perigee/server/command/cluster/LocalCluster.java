@@ -1,5 +1,6 @@
 package io.perigee.server.command.cluster;
 
+import io.perigee.gateway.GatewayContext;
 import io.perigee.journal.storage.FileStorageIo;
 import io.perigee.journal.storage.StorageLock;
 import io.perigee.protocol.ClusterName;
@@ -263,8 +264,9 @@ public final class LocalCluster implements AutoCloseable
         // This command has built a checkout already.
         builder.environment().put("PERIGEE_NO_BUILD", "1");
         // As in dev, a quick start counts. An option of the user comes later, and wins.
-        builder.environment().merge(
-            "PERIGEE_JVM_OPTS", "-D" + PerigeeServerContext.WARM_UP + "=0", (theirs, ours) -> ours + " " + theirs);
+        final String option = Kind.GATEWAY == server.kind() ?
+            GatewayContext.BROKERS + "=" + String.join(",", brokerNames()) : PerigeeServerContext.WARM_UP + "=0";
+        builder.environment().merge("PERIGEE_JVM_OPTS", "-D" + option, (theirs, ours) -> ours + " " + theirs);
         try
         {
             return builder.start().pid();
