@@ -380,8 +380,7 @@ final class ClusterCommand implements Callable<Integer>
             .map(LocalServer::name).filter((name) -> name.startsWith("b")).findFirst().orElse("b1");
         if (null != cluster.gateway())
         {
-            terminal.out().println(
-                "gateway " + cluster.gateway() + "  is the NameServer of RocketMQ's clients, not the address below");
+            terminal.out().println("gateway " + cluster.gateway());
         }
         terminal.out().println("Try:  export NAMESRV_ADDR=" + cluster.nameServers());
         final List<String> commands = new ArrayList<>(List.of("topics create orders", "pub orders hello", "cluster"));
@@ -394,6 +393,15 @@ final class ClusterCommand implements Callable<Integer>
         }
         commands.addAll(List.of("cluster kill " + first + " --dir " + directory, "cluster stop --dir " + directory));
         commands.forEach((command) -> terminal.out().println("      " + Terminal.COMMAND + " " + command));
+        if (null != cluster.gateway())
+        {
+            terminal.out().println("RocketMQ's clients read the same variable, but need the gateway:");
+            terminal.out().println("      NAMESRV_ADDR=" + cluster.gateway() + " java -jar application.jar");
+            if (cluster.isSecure())
+            {
+                terminal.out().println("Add their users to " + cluster.secrets());
+            }
+        }
     }
 
     private LocalCluster open(final DirectoryOption directory, final boolean isChanged)

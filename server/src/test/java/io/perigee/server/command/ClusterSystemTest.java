@@ -109,6 +109,9 @@ class ClusterSystemTest
         final List<String> started = start("--secure", "--gateway", "--nameservers", "1", "--brokers", "2");
         assertEquals(List.of("n1 running", "b1 running", "b2 running", "g1 running"), states(started));
         assertTrue(started.get(5).contains("gateway 127.0.0.1:"), started::toString);
+        final String hints = String.join("\n", started);
+        assertTrue(hints.contains("NAMESRV_ADDR=" + started.get(5).split(" ")[1] + " java"), hints);
+        assertTrue(hints.contains("gateway.secrets"), hints);
 
         run(ExitCode.OK, "cluster", "kill", "g1", "--dir", cluster());
         final List<String> restarted = start("--brokers", "2");

@@ -289,8 +289,8 @@ public final class LocalCluster implements AutoCloseable
         return file;
     }
 
-    /** Creates a file without users if it is missing. */
-    private Path secrets()
+    /** The secrets file of the gateway. It is created without users if it is missing. */
+    public Path secrets()
     {
         final Path file = accessDirectory().resolve("gateway.secrets");
         if (!Files.exists(file))
