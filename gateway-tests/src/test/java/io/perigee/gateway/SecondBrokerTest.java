@@ -10,6 +10,7 @@ import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.testkit.process.Await;
 import io.perigee.transport.aeron.AeronClientContext;
+import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.ChannelPreference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,13 +37,11 @@ class SecondBrokerTest
     @Test
     void shouldServeLateBrokerOverUdpThroughItsRestart()
     {
-        final AeronClientContext udp = new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
-        try (GatewayFixture fixture =
-            new GatewayFixture((server) -> {}, (gateway) -> gateway.client().aeronContext(udp)))
+        try (GatewayFixture fixture = overUdp())
         {
             final String firstAddress = fixture.brokerAddress();
             final int port = FreePorts.find("127.0.0.1", 2);
-            PerigeeServer second = launch(fixture, port);
+            PerigeeServer second = launch(fixture, port, "127.0.0.1");
             try (RawClient raw = new RawClient(awaitRoute(fixture)); RawClient first = new RawClient(firstAddress))
             {
                 assertEquals(0, sendUntilAvailable(raw).intValue("queueOffset"));
@@ -52,7 +52,7 @@ class SecondBrokerTest
                 second.close();
                 assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send).code());
 
-                second = launch(fixture, port);
+                second = launch(fixture, port, "127.0.0.1");
                 assertEquals(1, sendUntilAvailable(raw).intValue("queueOffset"));
             }
             finally
@@ -60,6 +60,32 @@ class SecondBrokerTest
                 second.close();
             }
         }
+    }
+
+    @Test
+    void shouldLeaveOutRegisteredBrokerThatDoesNotAnswer()
+    {
+        try (GatewayFixture fixture = overUdp(); RawClient raw = fixture.rawNameServer())
+        {
+            final String topic = fixture.newTopic(1);
+            Await.until(() -> 1 == fixture.gateway().status().brokerCount());
+            final PerigeeServer unreachable = launch(fixture, FreePorts.find("127.0.0.1", 2), "127.0.0.2");
+            try (unreachable)
+            {
+                awaitRoute(fixture);
+                final Command list = raw.call(Command.request(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER));
+
+                assertEquals(ResultCode.SUCCESS, list.code());
+                assertTrue(new String(list.body(), UTF_8).contains(topic));
+                assertEquals(1, fixture.gateway().status().brokerCount());
+            }
+        }
+    }
+
+    private static GatewayFixture overUdp()
+    {
+        final AeronClientContext udp = new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
+        return new GatewayFixture((server) -> {}, (gateway) -> gateway.client().aeronContext(udp));
     }
 
     private Command sendUntilAvailable(final RawClient raw)
@@ -78,12 +104,13 @@ class SecondBrokerTest
         }
     }
 
-    private PerigeeServer launch(final GatewayFixture fixture, final int port)
+    private PerigeeServer launch(final GatewayFixture fixture, final int port, final String advertisedHost)
     {
         final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
             .set(PerigeeServerContext.NAMESERVERS, fixture.nameServer())
             .set(PerigeeServerContext.BROKER_PORT, port)
             .set(PerigeeServerContext.HTTP_ADDRESS, "off")
+            .set(AeronServerContext.ADVERTISED_HOST, advertisedHost)
             .set(BrokerContext.NAME, "a-late")
             .set(JournalContext.DIRECTORY, directory)
             .set(JournalContext.IS_TRIAL, true)

@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * The clients and the traffic of a gateway at one time.
  *
- * @param brokerCount     that have a port.
+ * @param brokerCount     that have a port and answer.
  * @param connectionCount on all ports.
  * @param requestCount    since the start.
  * @param producers       by broker and group.
@@ -46,7 +46,8 @@ public record GatewayStatus(
             clients.consumerGroups(broker).forEach(
                 (name) -> consumers.add(new Group(broker.name(), name, clients.consumers(broker, name).size())));
         }
+        final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
-            cluster.brokers().size(), server.connectionCount(), features.requests.requestCount(), producers, consumers);
+            brokerCount, server.connectionCount(), features.requests.requestCount(), producers, consumers);
     }
 }

@@ -127,7 +127,7 @@ public final class GatewayProcess implements AutoCloseable
     {
         try
         {
-            return 0 == gateway.status().brokerCount() ? "no broker: the gateway has found none to serve" : null;
+            return 0 == gateway.status().brokerCount() ? "no broker: the gateway reaches none; see its log" : null;
         }
         catch (final CompletionException ignore)
         {

@@ -74,6 +74,12 @@ public final class AccessControl implements Access
         policies.get(broker.name()).firstAttempt.thenRun(() -> loop.execute(action));
     }
 
+    /** Whether a broker has answered the last query of its policy. A dead one stays registered for minutes. */
+    public boolean isReachable(final Broker broker)
+    {
+        return policies.get(broker.name()).isReachable();
+    }
+
     /** The policy of the first broker by name that has one. Any thread. */
     public EncodedPolicy policy()
     {

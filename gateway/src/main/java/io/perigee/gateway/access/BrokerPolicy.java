@@ -65,6 +65,11 @@ final class BrokerPolicy
         return mode;
     }
 
+    boolean isReachable()
+    {
+        return null != mode && !isFailing;
+    }
+
     /** Any thread. */
     EncodedPolicy encoded()
     {

@@ -2,11 +2,11 @@ package io.perigee.gateway.admin;
 
 import io.perigee.client.Admin;
 import io.perigee.client.TopicInfo;
+import io.perigee.gateway.access.AccessControl;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
-import io.perigee.gateway.request.Access;
 import io.perigee.gateway.request.Caller;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
@@ -32,9 +32,9 @@ public final class ClusterAdmin
         "pullThreadPoolQueueSize", "pullThreadPoolQueueHeadWaitTimeMills", "pageCacheLockTimeMills");
 
     private final Cluster cluster;
-    private final Access access;
+    private final AccessControl access;
 
-    public ClusterAdmin(final Cluster cluster, final Access access)
+    public ClusterAdmin(final Cluster cluster, final AccessControl access)
     {
         this.cluster = cluster;
         this.access = access;
@@ -43,8 +43,14 @@ public final class ClusterAdmin
     public void addRequests(final RequestTable requests)
     {
         requests.atBroker(RequestCode.GET_BROKER_RUNTIME_INFO, Need.right(Right.MONITOR), ClusterAdmin::onStatus);
-        requests.atNameServer(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, Need.USER,
-            (request) -> listTopics(request, List.copyOf(cluster.brokers()), new TreeSet<>()));
+        requests.atNameServer(RequestCode.GET_ALL_TOPIC_LIST_FROM_NAMESERVER, Need.USER, this::onTopicList);
+    }
+
+    /** As in RocketMQ, dead brokers are left out. If all are dead, the client gets the error of the first. */
+    private void onTopicList(final Request request)
+    {
+        final List<Broker> reachable = cluster.brokers().stream().filter(access::isReachable).toList();
+        listTopics(request, reachable.isEmpty() ? List.copyOf(cluster.brokers()) : reachable, new TreeSet<>());
     }
 
     private static void onStatus(final Request request)
