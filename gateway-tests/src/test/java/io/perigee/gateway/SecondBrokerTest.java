@@ -51,6 +51,7 @@ class SecondBrokerTest
 
                 second.close();
                 assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send).code());
+                assertTrue(Stream.generate(() -> timeToRefuseQuery(raw)).limit(6).anyMatch((t) -> t.toSeconds() < 2));
 
                 second = launch(fixture, port, "127.0.0.1");
                 assertEquals(1, sendUntilAvailable(raw).intValue("queueOffset"));
@@ -86,6 +87,14 @@ class SecondBrokerTest
     {
         final AeronClientContext udp = new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
         return new GatewayFixture((server) -> {}, (gateway) -> gateway.client().aeronContext(udp));
+    }
+
+    private static Duration timeToRefuseQuery(final RawClient raw)
+    {
+        final long startNs = System.nanoTime();
+        assertEquals(ResultCode.SERVICE_NOT_AVAILABLE,
+            raw.call(Command.request(RequestCode.GET_MAX_OFFSET).with("topic", "orders").with("queueId", 0)).code());
+        return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
     private Command sendUntilAvailable(final RawClient raw)

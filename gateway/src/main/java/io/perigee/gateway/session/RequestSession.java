@@ -35,6 +35,9 @@ final class RequestSession implements ConnectionHandler
 {
     /** RocketMQ's clients wait 5 s for an offset. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(4);
+    /** An absence of this length is no failover. Consumers query queue after queue, so a wait delays other brokers. */
+    private static final long OUTAGE_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long OUTAGE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final int MAX_RUNNING = 128;
     private static final int MAX_WAITING = 32 * 1024;
@@ -51,6 +54,7 @@ final class RequestSession implements ConnectionHandler
     private final ArrayDeque<Operation<?>> waiting = new ArrayDeque<>();
     private int runningCount;
     private long pauseEndNs;
+    private long lastOpenNs;
 
     RequestSession(final ClientContext context, final String brokerName, final Runnable onOpen)
     {
@@ -58,6 +62,7 @@ final class RequestSession implements ConnectionHandler
         this.onOpen = onOpen;
         connection = new Connection(context, "", brokerName, Connection.ANY_REPLICA, this);
         pauseEndNs = context.nanoClock().nanoTime();
+        lastOpenNs = pauseEndNs;
     }
 
     <T> CompletableFuture<T> run(final Supplier<CompletableFuture<T>> requests)
@@ -68,7 +73,9 @@ final class RequestSession implements ConnectionHandler
                 new PerigeeException(ErrorCode.LIMIT_REACHED, MAX_WAITING + " requests wait for the broker"));
         }
         final CompletableFuture<T> result = new CompletableFuture<>();
-        waiting.add(new Operation<>(requests, result, context.nanoClock().nanoTime() + TIMEOUT_NS));
+        final long nowNs = context.nanoClock().nanoTime();
+        final boolean isOutage = !connection.session().isOpen() && nowNs - lastOpenNs > OUTAGE_NS;
+        waiting.add(new Operation<>(requests, result, nowNs + (isOutage ? OUTAGE_TIMEOUT_NS : TIMEOUT_NS)));
         return result;
     }
 
@@ -87,6 +94,7 @@ final class RequestSession implements ConnectionHandler
     int poll(final long nowNs)
     {
         int workCount = connection.poll(nowNs, FRAME_LIMIT);
+        lastOpenNs = connection.session().isOpen() ? nowNs : lastOpenNs;
         for (; !waiting.isEmpty(); workCount++)
         {
             if (connection.session().isOpen() && runningCount < MAX_RUNNING && nowNs - pauseEndNs >= 0)
