@@ -47,6 +47,16 @@ health()
     head -n 1 <&3
 }
 
+await_health()
+{
+    local -r deadline=$((SECONDS + 60))
+    until [[ "$(health "$1")" == *' 200 '* ]]
+    do
+        ((SECONDS < deadline)) || return 1
+        sleep 0.1
+    done
+}
+
 await_restart()
 {
     local -r deadline=$((SECONDS + 60))
@@ -102,6 +112,8 @@ install -m 600 /dev/null /etc/perigee/gateway.secrets
 chown perigee /etc/perigee/gateway.{pem,secrets}
 sed -i 's|^#\(perigee.* = /etc/\)|\1|' /etc/perigee/gateway.conf
 expect "an operator can enable it" 'exit 0$' systemctl enable --now perigee-gateway
+expect "its unit is valid" $'^\nexit 0$' systemd-analyze verify perigee-gateway.service
+expect "it reaches the broker from its sandbox" 'exit 0$' await_health 19877
 
 kill -KILL "$(property MainPID)"
 expect "a killed broker is restarted" 'exit 0$' await_restart
