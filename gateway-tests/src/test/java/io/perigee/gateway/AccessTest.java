@@ -1,10 +1,13 @@
 package io.perigee.gateway;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeException;
 import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Identity;
@@ -43,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +63,7 @@ import static io.perigee.gateway.remoting.ResultCode.NO_PERMISSION;
 import static io.perigee.gateway.remoting.ResultCode.SUCCESS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -309,6 +314,51 @@ class AccessTest
             assertEquals(unsignedResult, raw.call(request(RequestCode.GET_TOPIC_CONFIG)).code());
             assertTrue(raw.call(sign("ann", request(RequestCode.GET_TOPIC_CONFIG))).remark().contains(signedRemark));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "missing, only clients with credentials", "foreign, authority", "revoked, revoked",
+        "user, kind gateway" })
+    void shouldReportItsOwnBadCredentialsAndStoreNothing(final String fault, final String reason)
+    {
+        final Path file = ("foreign".equals(fault) ? new TestAuthority("prod") : AUTHORITY)
+            .issue(directory, "user".equals(fault) ? Principal.Kind.USER : Principal.Kind.GATEWAY, "ops");
+        if ("revoked".equals(fault))
+        {
+            apply("ann*", Quotas.NONE,
+                new CredentialsFile(file, SystemEpochClock.INSTANCE, AUDIT::add).current().identity().serial());
+        }
+        final long end = call("ann", request(RequestCode.GET_MAX_OFFSET)).longValue("offset");
+        final List<String> notices = new CopyOnWriteArrayList<>();
+
+        try (Gateway gateway = launch("missing".equals(fault) ? null : file, notices::add);
+            RawClient routes = new RawClient(gateway.address());
+            RawClient raw = new RawClient(routes.call(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO)).json()
+                .object("brokerAddrTable").object("b0").object("brokerAddrs").text("0")))
+        {
+            assertNotEquals(SUCCESS, raw.call(sign("ann", request(RequestCode.SEND_MESSAGE))).code());
+            assertTrue(notices.toString().contains(reason), notices::toString);
+        }
+        assertEquals(end, call("ann", request(RequestCode.GET_MAX_OFFSET)).longValue("offset"));
+    }
+
+    @Test
+    void shouldNotStartWithExpiredCredentials()
+    {
+        final Path file = TestAuthority.write(directory.resolve("old.pem"),
+            AUTHORITY.issue(Principal.Kind.GATEWAY, "g1", Instant.now().minusSeconds(3600)));
+
+        assertEquals(ErrorCode.CREDENTIALS_EXPIRED,
+            assertThrows(PerigeeException.class, () -> launch(file, AUDIT::add).close()).code());
+    }
+
+    private static Gateway launch(final Path credentials, final Consumer<String> notices)
+    {
+        final ClientContext client = new ClientContext().nameServers(fixture.nameServer())
+            .aeronContext(new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
+        return Gateway.launch(new GatewayContext().set(GatewayContext.PORT, 0)
+            .set(GatewayContext.MODE, GatewayMode.INDEPENDENT).set(GatewayContext.SECRETS, secrets.toString())
+            .client(null == credentials ? client : client.credentials(credentials)).noticeHandler(notices));
     }
 
     private static GatewayFixture secured(final String mode, final Consumer<GatewayContext> gatewaySetup)
