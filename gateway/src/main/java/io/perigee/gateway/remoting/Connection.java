@@ -28,6 +28,14 @@ import java.util.function.Consumer;
 public final class Connection
 {
     private static final int MAX_UNSENT_BYTES = 1024 * 1024;
+    private static final int LONG_FRAME_BYTES = 64 * 1024;
+    /** Netty's objects for a write that waits, and its smallest buffer. */
+    private static final int WRITE_BYTES = 512;
+
+    private enum Turn
+    {
+        NONE, AWAITED, GRANTED
+    }
 
     private final Map<Integer, Consumer<Command>> calls = new HashMap<>();
     private final List<Runnable> closeActions = new ArrayList<>();
@@ -38,9 +46,11 @@ public final class Connection
     private final BiConsumer<Connection, Command> handler;
     private ByteBuf input = Unpooled.EMPTY_BUFFER;
     private ByteBuf output;
+    private Turn turn = Turn.NONE;
     private long unsentBytes;
     private long heldBytes;
-    private long lastFrameNs;
+    private long receivedBytes;
+    private long lastActiveNs;
     private int lastOpaque;
     private boolean isPaused;
     private boolean isOpen = true;
@@ -53,7 +63,7 @@ public final class Connection
         this.channel = channel;
         this.remoteAddress = (InetSocketAddress)channel.remoteAddress();
         this.handler = handler;
-        this.lastFrameNs = loop.nowNs();
+        this.lastActiveNs = loop.nowNs();
         channel.pipeline().addLast(new Events());
     }
 
@@ -95,15 +105,15 @@ public final class Connection
     {
         if (isOpen)
         {
+            final int bytesBefore = outputBytes();
             if (null == output)
             {
                 output = channel.alloc().ioBuffer();
                 loop.atEndOfCycle(this::flush);
             }
-            final int start = output.writerIndex();
             FrameCodec.encode(command, output);
-            unsentBytes += output.writerIndex() - start;
-            hold(output.writerIndex() - start);
+            unsentBytes += outputBytes() - bytesBefore;
+            hold(outputBytes() - bytesBefore);
         }
     }
 
@@ -144,6 +154,7 @@ public final class Connection
     public void resume()
     {
         isPaused = false;
+        endTurn();
         readSoon();
     }
 
@@ -157,6 +168,7 @@ public final class Connection
         if (isOpen)
         {
             heldBytes += bytes;
+            lastActiveNs = bytes >= LONG_FRAME_BYTES ? loop.nowNs() : lastActiveNs;
             server.hold(bytes);
         }
     }
@@ -197,15 +209,32 @@ public final class Connection
     }
 
     /**
-     * When the last complete frame was taken.
+     * When the last complete frame was taken, or a long one has grown.
      */
-    long lastFrameNs()
+    long lastActiveNs()
     {
-        return lastFrameNs;
+        return lastActiveNs;
+    }
+
+    long receivedBytes()
+    {
+        return receivedBytes;
+    }
+
+    boolean isPaused()
+    {
+        return isPaused;
+    }
+
+    void onTurn()
+    {
+        turn = Turn.GRANTED;
+        readSoon();
     }
 
     private void append(final ByteBuf bytes)
     {
+        receivedBytes += bytes.readableBytes();
         final int capacity = input.capacity();
         input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), input, bytes);
         hold(input.capacity() - capacity);
@@ -216,14 +245,14 @@ public final class Connection
         Command command;
         while (isReading() && null != (command = FrameCodec.decode(input)))
         {
-            lastFrameNs = loop.nowNs();
-            if (command.isResponse())
+            lastActiveNs = loop.nowNs();
+            if (command.lengthBytes > LONG_FRAME_BYTES)
             {
-                endCall(command.opaque, command);
+                takeLong(command);
             }
             else
             {
-                handler.accept(this, command);
+                take(command);
             }
         }
 
@@ -235,7 +264,48 @@ public final class Connection
         {
             releaseInput();
         }
+        if (input.readableBytes() >= LONG_FRAME_BYTES && Turn.NONE == turn && isReading() && server.isShortOfMemory())
+        {
+            turn = Turn.AWAITED;
+            server.turns.add(this);
+        }
         channel.config().setAutoRead(isReading());
+    }
+
+    private void take(final Command command)
+    {
+        if (command.isResponse())
+        {
+            endCall(command.opaque, command);
+        }
+        else
+        {
+            handler.accept(this, command);
+        }
+    }
+
+    /**
+     * The start of the next frame must not keep the long buffer.
+     */
+    private void takeLong(final Command command)
+    {
+        final ByteBuf rest = input.copy();
+        releaseInput();
+        append(rest);
+        take(command);
+        turn = Turn.NONE;
+        endTurn();
+    }
+
+    /**
+     * A turn includes the pause after its frame, so that frames arrive no faster than the broker takes them.
+     */
+    private void endTurn()
+    {
+        if (Turn.NONE == turn && !isPaused)
+        {
+            server.turns.remove(this);
+        }
     }
 
     private void readSoon()
@@ -248,7 +318,7 @@ public final class Connection
 
     private boolean isReading()
     {
-        return !isPaused && isWritable();
+        return !isPaused && Turn.AWAITED != turn && isWritable();
     }
 
     private void releaseInput()
@@ -258,13 +328,18 @@ public final class Connection
         input = Unpooled.EMPTY_BUFFER;
     }
 
+    private int outputBytes()
+    {
+        return null == output ? 0 : WRITE_BYTES + output.readableBytes();
+    }
+
     private void flush()
     {
         final ByteBuf bytes = output;
         if (null != bytes)
         {
+            final int length = outputBytes();
             output = null;
-            final int length = bytes.readableBytes();
             channel.writeAndFlush(bytes).addListener((written) ->
             {
                 unsentBytes -= length;

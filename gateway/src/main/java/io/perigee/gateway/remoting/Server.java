@@ -31,6 +31,8 @@ public final class Server
     private static final long IDLE_CHECK_INTERVAL_MS = 10_000;
     private static final long NOTICE_INTERVAL_NS = SECONDS.toNanos(10);
 
+    final Turns turns;
+
     private final Set<Connection> connections = new HashSet<>();
     private final Loop loop;
     private final int maxConnections;
@@ -49,6 +51,7 @@ public final class Server
         this.maxConnections = maxConnections;
         this.maxHeldBytes = maxHeldBytes;
         this.nextNoticeNs = loop.nowNs();
+        this.turns = new Turns(loop);
         loop.every(IDLE_CHECK_INTERVAL_MS, this::closeIdle);
     }
 
@@ -86,6 +89,15 @@ public final class Server
     void remove(final Connection connection)
     {
         connections.remove(connection);
+        turns.remove(connection);
+    }
+
+    /**
+     * Leaves room for each input buffer to double, and for the longest frame with its copy.
+     */
+    boolean isShortOfMemory()
+    {
+        return heldBytes > maxHeldBytes / 4;
     }
 
     /**
@@ -98,7 +110,7 @@ public final class Server
         {
             final long nowNs = loop.nowNs();
             final Comparator<Connection> byBurden = Comparator.comparingDouble((connection) ->
-                connection.heldBytes() * (double)(SECONDS.toNanos(1) + nowNs - connection.lastFrameNs()));
+                connection.heldBytes() * (double)(SECONDS.toNanos(1) + nowNs - connection.lastActiveNs()));
             drop(Collections.max(connections, byBurden),
                 "all connections hold more than " + maxHeldBytes + " bytes (perigee.gateway.max.buffered)");
         }
@@ -126,7 +138,7 @@ public final class Server
     private void closeIdle()
     {
         final long nowNs = loop.nowNs();
-        connections.stream().filter((connection) -> nowNs - connection.lastFrameNs() > IDLE_TIMEOUT_NS).toList()
+        connections.stream().filter((connection) -> nowNs - connection.lastActiveNs() > IDLE_TIMEOUT_NS).toList()
             .forEach(Connection::close);
     }
 }

@@ -3,7 +3,10 @@ package io.perigee.gateway.remoting;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.perigee.gateway.loop.Loop;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -12,9 +15,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -35,7 +43,6 @@ class ServerTest
     ServerTest() throws IOException
     {
         loop.start();
-        loop.execute(() -> new Server(loop, 2, 8 * RESPONSE_LENGTH).listen(port, (pipeline) -> {}, this::onRequest));
     }
 
     @AfterEach
@@ -47,6 +54,7 @@ class ServerTest
     @Test
     void shouldTakeNoRequestsOfClientUntilItReads() throws IOException
     {
+        listen(2, this::onRequest);
         final long length = frames(response, 1).length;
         try (Socket slow = request(100); Socket other = request(20))
         {
@@ -62,6 +70,7 @@ class ServerTest
     @Test
     void shouldCloseConnectionBeyondLimit() throws Exception
     {
+        listen(2, this::onRequest);
         try (Socket first = request(1); Socket second = request(1); Socket third = request(0))
         {
             assertEquals(-1, third.getInputStream().read());
@@ -69,6 +78,64 @@ class ServerTest
             assertEquals(0, second.getInputStream().read());
             assertTrue(reports.take().toString().contains("perigee.gateway.max.connections"));
         }
+    }
+
+    @Test
+    void shouldPushBackOnLongFramesBesideClientsThatStopHalfWay() throws Exception
+    {
+        listen(100, (connection, request) -> connection.send(Command.success()));
+        final byte[] frames = frames(Command.request(RequestCode.SEND_MESSAGE).body(new byte[500_000]), 2);
+        final List<Socket> sockets = new ArrayList<>();
+        final CompletableFuture<Void> written = new CompletableFuture<>();
+        for (int i = 0; i < 24; i++)
+        {
+            sockets.add(request(0));
+        }
+        loop.execute(written.completeOnTimeout(null, 5, TimeUnit.SECONDS)::join);
+        for (int i = 0; i < sockets.size(); i++)
+        {
+            sockets.get(i).getOutputStream().write(frames, 0, i < 2 ? 400_000 : frames.length);
+        }
+        written.complete(null);
+
+        for (final Socket socket : sockets.subList(2, sockets.size()))
+        {
+            socket.getInputStream().skipNBytes(frames(Command.success(), 2).length);
+        }
+        assertNull(reports.peek());
+        CloseHelper.closeAll(sockets);
+    }
+
+    @Test
+    void shouldCountBuffersOfShortUnreadResponses() throws Exception
+    {
+        listen(1, (connection, request) ->
+        {
+            connection.channel().pipeline().addFirst(new FullSocket());
+            loop.add((nowNs) -> sendUntilFull(connection));
+        });
+        try (Socket socket = request(1))
+        {
+            assertTrue((int)reports.take() < 2048);
+            assertEquals(0, socket.getInputStream().available());
+        }
+    }
+
+    private int sendUntilFull(final Connection connection)
+    {
+        if (!connection.isWritable())
+        {
+            reports.add(requestCount.get());
+            return 0;
+        }
+        connection.send(Command.success());
+        return requestCount.incrementAndGet();
+    }
+
+    private void listen(final int maxConnections, final BiConsumer<Connection, Command> handler)
+    {
+        loop.execute(
+            () -> new Server(loop, maxConnections, 8 * RESPONSE_LENGTH).listen(port, (pipeline) -> {}, handler));
     }
 
     private void onRequest(final Connection connection, final Command request)
@@ -90,5 +157,13 @@ class ServerTest
         final ByteBuf frames = Unpooled.buffer();
         IntStream.range(0, count).forEach((i) -> FrameCodec.encode(command, frames));
         return ByteBufUtil.getBytes(frames);
+    }
+
+    private static final class FullSocket extends ChannelOutboundHandlerAdapter
+    {
+        @Override
+        public void flush(final ChannelHandlerContext context)
+        {
+        }
     }
 }
