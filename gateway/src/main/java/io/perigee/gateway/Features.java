@@ -14,8 +14,10 @@ import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.pop.Popping;
 import io.perigee.gateway.produce.Producing;
+import io.perigee.gateway.remoting.Server;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.route.Routes;
+import io.perigee.gateway.session.ReadAhead;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.gateway.standby.Standby;
 
@@ -28,7 +30,7 @@ final class Features
     final ClientTable clients;
     final RequestTable requests;
 
-    Features(final GatewayContext context, final Loop loop, final Cluster cluster)
+    Features(final GatewayContext context, final Loop loop, final Cluster cluster, final Server server)
     {
         access = new AccessControl(loop, cluster, context.get(GatewayContext.SECRETS),
             context.get(GatewayContext.PLAIN_SIGNATURES), context.auditHandler());
@@ -43,7 +45,7 @@ final class Features
 
         new Routes(cluster).addRequests(requests);
 
-        final Consuming consuming = new Consuming(loop, cluster, clients);
+        final Consuming consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);

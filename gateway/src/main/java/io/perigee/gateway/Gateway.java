@@ -47,10 +47,10 @@ public final class Gateway implements AutoCloseable
         address = HostPort.text(advertised.getHostString(), advertised.getPort());
 
         final Cluster cluster = new Cluster(loop, client, ports, address);
-        final Features features = new Features(context, loop, cluster);
-        access = features.access;
         final Server server =
             new Server(loop, context.get(GatewayContext.MAX_CONNECTIONS), context.get(GatewayContext.MAX_BUFFERED));
+        final Features features = new Features(context, loop, cluster, server);
+        access = features.access;
         status = () -> GatewayStatus.of(cluster, server, features);
         features.requests.serve(server, nameServer, null);
         cluster.onBroker((broker) -> access.whenReady(

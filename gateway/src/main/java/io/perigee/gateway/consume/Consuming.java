@@ -36,7 +36,7 @@ public final class Consuming
     private final QueueLocks locks;
     private final Retries retries;
 
-    public Consuming(final Loop loop, final Cluster cluster, final ClientTable clients)
+    public Consuming(final Loop loop, final Cluster cluster, final ClientTable clients, final ReadAhead memory)
     {
         this.loop = loop;
         this.cluster = cluster;
@@ -44,7 +44,6 @@ public final class Consuming
         locks = new QueueLocks(loop);
         retries = new Retries(brokers::get, locks);
 
-        final ReadAhead memory = new ReadAhead();
         cluster.onBroker((broker) ->
             brokers.put(broker, new BrokerGroups(loop, cluster.client().context(), broker, clients, memory)));
         clients.listen(this::announceMembers);

@@ -95,7 +95,7 @@ public final class Server
     /**
      * Leaves room for each input buffer to double, and for the longest frame with its copy.
      */
-    boolean isShortOfMemory()
+    public boolean isShortOfMemory()
     {
         return heldBytes > maxHeldBytes / 4;
     }

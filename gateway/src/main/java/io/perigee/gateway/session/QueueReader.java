@@ -20,9 +20,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class QueueReader
 {
+    static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private static final int WINDOW_BYTES = 256 * 1024;
     private static final int OBJECT_BYTES = 1024;
-    private static final long RETRY_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long MISSING_TOPIC_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final PullSession pulls;
@@ -43,8 +44,10 @@ public final class QueueReader
     private long receivedBytes;
     private long creditLimitBytes;
     private int bufferedBytes;
-    /** The record whose parts are arriving; otherwise null. */
+    /** The record whose parts are arriving or requested; otherwise null. */
     private UnsafeBuffer longRecord;
+    /** Of the next record, if there was no room for it; otherwise 0. */
+    private int refusedLength;
     private long pauseEndNs;
     private boolean isWanted = true;
     private boolean isLocating;
@@ -149,6 +152,7 @@ public final class QueueReader
         stop();
         position.queueOffset = offset();
         position.lastTerm = 0;
+        refusedLength = 0;
         movedOffset = GroupOffset.NONE;
         failure = null;
         messages.clear();
@@ -195,6 +199,7 @@ public final class QueueReader
 
     void onRecords(final RecordsDecoder frame)
     {
+        dropLongRecord();
         int offset = frame.limit() + RecordsDecoder.recordsHeaderLength();
         for (final int end = offset + frame.recordsLength(); offset < end; offset += view.length())
         {
@@ -209,14 +214,10 @@ public final class QueueReader
     void onPart(final RecordPartDecoder frame)
     {
         final int length = frame.recordLengthBytes();
-        if (null == longRecord)
+        if ((null == longRecord || length != longRecord.capacity()) && !beginLongRecord(length))
         {
-            if (!memory.beginLongRecord(length))
-            {
-                pause(RETRY_PAUSE_NS);
-                return;
-            }
-            longRecord = new UnsafeBuffer(new byte[length]);
+            stop();
+            return;
         }
 
         final int end = frame.recordOffset() + frame.getSlice(longRecord, frame.recordOffset(), frame.sliceLength());
@@ -256,7 +257,7 @@ public final class QueueReader
             isLocating = true;
             pulls.requests.range(name).whenComplete(this::onLocated);
         }
-        else if (pulls.isReady())
+        else if (pulls.isReady() && (0 == refusedLength || beginLongRecord(refusedLength)))
         {
             pullId = pulls.open(this, queue, position, limitBytes);
             creditLimitBytes = 0 == pullId ? 0 : limitBytes;
@@ -336,6 +337,16 @@ public final class QueueReader
     {
         memory.onBuffered(this, bufferedBytes, bufferedBytes + lengthBytes);
         bufferedBytes += lengthBytes;
+    }
+
+    /** Without room, the next attempt waits for a {@link #peek()}, so a client that does not read causes no work. */
+    private boolean beginLongRecord(final int length)
+    {
+        dropLongRecord();
+        isWanted = memory.beginLongRecord(length, pulls.nowNs);
+        longRecord = isWanted ? new UnsafeBuffer(new byte[length]) : null;
+        refusedLength = isWanted ? 0 : length;
+        return isWanted;
     }
 
     private void dropLongRecord()

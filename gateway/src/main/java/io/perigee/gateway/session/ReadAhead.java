@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /**
  * Bounds the memory of the readers of all brokers together.
@@ -17,12 +18,24 @@ public final class ReadAhead
     private static final long MAX_PARTIAL_BYTES = 16L << 20;
     /** Of the readers themselves, with their filters. */
     private static final long MAX_READER_BYTES = 32L << 20;
+    /** While responses pile up, records of this length are read at 40 MB/s, which a network can take. */
+    private static final int PACED_BYTES = 256 * 1024;
+    private static final long PACE_NS_PER_BYTE = 25;
 
     /** Those with messages; the first has had some for the longest time. */
     private final Set<QueueReader> readers = new LinkedHashSet<>();
     private final Budget readerBytes = new Budget(MAX_READER_BYTES);
+    private final BooleanSupplier isCongested;
+    private long pacedAtNs;
+    private long paceDebtNs;
     private long bufferedBytes;
     private long partialBytes;
+
+    /** @param isCongested whether the connections of the clients are short of memory. */
+    public ReadAhead(final BooleanSupplier isCongested)
+    {
+        this.isCongested = isCongested;
+    }
 
     void addReader(final Object owner, final int footprintBytes)
     {
@@ -52,10 +65,11 @@ public final class ReadAhead
         }
     }
 
-    /** Returns false if the record must wait until others are complete. */
-    boolean beginLongRecord(final int lengthBytes)
+    /** Returns false if the record must wait for others. */
+    boolean beginLongRecord(final int lengthBytes, final long nowNs)
     {
-        final boolean hasRoom = 0 == partialBytes || partialBytes + lengthBytes <= MAX_PARTIAL_BYTES;
+        final boolean hasRoom = (0 == partialBytes || partialBytes + lengthBytes <= MAX_PARTIAL_BYTES) &&
+            (lengthBytes < PACED_BYTES || !isCongested.getAsBoolean() || tryPace(lengthBytes, nowNs));
         partialBytes += hasRoom ? lengthBytes : 0;
         return hasRoom;
     }
@@ -72,5 +86,15 @@ public final class ReadAhead
         {
             readers.iterator().next().shed();
         }
+    }
+
+    /** Admits as much at once as lasts until the refused readers try again. */
+    private boolean tryPace(final int lengthBytes, final long nowNs)
+    {
+        paceDebtNs = 0 == paceDebtNs ? 0 : Math.max(0, paceDebtNs - (nowNs - pacedAtNs));
+        pacedAtNs = nowNs;
+        final boolean isDue = paceDebtNs < QueueReader.RETRY_PAUSE_NS;
+        paceDebtNs += isDue ? lengthBytes * PACE_NS_PER_BYTE : 0;
+        return isDue;
     }
 }
