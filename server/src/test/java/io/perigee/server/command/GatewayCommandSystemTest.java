@@ -4,6 +4,7 @@ import io.perigee.server.FreePorts;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Await;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +16,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -78,6 +80,40 @@ class GatewayCommandSystemTest
             }
             dev.terminate();
             assertEquals(ExitCode.OK, dev.awaitExit(), dev::errors);
+        }
+    }
+
+    /** The heap of a child is 128 MiB, half of the gateway's usual one. */
+    @Test
+    @Tag("long")
+    void shouldHoldFiveThousandIdleConnections() throws IOException
+    {
+        final List<Socket> sockets = new ArrayList<>();
+        try (ChildCommand dev = ChildCommand.start(
+            directory, List.of(), "dev", "--port", Integer.toString(port + 5), "--data", directory + "/data");
+            ChildCommand gateway = ChildCommand.start(directory, List.of(), "gateway", "-n", nameServer,
+                "--port", Integer.toString(port), "--broker-port", Integer.toString(port + 4)))
+        {
+            gateway.awaitLine("ready ");
+            Await.until(() -> 200 == get("/health").status());
+            while (sockets.size() < 5000)
+            {
+                final Socket socket = new Socket(HOST, port + 4);
+                sockets.add(socket);
+                socket.setSoTimeout(30_000);
+                sendHeartbeat(new DataOutputStream(socket.getOutputStream()));
+                assertNotEquals(-1, socket.getInputStream().read(), gateway::errors);
+            }
+            assertEquals(5000, get("/metrics").value("perigee_gateway_connections"));
+
+            CloseHelper.closeAll(sockets);
+            Await.until(() -> 0 == get("/metrics").value("perigee_gateway_connections"));
+            dev.terminate();
+            assertEquals(ExitCode.OK, dev.awaitExit(), dev::errors);
+        }
+        finally
+        {
+            CloseHelper.closeAll(sockets);
         }
     }
 
