@@ -56,7 +56,7 @@ class ReaderFailoverTest
         final Publisher publisher = client.addIdempotentPublisher(QUEUE.topic(), "b0", 0);
         final GroupSession session = new GroupSession(context, "b0", () -> {});
         final QueueReaders readers = new QueueReaders(context, session, new ReadAhead(() -> false));
-        final QueueReader reader = readers.open(QUEUE, filter, 0);
+        final QueueReader reader = readers.open(this, QUEUE, filter, 0);
         reader.listen(() -> drain(reader));
         cluster.poll(client, () -> publisher.poll() +
             session.poll(context.nanoClock().nanoTime()) + readers.poll(context.nanoClock().nanoTime()));
