@@ -1,12 +1,13 @@
 package io.perigee.gateway.remoting;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.CorruptedFrameException;
 
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.stream.IntStream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -26,6 +27,11 @@ public final class FrameCodec
     /** Holds the longest properties of a message, even if JSON escapes each character. */
     private static final int MAX_HEADER_LENGTH = 256 * 1024;
     private static final int MAX_FIELDS = 128;
+    /** The map of a send or a pull need not grow. */
+    private static final int FIELDS_CAPACITY = 32;
+    /** All names and many values of a send are one of these. */
+    private static final String[] CHARACTERS =
+        IntStream.rangeClosed(0, Byte.MAX_VALUE).mapToObj((c) -> Character.toString(c).intern()).toArray(String[]::new);
     private static final int PREFIX_LENGTH = 8;
     private static final int JSON = 0;
     private static final byte TLS_HANDSHAKE = 0x16;
@@ -66,12 +72,12 @@ public final class FrameCodec
         try
         {
             final byte[] header = readBytes(in.skipBytes(PREFIX_LENGTH), headerLength);
-            final Command command = JSON == format ? readJson(header) : readBinary(Unpooled.wrappedBuffer(header));
+            final Command command = JSON == format ? readJson(header) : readBinary(ByteBuffer.wrap(header));
             require(command.fields().size() <= MAX_FIELDS, "a header has more than " + MAX_FIELDS + " fields");
             command.lengthBytes = (int)length;
             return command.body(readBytes(in, (int)length - PREFIX_LENGTH - headerLength));
         }
-        catch (final Refusal | IndexOutOfBoundsException | IllegalArgumentException ex)
+        catch (final Refusal | IndexOutOfBoundsException | BufferUnderflowException | IllegalArgumentException ex)
         {
             throw new CorruptedFrameException("a header is malformed", ex);
         }
@@ -120,25 +126,26 @@ public final class FrameCodec
         out.writeBytes(header.append(",\"version\":").append(command.version).append('}').toString().getBytes(UTF_8));
     }
 
-    private static Command readBinary(final ByteBuf header)
+    private static Command readBinary(final ByteBuffer header)
     {
-        final int code = header.readShort();
-        final int language = header.readByte();
-        final int version = header.readShort();
-        final int opaque = header.readInt();
-        final int flags = header.readInt();
-        final String remark = readText(header, header.readInt());
-        final Command command = new Command(code, remark.isEmpty() ? null : remark, new HashMap<>());
+        final int code = header.getShort();
+        final int language = header.get();
+        final int version = header.getShort();
+        final int opaque = header.getInt();
+        final int flags = header.getInt();
+        final String remark = readText(header, header.getInt());
+        final Command command = new Command(code, remark.isEmpty() ? null : remark, new HashMap<>(FIELDS_CAPACITY));
         command.language = language(language);
         command.version = version;
         command.opaque = opaque;
         command.flags = flags;
         command.isBinary = true;
 
-        final ByteBuf fields = header.readSlice(header.readInt());
-        while (fields.isReadable())
+        final int fieldsLength = header.getInt();
+        final ByteBuffer fields = header.slice(header.position(), fieldsLength);
+        while (fields.hasRemaining())
         {
-            command.with(readText(fields, fields.readShort()), readText(fields, fields.readInt()));
+            command.with(readText(fields, fields.getShort()), readText(fields, fields.getInt()));
         }
         return command;
     }
@@ -153,7 +160,8 @@ public final class FrameCodec
         out.writeInt(0);
         command.fields().forEach((name, value) ->
         {
-            out.writeShort(ByteBufUtil.utf8Bytes(name)).writeCharSequence(name, UTF_8);
+            final byte[] bytes = name.getBytes(UTF_8);
+            out.writeShort(bytes.length).writeBytes(bytes);
             writeText(out, value);
         });
         setLength(out, start);
@@ -171,14 +179,17 @@ public final class FrameCodec
         return bytes;
     }
 
-    private static String readText(final ByteBuf in, final int length)
+    private static String readText(final ByteBuffer in, final int length)
     {
-        return in.readSlice(length).toString(UTF_8);
+        final int start = in.arrayOffset() + in.position();
+        final byte[] bytes = in.position(in.position() + length).array();
+        return 1 == length && bytes[start] >= 0 ? CHARACTERS[bytes[start]] : new String(bytes, start, length, UTF_8);
     }
 
     private static void writeText(final ByteBuf out, final String text)
     {
-        out.writeInt(ByteBufUtil.utf8Bytes(text)).writeCharSequence(text, UTF_8);
+        final byte[] bytes = text.getBytes(UTF_8);
+        out.writeInt(bytes.length).writeBytes(bytes);
     }
 
     private static void setLength(final ByteBuf out, final int index)
