@@ -29,6 +29,7 @@ final class RigOptions
     private static final long MAX_SIZE_BYTES = 4L << 20;
     private static final long DEFAULT_RATE = 50_000;
     private static final long DEFAULT_ROCKETMQ_RATE = 1_000;
+    private static final long ROCKETMQ_WARMUP_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long MAX_WINDOW = 1L << 16;
     private static final long MAX_SUBSCRIBERS = 64;
     private static final long MAX_ROUND_TRIP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -68,7 +69,7 @@ final class RigOptions
     private long durationNs;
 
     @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "10s", converter = Converters.Duration.class,
-        description = "load before the measurement (default: ${DEFAULT-VALUE})")
+        description = "load before the measurement (default: ${DEFAULT-VALUE}; 60s with --api rocketmq)")
     private long warmupNs;
 
     @Option(names = "--window", paramLabel = "N", defaultValue = "4096", converter = Converters.Count.class,
@@ -205,7 +206,7 @@ final class RigOptions
             .with(LoadFlag.POLLING, "classic-polling".equalsIgnoreCase(api))
             .subscribers(subscribers)
             .durationNs(isQuick ? QUICK_DURATION_NS : durationNs)
-            .warmupNs(isQuick ? QUICK_WARMUP_NS : warmupNs)
+            .warmupNs(isQuick ? QUICK_WARMUP_NS : warmupNs())
             .window((int)window)
             .idle(idle)
             .forceBytes((int)(null == forceBytes ? RecordLayout.recordLength((int)sizeBytes) : forceBytes))
@@ -227,6 +228,12 @@ final class RigOptions
     {
         return null != rate ? rate : 1 == window ? LoadSettings.MAX_RATE :
             isRocketMq() ? DEFAULT_ROCKETMQ_RATE : DEFAULT_RATE;
+    }
+
+    private long warmupNs()
+    {
+        final boolean isChosen = spec.commandLine().getParseResult().hasMatchedOption("--warmup");
+        return isRocketMq() && !isChosen ? ROCKETMQ_WARMUP_NS : warmupNs;
     }
 
     /** Whether one transport was chosen. */
@@ -291,7 +298,7 @@ final class RigOptions
         checkRange("--runs", runsOr(1), 1, 1000);
         checkRange("--force-bytes", null == forceBytes ? 1 : forceBytes, 1, MAX_SIZE_BYTES);
         checkRange("--duration", durationNs, 1, TimeUnit.DAYS.toNanos(1));
-        checkRange("--warmup", warmupNs, 0, TimeUnit.DAYS.toNanos(1));
+        checkRange("--warmup", warmupNs(), 0, TimeUnit.DAYS.toNanos(1));
         checkName("--transport", hasTransport() ? transport : "ipc", List.of("ipc", "udp"));
         checkName("--flush", flush, List.of("async", "sync"));
         checkName("--threading", threading, List.of("shared", "dedicated"));

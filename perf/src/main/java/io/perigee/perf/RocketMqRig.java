@@ -4,6 +4,7 @@ import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.process.Workspace;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
 import io.perigee.protocol.ClusterName;
 import io.perigee.server.FreePorts;
@@ -53,9 +54,10 @@ final class RocketMqRig implements AutoCloseable
         this.workspace = workspace;
         this.settings = settings;
         perigeeFlags = jvmFlags;
-        // RocketMQ keeps its data and logs in the home directory.
+        // RocketMQ keeps its data and logs in the home directory. Its own benchmarks use binary headers, too.
         apacheFlags = jvmFlags.after(settings.rocketMqLib() + File.separator + "*").within(List.of(),
-            List.of("-Duser.home=" + settings.dataDirectory(), "-Drocketmq.home.dir=" + settings.dataDirectory()));
+            List.of("-Duser.home=" + settings.dataDirectory(), "-Drocketmq.home.dir=" + settings.dataDirectory(),
+            "-Drocketmq.serialize.type=ROCKETMQ", "-XX:+UseTransparentHugePages"));
     }
 
     LoadResult run()
@@ -69,7 +71,7 @@ final class RocketMqRig implements AutoCloseable
         {
             startPerigee();
         }
-        return new LoadLauncher(apacheFlags.within(List.of(), CLIENT_FLAGS)).runLoad(settings, servers);
+        return settings.isOpenLoop() && settings.warmupNs() > 0 ? runAfterFullLoad() : runLoad(settings);
     }
 
     @Override
@@ -83,6 +85,19 @@ final class RocketMqRig implements AutoCloseable
         CloseHelper.closeAll(servers);
     }
 
+    /** Only full load gets the code of these JVMs compiled, so a warm run at a rate measures the throughput first. */
+    private LoadResult runAfterFullLoad()
+    {
+        final LoadResult full = runLoad(LoadStep.combine(settings, List.of(
+            new LoadStep(LoadSettings.MAX_RATE, settings.window()), new LoadStep(settings.rate(), settings.window()))));
+        return full.isFailed() ? full : full.step(1).throughput(full.json().path("throughput").asDouble());
+    }
+
+    private LoadResult runLoad(final LoadSettings load)
+    {
+        return new LoadLauncher(apacheFlags.within(List.of(), CLIENT_FLAGS)).runLoad(load, servers);
+    }
+
     private void startPerigee()
     {
         settings.aeronDirectory(workspace.newDriverDirectory().toString());
@@ -94,13 +109,15 @@ final class RocketMqRig implements AutoCloseable
 
     private void startRocketMq()
     {
-        start("NameServer", "The Name Server boot success", apacheFlags.command(
-            false, List.of(), "org.apache.rocketmq.namesrv.NamesrvStartup", configure(nameServerPort)));
+        start("NameServer", "The Name Server boot success", apacheFlags.command(false,
+            List.of("-XX:TieredStopAtLevel=1"), "org.apache.rocketmq.namesrv.NamesrvStartup",
+            configure(nameServerPort)));
         start("broker", "The broker[", apacheFlags.command(
             false, BROKER_FLAGS, "org.apache.rocketmq.broker.BrokerStartup", configure(brokerPort,
             "namesrvAddr=" + settings.nameserver(), "brokerIP1=" + HOST, "brokerIP2=" + HOST, "brokerName=b0",
             "brokerClusterName=" + ClusterName.DEFAULT,
             "flushDiskType=" + settings.flush().toUpperCase(Locale.ROOT) + "_FLUSH",
+            "useEpollNativeSelector=true", "serverNettyWorkerGroupEnable=false",
             // By default a send fails when it has waited for 200 ms, as in a full window.
             "brokerFastFailureEnable=false", "osPageCacheBusyTimeOutMills=10000")));
     }

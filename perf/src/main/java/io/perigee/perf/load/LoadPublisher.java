@@ -24,6 +24,12 @@ interface LoadPublisher extends AutoCloseable
      */
     int poll();
 
+    /** The same while no message is due; it may sleep until one is. */
+    default int pollBefore(final long dueNs)
+    {
+        return poll();
+    }
+
     @Override
     void close();
 }

@@ -149,7 +149,7 @@ final class PublisherLoop implements Runnable, AckListener
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
         awaitPhase(Phase.WARMUP);
-        if (isTimed && 0 == sent && step.warmupNs() > 0)
+        if (isTimed && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq())
         {
             warmUpQuickly();
         }
@@ -226,9 +226,10 @@ final class PublisherLoop implements Runnable, AckListener
         final long first = sent;
         final long limit = burstLimit(end);
         final long nowNs = System.nanoTime();
+        long dueNs = nowNs;
         while (sent < limit)
         {
-            final long dueNs = schedule.intendedNs(sent - begin);
+            dueNs = schedule.intendedNs(sent - begin);
             if (nowNs - dueNs < 0 || !offer(dueNs))
             {
                 break;
@@ -236,7 +237,7 @@ final class PublisherLoop implements Runnable, AckListener
             lastSentNs = nowNs;
             maxLatenessNs = Math.max(maxLatenessNs, nowNs - dueNs);
         }
-        idleStrategy.idle((int)(sent - first) + publisher.poll());
+        idleStrategy.idle((int)(sent - first) + (nowNs - dueNs < 0 ? publisher.pollBefore(dueNs) : publisher.poll()));
     }
 
     /** Until so many messages were sent, or for so long; what is 0 does not count. Without either there is no load. */

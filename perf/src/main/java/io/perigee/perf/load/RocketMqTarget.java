@@ -37,16 +37,21 @@ final class RocketMqTarget implements LoadTarget
     private static final int QUEUE_COUNT = 4;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The threads of the rig must leave the cores to those of the client. */
-    private static final long PUBLISHER_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
-    private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long SUBSCRIBER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** For each message of a full window; far less than the client takes to send it. */
+    private static final long WINDOW_PAUSE_NS = 250;
+    /** Linux ends a sleep about this late. */
+    private static final long TIMER_SLACK_NS = TimeUnit.MICROSECONDS.toNanos(60);
 
     private final DefaultMQProducer producer = new DefaultMQProducer(NAME);
     private final String nameServer;
+    private final int window;
 
     @SuppressWarnings("deprecation")
     RocketMqTarget(final LoadSettings settings)
     {
         nameServer = settings.nameserver();
+        window = settings.window();
         producer.setNamesrvAddr(nameServer);
         producer.setSendMsgTimeout((int)TIMEOUT.toMillis());
         producer.setRetryTimesWhenSendAsyncFailed(0);
@@ -161,16 +166,23 @@ final class RocketMqTarget implements LoadTarget
         @Override
         public int poll()
         {
+            return settleAfter(hasSent ? 0 : window * WINDOW_PAUSE_NS);
+        }
+
+        @Override
+        public int pollBefore(final long dueNs)
+        {
+            return settleAfter(dueNs - TIMER_SLACK_NS - System.nanoTime());
+        }
+
+        private int settleAfter(final long pauseNs)
+        {
+            LockSupport.parkNanos(pauseNs);
             if (null != failure)
             {
                 throw new RunException("a send failed: " + failure.getMessage(), failure);
             }
-            final int count = stored.getAndSet(0);
-            ackListener.onSettled(count, true);
-            if (0 == count && !hasSent)
-            {
-                LockSupport.parkNanos(PUBLISHER_PAUSE_NS);
-            }
+            ackListener.onSettled(stored.getAndSet(0), true);
             hasSent = false;
 
             // A yield of the caller after the pause would delay the next message.

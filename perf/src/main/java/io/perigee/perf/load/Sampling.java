@@ -20,7 +20,7 @@ final class Sampling
         final boolean isFullLoad =
             settings.isOpenLoop() ? settings.rate() > MAX_FULLY_TIMED_RATE : settings.window() > BLOCK;
         this.isTimed = settings.workload().isTimed();
-        this.mask = isFullLoad ? BLOCK - 1 : 0;
+        this.mask = isFullLoad && !settings.isRocketMq() ? BLOCK - 1 : 0;
     }
 
     boolean isTimed(final long sequence)

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * One measurement of a run. A run can have several, which share its JVMs, connections and warm-up. They must be of one
- * kind, all at a rate or all at full load, and the first one has the widest window.
+ * One measurement of a run. A run can have several, which share its JVMs, connections and warm-up. The first one has
+ * the widest window. They must be of one kind, all at a rate or all at full load, except with RocketMQ's client.
  *
  * @param rate   in messages per second, or {@link LoadSettings#MAX_RATE}.
  * @param window in messages.
@@ -16,6 +16,8 @@ public record LoadStep(long rate, int window)
 {
     private static final String KEY = "further-steps";
     private static final long FURTHER_WARMUP_NS = TimeUnit.SECONDS.toNanos(1);
+    /** RocketMQ's client and the servers are partly recompiled when full load ends. */
+    private static final int ROCKETMQ_WARMUP_DIVISOR = 10;
 
     /** The settings of a run with these steps. */
     public static LoadSettings combine(final LoadSettings settings, final List<LoadStep> steps)
@@ -28,13 +30,15 @@ public record LoadStep(long rate, int window)
     public static List<LoadSettings> split(final LoadSettings settings)
     {
         final List<LoadSettings> steps = new ArrayList<>(List.of(settings));
+        final long warmupNs = settings.isRocketMq() ?
+            settings.warmupNs() / ROCKETMQ_WARMUP_DIVISOR : Math.min(settings.warmupNs(), FURTHER_WARMUP_NS);
         for (final String step : settings.text(KEY).split(" "))
         {
             if (!step.isEmpty())
             {
                 final String[] parts = step.split("/");
                 steps.add(new LoadStep(Long.parseLong(parts[0]), Integer.parseInt(parts[1])).applyTo(settings)
-                    .warmupNs(Math.min(settings.warmupNs(), FURTHER_WARMUP_NS)));
+                    .warmupNs(warmupNs));
             }
         }
         return steps;
