@@ -118,12 +118,12 @@ public final class Loop implements Executor, AutoCloseable
 
     public void every(final long periodMs, final Runnable task)
     {
-        sockets.scheduleWithFixedDelay(() -> attempt(task), periodMs, periodMs, MILLISECONDS);
+        sockets.scheduleWithFixedDelay(() -> onTimer(task), periodMs, periodMs, MILLISECONDS);
     }
 
     public Future<?> after(final long delayMs, final Runnable task)
     {
-        return sockets.schedule(() -> attempt(task), delayMs, MILLISECONDS);
+        return sockets.schedule(() -> onTimer(task), delayMs, MILLISECONDS);
     }
 
     public void atEndOfCycle(final Runnable task)
@@ -244,6 +244,15 @@ public final class Loop implements Executor, AutoCloseable
         catch (final InterruptedException ex)
         {
             onError(ex);
+        }
+    }
+
+    /** While the loop closes, the workers would reject what a timer gives them. */
+    private void onTimer(final Runnable task)
+    {
+        if (!isClosed)
+        {
+            attempt(task);
         }
     }
 
