@@ -10,6 +10,7 @@ import io.perigee.transport.TransportResult;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -232,7 +233,8 @@ class VanishSystemTest
             pair.await("ready", () -> child.hasLine("ready"));
             final ClientLink link = pair.client.connect(PeerProcess.addressOfServer(port, directory), Lane.REQUEST);
             child.kill();
-            PrivateDirectory.delete(Path.of(directory));
+            // A driver that starts in another JVM may remove the dead one's directory first.
+            IoUtil.delete(Path.of(directory).toFile(), true);
 
             assertTrue(awaitEnd(link).isClosed());
             assertEquals(ErrorCode.BROKER_UNREACHABLE, link.fault(), link.explanation());
