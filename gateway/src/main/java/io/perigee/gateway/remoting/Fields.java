@@ -49,8 +49,10 @@ public interface Fields
         return null == text(name, null) ? defaultValue : intValue(name);
     }
 
+    /** The C++ client writes 1. */
     default boolean isTrue(final String name)
     {
-        return Boolean.parseBoolean(text(name, null));
+        final String value = text(name, null);
+        return Boolean.parseBoolean(value) || "1".equals(value);
     }
 }
