@@ -7,8 +7,6 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
-import io.perigee.gateway.remoting.RequestCode;
-import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.ErrorCode;
 
 import java.util.function.Consumer;
@@ -78,9 +76,10 @@ public final class Request
         {
             isAnswered = true;
             connection.hold(-heldBytes);
-            if (!command.isOneWay() && !wouldSkipBacklog(response))
+            final Command safe = command.isOneWay() ? null : MisreadErrors.replace(command, response);
+            if (null != safe)
             {
-                connection.send(response.answering(command));
+                connection.send(safe.answering(command));
             }
         }
     }
@@ -164,16 +163,5 @@ public final class Request
     void authenticate(final Access access)
     {
         caller = access.authenticate(connection, command, broker);
-    }
-
-    /**
-     * Older clients take any error of an offset query for "no offset", and start at the end of the queue. After a
-     * timeout they repeat the query instead.
-     */
-    private boolean wouldSkipBacklog(final Command response)
-    {
-        return RequestCode.QUERY_CONSUMER_OFFSET == command.code() &&
-            ResultCode.SUCCESS != response.code() && ResultCode.QUERY_NOT_FOUND != response.code() &&
-            (command.version() < Command.VERSION || !"JAVA".equals(command.language()));
     }
 }
