@@ -76,8 +76,7 @@ final class RequestReply
     {
         final String id = message.properties().get(CORRELATION_ID);
         final String clientId = message.properties().put(REPLY_TO, tag);
-        final String ttl = message.properties().getOrDefault(MessageConst.PROPERTY_MESSAGE_TTL, "");
-        final long ttlNs = MILLISECONDS.toNanos(TTL.matcher(ttl).matches() ? Long.parseLong(ttl) : TTL_DEFAULT_MS);
+        final long ttlNs = ttlNs(request.command(), message);
         final Send send = new MessageSend(request, message);
         final Waiter waiter =
             new Waiter(id, clientId, request.connection(), Compression.of(request.command()), loop.nowNs() + ttlNs);
@@ -98,6 +97,11 @@ final class RequestReply
         }
 
         request.caller().charge(reply.lengthBytes());
+        if ("GO".equals(request.command().language()) && !hasZlibHeader(reply.body()))
+        {
+            // That client flags a long reply as compressed, but sends the original.
+            reply.properties().remove(MessageConst.PROPERTY_COMPRESSED);
+        }
         if (!tag.equals(replyTo))
         {
             reply.properties().put(MessageConst.PROPERTY_TAGS, replyTo);
@@ -147,6 +151,28 @@ final class RequestReply
                 .with("storeHost", broker.routeAddress())
                 .body(body.bytes()));
         }
+    }
+
+    /**
+     * The Go client gives seconds, rounded down.
+     */
+    private static long ttlNs(final Command send, final IncomingMessage message)
+    {
+        final String text = message.properties().getOrDefault(MessageConst.PROPERTY_MESSAGE_TTL, "");
+        if (!TTL.matcher(text).matches())
+        {
+            return MILLISECONDS.toNanos(TTL_DEFAULT_MS);
+        }
+        final long ttl = Long.parseLong(text);
+        return "GO".equals(send.language()) ? SECONDS.toNanos(ttl + 1) : MILLISECONDS.toNanos(ttl);
+    }
+
+    /**
+     * RFC 1950: deflate with the usual window, and two bytes that are a multiple of 31.
+     */
+    private static boolean hasZlibHeader(final byte[] body)
+    {
+        return body.length > 1 && 0x78 == body[0] && 0 == (body[0] << Byte.SIZE | body[1] & 0xFF) % 31;
     }
 
     private void expire()
