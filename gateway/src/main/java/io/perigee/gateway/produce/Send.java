@@ -3,6 +3,7 @@ package io.perigee.gateway.produce;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 
@@ -46,6 +47,11 @@ abstract class Send
     void answer(final Command response, final long queueOffset, final long position)
     {
         describe(response, queueOffset, position);
+        if (!"JAVA".equals(request.command().language()))
+        {
+            // Only Java's client traces a send without this field.
+            response.with(MessageConst.PROPERTY_TRACE_SWITCH, true);
+        }
         request.reply(response);
     }
 }
