@@ -219,7 +219,7 @@ public final class IncomingMessage
     {
         final Message message = new Message();
         message.setFlag(flag);
-        MessageAccessor.properties(message).putAll(properties);
+        MessageAccessor.setProperties(message, properties);
         try
         {
             return new MessageAttributes(null == group ? message : new HalfMessage(message, group), null)

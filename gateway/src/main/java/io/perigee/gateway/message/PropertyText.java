@@ -1,6 +1,7 @@
 package io.perigee.gateway.message;
 
-import java.util.LinkedHashMap;
+import io.perigee.client.internal.message.CompactProperties;
+
 import java.util.Map;
 
 /**
@@ -20,14 +21,18 @@ public final class PropertyText
      */
     public static Map<String, String> parse(final String text)
     {
-        final Map<String, String> properties = new LinkedHashMap<>();
-        for (final String property : text.split(String.valueOf(VALUE_END)))
+        final Map<String, String> properties = new CompactProperties();
+        int nameEnd = -1;
+        int start = 0;
+        while (start < text.length())
         {
-            final int nameEnd = property.indexOf(NAME_END);
-            if (nameEnd > 0 && nameEnd < property.length() - 1)
+            final int end = endAt(text, VALUE_END, start);
+            nameEnd = nameEnd < start ? endAt(text, NAME_END, start) : nameEnd;
+            if (nameEnd > start && nameEnd < end - 1)
             {
-                properties.put(property.substring(0, nameEnd), property.substring(nameEnd + 1));
+                properties.put(text.substring(start, nameEnd), text.substring(nameEnd + 1, end));
             }
+            start = end + 1;
         }
         return properties;
     }
@@ -46,6 +51,12 @@ public final class PropertyText
             }
         });
         return text.toString();
+    }
+
+    private static int endAt(final String text, final char separator, final int start)
+    {
+        final int index = text.indexOf(separator, start);
+        return index < 0 ? text.length() : index;
     }
 
     private static boolean isPlain(final String text)

@@ -10,8 +10,10 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import org.junit.jupiter.api.Test;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -47,6 +49,21 @@ class IncomingMessageTest
     void shouldSkipIncompleteProperties()
     {
         assertEquals(Map.of("a", "b", "e", "f"), PropertyText.parse("a\1b\2\2\1x\2c\2d\1\2e\1f"));
+    }
+
+    @Test
+    void shouldFindEachCompletePropertyInAnyText()
+    {
+        final Pattern property = Pattern.compile("(?:^|\2)([ab]+)\1([^\2]+)");
+        for (int seed = 0; seed < 5_000; seed++)
+        {
+            final StringBuilder text = new StringBuilder();
+            new Random(seed).ints(seed % 200, 0, 4).forEach((index) -> text.append("ab\1\2".charAt(index)));
+            final Map<String, String> expected = new HashMap<>();
+            property.matcher(text).results().forEach((match) -> expected.put(match.group(1), match.group(2)));
+
+            assertEquals(expected, PropertyText.parse(text.toString()), "seed " + seed);
+        }
     }
 
     @Test
