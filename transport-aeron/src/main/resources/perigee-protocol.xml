@@ -38,6 +38,7 @@
     <field name="previousSessionId" id="8" type="int64" sinceVersion="2" description="Session that the client had on this lane before, 0 if none"/>
     <field name="standby" id="30" type="int32" sinceVersion="10" description="1: keep the session at a follower until it leads, and send LeaderNotice then"/>
     <field name="traces" id="40" type="int32" sinceVersion="11" description="1: the client answers Trace"/>
+    <field name="patient" id="50" type="int32" sinceVersion="12" description="1: the broker may pause between its polls"/>
     <data name="clientId" id="6" type="text"/>
     <data name="clientVersion" id="7" type="text"/>
   </sbe:message>

@@ -93,6 +93,9 @@ public class ClientContext extends Settings<ClientContext>
     /** A search of an {@link Admin} is cut when the messages that it has read are this long together. */
     @Internal
     public static final Setting<Long> MAX_FOUND_BYTES = internal(Long.MAX_VALUE);
+    /** Whether brokers may pause between their polls for this client, which saves them a core. */
+    @Internal
+    public static final Setting<Boolean> IS_PATIENT = internal(false);
     /** Of the topics and groups of a producer or consumer; empty for none. */
     @Internal
     public static final Setting<String> NAMESPACE = internal("");

@@ -200,6 +200,12 @@ public final class Broker implements AutoCloseable
         return role.isReady();
     }
 
+    /** Whether it has sessions, and all of them let it pause between its polls. */
+    public boolean hasOnlyPatientClients()
+    {
+        return ctx.patience().areAllPatient();
+    }
+
     /**
      * The term in which the broker leads: higher than all before it in the log.
      *

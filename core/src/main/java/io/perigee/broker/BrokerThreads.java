@@ -116,9 +116,10 @@ final class BrokerThreads
         final DutyAgent agent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
+        final DoorbellIdleStrategy.Clients clients =
+            new DoorbellIdleStrategy.Clients(this::sessionCount, ctx.patience()::areAllPatient);
         final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
-            doorbell, lull, position, this::sessionCount, ctx.nanoClock(), touchLog, agent::onWake,
-            timers.isDueWithin());
+            doorbell, lull, position, clients, ctx.nanoClock(), touchLog, agent::onWake, timers.isDueWithin());
         scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&
             !(isReplica && ctx.masterAccess().links().mayShareMemory()), timers, lull, agent::onWake));
     }

@@ -7,12 +7,15 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
  * The strategy of a thread that runs all hot duties. It yields while messages flow and then parks, as
  * {@link ParkingIdleStrategy} does. If the silence lasts, it sleeps until the doorbell rings, and later begins a lull.
+ * <p>
+ * For patient clients it parks at once: Linux moves no waiting thread to the core of one that yields.
  */
 public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
 {
@@ -33,7 +36,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     private final Lull lull;
     private final LongSupplier position;
     private final NanoClock clock;
-    private final LongSupplier sessions;
+    private final Clients clients;
     private final Runnable prepare;
     private final Runnable onWake;
     private final LongPredicate isTimerDue;
@@ -45,8 +48,17 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
     private long lastWakeNs;
 
     /**
+     * The clients of the duties.
+     *
+     * @param sessions   which could send at any time.
+     * @param arePatient whether all of them accept a park between any two messages.
+     */
+    public record Clients(LongSupplier sessions, BooleanSupplier arePatient)
+    {
+    }
+
+    /**
      * @param position of the log, which moves with each message.
-     * @param sessions of clients, which could send at any time.
      * @param prepare  runs between the sleeps of a lull with sessions: work that the next message need not do.
      * @param onWake   runs after each sleep on the doorbell.
      * @param isTimerDue whether work that must not be late is due within so many milliseconds.
@@ -55,18 +67,18 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         final Doorbell doorbell,
         final Lull lull,
         final LongSupplier position,
-        final LongSupplier sessions,
+        final Clients clients,
         final NanoClock clock,
         final Runnable prepare,
         final Runnable onWake,
         final LongPredicate isTimerDue)
     {
-        this.parking = new ParkingIdleStrategy(position, sessions, clock, this::sleep);
+        this.parking = new ParkingIdleStrategy(position, clients.sessions, clock, this::sleep);
         this.doorbell = doorbell;
         this.lull = lull;
         this.position = position;
         this.clock = clock;
-        this.sessions = sessions;
+        this.clients = clients;
         this.prepare = prepare;
         this.onWake = onWake;
         this.isTimerDue = isTimerDue;
@@ -83,6 +95,11 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
             {
                 onWorkInLull(workCount);
             }
+        }
+        else if (clients.arePatient.getAsBoolean())
+        {
+            parking.sleepAtOnce();
+            return;
         }
         parking.idle(workCount);
     }
@@ -152,7 +169,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
             lastWakeNs = clock.nanoTime();
             lull.wakeAll();
         }
-        if (lull.isOn() && wait.isSettled() && sessions.getAsLong() > 0)
+        if (lull.isOn() && wait.isSettled() && clients.sessions.getAsLong() > 0)
         {
             prepare.run();
         }

@@ -111,6 +111,14 @@ final class ParkingIdleStrategy implements IdleStrategy
         idle(0);
     }
 
+    /** Idle without yields, however recent the last message is. */
+    void sleepAtOnce()
+    {
+        final long silenceNs = silenceNs();
+        idles = YIELDS_AFTER_WORK;
+        sleep.sleep(silenceNs, parkNs(silenceNs));
+    }
+
     long parkNs(final long silenceNs)
     {
         return silenceNs >= LONG_SILENCE_NS && 0 == sessions.getAsLong() ? LONG_PARK_NS : PARK_NS;

@@ -23,9 +23,10 @@ class DoorbellIdleStrategyTest implements Doorbell
     private long position;
     private int preparations;
     private boolean canArm = true;
-    private final DoorbellIdleStrategy strategy =
-        new DoorbellIdleStrategy(
-            this, lull, () -> position, () -> 1, () -> nowNs, () -> preparations++, () -> {}, (sleepMs) -> false);
+    private boolean arePatient;
+    private final DoorbellIdleStrategy strategy = new DoorbellIdleStrategy(
+        this, lull, () -> position, new DoorbellIdleStrategy.Clients(() -> 1, () -> arePatient),
+        () -> nowNs, () -> preparations++, () -> {}, (sleepMs) -> false);
 
     @Test
     void shouldPollOnceMoreAfterArmingAndWaitBrieflyAtFirst()
@@ -64,6 +65,19 @@ class DoorbellIdleStrategyTest implements Doorbell
         nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS - 1;
 
         idle(ParkingIdleStrategy.YIELDS_PER_CLOCK_READING + 1);
+
+        assertEquals(List.of("park " + ParkingIdleStrategy.PARK_NS), calls);
+    }
+
+    @Test
+    void shouldParkRightAfterAMessageOnlyForPatientClients()
+    {
+        arePatient = true;
+        message();
+        idle(1);
+        arePatient = false;
+        message();
+        idle(2 * YIELDS_AFTER_WORK);
 
         assertEquals(List.of("park " + ParkingIdleStrategy.PARK_NS), calls);
     }

@@ -101,6 +101,11 @@ public final class GatewayFixture implements AutoCloseable
         return prefix + "-" + NAMES.incrementAndGet();
     }
 
+    public PerigeeServer server()
+    {
+        return server;
+    }
+
     public Gateway gateway()
     {
         return gateway;

@@ -68,6 +68,7 @@ public final class GatewayContext extends Settings<GatewayContext>
             "the gateway listens on all addresses: set " + ADVERTISED_HOST + " to the one that clients connect to");
         client = null == client ? new ClientContext() : client;
         client.set(ClientContext.MAX_FOUND_BYTES, MessageAdmin.MAX_FOUND_BYTES);
+        client.set(ClientContext.IS_PATIENT, true);
         if (null == client.clientId())
         {
             client.clientId("gateway-" + ProcessHandle.current().pid());

@@ -167,6 +167,7 @@ public final class FrameGuard
         grown(12, LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.formatVersionEncodingOffset());
         grown(12, SnapshotFetchDecoder.TEMPLATE_ID, SnapshotFetchDecoder.formatVersionEncodingOffset());
         grown(12, PullDecoder.TEMPLATE_ID, PullDecoder.takesExcerptsEncodingOffset());
+        grown(12, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.patientEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
         grown(11, ConnectReplyDecoder.TEMPLATE_ID, ConnectReplyDecoder.traceIntervalEncodingOffset());
         grown(10, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.standbyEncodingOffset());

@@ -7,6 +7,7 @@ import io.perigee.broker.state.AccessState;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.Patience;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.RoleFile;
 import io.perigee.journal.JournalContext;
@@ -213,6 +214,7 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final long FULL_DISK_PAUSE_NS = SECONDS.toNanos(1);
 
     private final AtomicLong sessionIds = new AtomicLong();
+    private final Patience patience = new Patience();
     private final Map<String, Integer> initialTopics = new TreeMap<>();
 
     private JournalContext journal;
@@ -489,6 +491,11 @@ public class BrokerContext extends Settings<BrokerContext>
     public List<Obstacle> obstacles()
     {
         return Obstacle.of(replica.obstacles);
+    }
+
+    public Patience patience()
+    {
+        return patience;
     }
 
     public AccessState access()

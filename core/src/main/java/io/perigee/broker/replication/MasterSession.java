@@ -220,7 +220,8 @@ public final class MasterSession implements AutoCloseable
         }
 
         session = new BrokerSession(new SessionOptions(ctx.masterAccess().links(), ctx.nanoClock(), () -> nowNs,
-            "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true), lane, this::onFrame);
+            "slave-" + ctx.replica().brokerId(), 1, timeoutNs, timeoutNs, keepAliveNs, true, false),
+            lane, this::onFrame);
         session.connect(master, ctx.get(BrokerContext.NAME), nowNs);
         checkedPolicy = null;
         transition(State.CONNECTING);

@@ -45,6 +45,7 @@ public abstract class Session
     long timeoutNs;
     /** Whether both sides exchange Trace frames. */
     public boolean isTraced;
+    boolean isPatient;
 
     /** Receiver: sequence of the next frame. */
     public long nextReceiveSequence = 1;

@@ -173,9 +173,9 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
     {
         if (!session.isClosing)
         {
-            if (null != session.user && session.isConnected)
+            if (session.isConnected)
             {
-                session.user.sessionCount--;
+                count(session, -1);
             }
             session.isClosing = true;
             onEnd(session, status);
@@ -213,6 +213,7 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
         session.incarnation = connectDecoder.incarnation();
         session.previousId = connectDecoder.previousSessionId();
         session.isTraced = 1 == connectDecoder.traces() && ctx.get(BrokerContext.TRACE_INTERVAL) > 0;
+        session.isPatient = 1 == connectDecoder.patient();
         session.timeoutNs =
             ctx.sessionTimeoutNs(MILLISECONDS.toNanos(connectDecoder.sessionTimeoutMs()));
         if (!onConnect(session, connectDecoder, status))
@@ -225,9 +226,9 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             sessionsRefused.increment();
             session.isClosing = true;
         }
-        else if (null != session.user)
+        else
         {
-            session.user.sessionCount++;
+            count(session, 1);
         }
 
         if (ErrorCode.OK != refusal)
@@ -235,6 +236,15 @@ public abstract class SessionReceiver<S extends Session> implements AcceptorHand
             session.onRefusal("connect", null, null, refusal);
         }
         return FrameAction.CONTINUE;
+    }
+
+    private void count(final S session, final int change)
+    {
+        ctx.patience().count(session.isPatient, change);
+        if (null != session.user)
+        {
+            session.user.sessionCount += change;
+        }
     }
 
     private ErrorCode connectStatus(final S session)

@@ -87,6 +87,7 @@ public final class SessionHandshake
             .previousSessionId(previousSessionId)
             .standby(isStandby ? 1 : 0)
             .traces(options.isReplica() ? 0 : 1)
+            .patient(options.isPatient() ? 1 : 0)
             .clientId(options.clientId())
             .clientVersion(version);
         link.commit();

@@ -26,7 +26,8 @@ public final class Sessions
     {
         return new BrokerSession(new SessionOptions(context.transport(), context.nanoClock(),
             context.random()::nextLong, context.clientId(), context.maxInFlight(), context.sessionTimeoutNs(),
-            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false), lane, handler);
+            context.connectTimeoutNs(), context.keepAliveIntervalNs(), false, context.get(ClientContext.IS_PATIENT)),
+            lane, handler);
     }
 
     public static NameServerQuery<BrokerInfo> newQuery(final ClientContext context, final int scope)
