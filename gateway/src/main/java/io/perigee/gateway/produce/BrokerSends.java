@@ -47,15 +47,17 @@ final class BrokerSends implements Duty, AckHandler
     private final ClientContext context;
     private final Broker broker;
     private final BrokerPublisher publisher;
+    private final SilentBrokers.Silence silence;
     private long pendingBytes;
     private long lastConnectedNs;
 
-    BrokerSends(final Loop loop, final ClientContext context, final Broker broker)
+    BrokerSends(final Loop loop, final ClientContext context, final Broker broker, final SilentBrokers silentBrokers)
     {
         this.loop = loop;
         this.context = context;
         this.broker = broker;
         this.publisher = new BrokerPublisher(context, "", broker.name(), 0, true);
+        this.silence = silentBrokers.watch(broker, publisher);
         this.lastConnectedNs = loop.nowNs();
         publisher.ackHandler(this);
         loop.add(this);
@@ -65,6 +67,11 @@ final class BrokerSends implements Duty, AckHandler
 
     void add(final Send send)
     {
+        if (silence.shouldMove(send))
+        {
+            send.request.refuse(ErrorCode.BROKER_UNREACHABLE, broker.name());
+            return;
+        }
         if (pendingBytes > MAX_PENDING_BYTES)
         {
             send.request.refuse(ResultCode.SYSTEM_BUSY, "Too many bytes wait for " + broker.name() + ": send later");
@@ -198,7 +205,8 @@ final class BrokerSends implements Duty, AckHandler
             publisher.isConnected() ? TIMEOUT_NS : nowNs - lastConnectedNs < OUTAGE_NS ? CONNECT_WAIT_NS : 0;
         for (final TopicSends topic : turns)
         {
-            while (!topic.waiting.isEmpty() && nowNs - topic.waiting.element().startNs >= maxWaitNs)
+            while (!topic.waiting.isEmpty() &&
+                (nowNs - topic.waiting.element().startNs >= maxWaitNs || silence.shouldMove(topic.waiting.element())))
             {
                 release(topic.waiting.remove()).fail(Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name()));
             }
@@ -208,10 +216,19 @@ final class BrokerSends implements Duty, AckHandler
 
         while (!inFlight.isEmpty() && nowNs - inFlight.values().iterator().next().startNs >= TIMEOUT_NS)
         {
-            final long sequence = inFlight.keySet().iterator().next();
-            publisher.giveUp(sequence);
-            release(inFlight.remove(sequence)).fail(Refusals.of(ErrorCode.OUTCOME_UNKNOWN, broker.name()));
+            giveUp(inFlight.keySet().iterator().next());
         }
+        if (silence.isLasting())
+        {
+            inFlight.keySet().stream().filter((sequence) -> silence.shouldMove(inFlight.get(sequence))).toList()
+                .forEach(this::giveUp);
+        }
+    }
+
+    private void giveUp(final long sequence)
+    {
+        publisher.giveUp(sequence);
+        release(inFlight.remove(sequence)).fail(Refusals.of(ErrorCode.OUTCOME_UNKNOWN, broker.name()));
     }
 
     /**

@@ -54,9 +54,10 @@ public final class Producing
         this.sessions = sessions;
         this.groupTopics = groupTopics;
         this.requestReply = new RequestReply(loop, cluster, sends::get);
+        final SilentBrokers silentBrokers = new SilentBrokers(loop, cluster);
         cluster.onBroker((broker) ->
         {
-            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker));
+            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker, silentBrokers));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker));
         });
     }

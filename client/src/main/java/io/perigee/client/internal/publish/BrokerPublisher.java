@@ -216,6 +216,14 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         topics.remove(own(target));
     }
 
+    /**
+     * Whether the session is open, and a poll within this time has found a frame of the broker.
+     */
+    public boolean hasHeardWithin(final long intervalNs)
+    {
+        return session.hasHeardWithin(intervalNs);
+    }
+
     @Override
     public void giveUp(final long sequence)
     {

@@ -1,0 +1,97 @@
+package io.perigee.gateway;
+
+import io.perigee.client.Admin;
+import io.perigee.gateway.remoting.Command;
+import io.perigee.gateway.remoting.JsonObject;
+import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.server.command.PerigeeCommand;
+import io.perigee.testkit.process.Await;
+import io.perigee.testkit.process.ChildProcess;
+import io.perigee.testkit.process.JavaCommand;
+import org.agrona.CloseHelper;
+import org.apache.rocketmq.common.message.Message;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+/** A second broker is suspended. Until it continues, the gateway cannot distinguish it from a killed one. */
+@Tag("system")
+@Timeout(120)
+class SilentBrokerTest
+{
+    private static final String SECOND = "second";
+    private static final String OWN_TOPIC = "own";
+
+    private final GatewayFixture fixture = new GatewayFixture((server) -> {}, (gateway) -> {});
+    private final RawClient nameServer = fixture.rawNameServer();
+    private final String sharedTopic = fixture.newTopic(1);
+    private ChildProcess second;
+    private RawClient raw;
+
+    @BeforeEach
+    void startSecondBroker(@TempDir final Path directory)
+    {
+        second = new ChildProcess(SECOND, JavaCommand.of(
+            List.of("-XX:TieredStopAtLevel=1", "-Xmx128m", "-Dperigee.broker.warm.up=0"),
+            PerigeeCommand.class.getName(),
+            List.of("broker", "--nameserver", fixture.nameServer(), "--name", SECOND, "--port", "0", "--http", "off",
+                "--data", directory.resolve("data").toString(), "--idle", "backoff")), directory.resolve("output"));
+        second.awaitLine("ready in ", Duration.ofMinutes(1));
+        try (Admin admin = fixture.client().admin(SECOND).timeout(Duration.ofSeconds(30)))
+        {
+            admin.createTopic(OWN_TOPIC, 1);
+            admin.createTopic(sharedTopic, 1);
+        }
+        Await.until(() -> 2 == route(sharedTopic).size());
+        raw = new RawClient(route(OWN_TOPIC).get(0).object("brokerAddrs").text("0"));
+        Await.until(() -> ResultCode.SUCCESS == raw.call(send(OWN_TOPIC)).code());
+        Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.closeAll(() -> second.suspend(false), second, raw, nameServer, fixture);
+    }
+
+    @Test
+    void shouldMoveOnlySendsThatAnotherBrokerCanTake() throws Exception
+    {
+        final Message message = new Message(sharedTopic, new byte[1]);
+        fixture.producer().send(message);
+        fixture.producer().send(message);
+
+        second.suspend(true);
+        raw.send(send(OWN_TOPIC));
+        for (int i = 0; i < 10; i++)
+        {
+            assertNotEquals(SECOND, fixture.producer().send(message, 3_000).getMessageQueue().getBrokerName());
+        }
+        second.suspend(false);
+
+        assertEquals(1, raw.nextResponse().intValue("queueOffset"));
+        Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
+    }
+
+    private List<JsonObject> route(final String topic)
+    {
+        return nameServer.call(Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", topic))
+            .json().objects("brokerDatas");
+    }
+
+    private static Command send(final String topic)
+    {
+        return Command.request(RequestCode.SEND_MESSAGE_V2).with("b", topic).with("e", 0);
+    }
+}

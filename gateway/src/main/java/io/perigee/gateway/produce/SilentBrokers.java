@@ -1,0 +1,92 @@
+package io.perigee.gateway.produce;
+
+import io.perigee.client.BrokerInfo;
+import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.gateway.cluster.Broker;
+import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.loop.Loop;
+import io.perigee.protocol.Permission;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+/**
+ * Finds the sends that a client should repeat at another broker. The session of a killed broker outlasts a client's
+ * timeout, but its keep-alives stop. Those of a broker that is only slow continue.
+ */
+final class SilentBrokers
+{
+    /** Longer than the time between two keep-alives. */
+    private static final long QUIET_NS = MILLISECONDS.toNanos(500);
+    private static final long CHECK_INTERVAL_MS = 100;
+    /** Silence is counted in checks, so that a pause of the gateway is not taken for one of a broker. */
+    private static final int SILENT_CHECKS = 10;
+    private static final int MAX_ROUTES = 4096;
+
+    private final Map<String, Silence> silenceByBroker = new HashMap<>();
+    private final Loop loop;
+    private final Cluster cluster;
+
+    SilentBrokers(final Loop loop, final Cluster cluster)
+    {
+        this.loop = loop;
+        this.cluster = cluster;
+    }
+
+    Silence watch(final Broker broker, final BrokerPublisher publisher)
+    {
+        final Silence silence = new Silence();
+        silenceByBroker.put(broker.name(), silence);
+        loop.every(CHECK_INTERVAL_MS, () -> silence.check(broker, publisher));
+        return silence;
+    }
+
+    private boolean takesSends(final BrokerInfo other)
+    {
+        return Permission.isWritable(other.permission()) && other.writeQueueCount() > 0 &&
+            0 == silenceByBroker.get(other.name()).checkCount;
+    }
+
+    /** Of one broker. */
+    final class Silence
+    {
+        /** Each is queried once in a silence, and is empty until the answer. */
+        private final Map<String, List<BrokerInfo>> routeByTopic = new HashMap<>();
+        private long checkCount;
+        private boolean isLasting;
+
+        /** Never true of a Raft group, whose next leader stores the unanswered sends once. */
+        boolean isLasting()
+        {
+            return isLasting;
+        }
+
+        boolean shouldMove(final Send send)
+        {
+            return isLasting && !(send instanceof Recall) &&
+                route(send.topic).stream().anyMatch(SilentBrokers.this::takesSends);
+        }
+
+        private List<BrokerInfo> route(final String topic)
+        {
+            if (routeByTopic.size() < MAX_ROUTES && null == routeByTopic.putIfAbsent(topic, List.of()))
+            {
+                cluster.route(topic, (code, route) -> routeByTopic.replace(topic, route));
+            }
+            return routeByTopic.getOrDefault(topic, List.of());
+        }
+
+        private void check(final Broker broker, final BrokerPublisher publisher)
+        {
+            checkCount = publisher.hasHeardWithin(QUIET_NS) ? 0 : checkCount + 1;
+            isLasting = checkCount >= SILENT_CHECKS && 0 == broker.info().memberId();
+            if (!isLasting)
+            {
+                routeByTopic.clear();
+            }
+        }
+    }
+}
