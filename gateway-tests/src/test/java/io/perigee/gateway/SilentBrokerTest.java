@@ -22,7 +22,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /** A second broker is suspended. Until it continues, the gateway cannot distinguish it from a killed one. */
@@ -82,6 +84,23 @@ class SilentBrokerTest
 
         assertEquals(1, raw.nextResponse().intValue("queueOffset"));
         Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
+    }
+
+    @Test
+    @Tag("long")
+    void shouldLeaveBrokerOutOfRoutesThatHaveOthersUntilItReturns()
+    {
+        second.suspend(true);
+        Await.until(() -> 1 == route(sharedTopic).size());
+
+        assertNotEquals(SECOND, route(sharedTopic).get(0).text("brokerName"));
+        assertEquals(SECOND, route(OWN_TOPIC).get(0).text("brokerName"));
+        assertEquals(1, route("%RETRY%risk").size());
+        final Command cluster = nameServer.call(Command.request(RequestCode.GET_BROKER_CLUSTER_INFO));
+        assertFalse(new String(cluster.body(), UTF_8).contains(SECOND));
+
+        second.suspend(false);
+        Await.until(() -> 2 == route(sharedTopic).size());
     }
 
     private List<JsonObject> route(final String topic)

@@ -43,7 +43,7 @@ final class Features
             requests.requireOfAll(new Standby(loop, cluster, clients));
         }
 
-        new Routes(cluster).addRequests(requests);
+        new Routes(cluster, access::isAbsent).addRequests(requests);
 
         final Consuming consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
         final StoredSettings settings = new StoredSettings(loop, cluster);

@@ -28,6 +28,8 @@ final class BrokerPolicy
     private static final long POLL_INTERVAL_MS = 250;
     /** Unused time that a user may catch up on, as at a broker. */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** Longer than a failover or a quick restart. */
+    private static final long ABSENCE_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Quotas DEFAULTS = new Quotas(Quotas.UNLIMITED, Quotas.UNLIMITED, 1_000_000);
 
     /** Completes after the first attempt to read the policy, whatever its outcome. */
@@ -46,6 +48,7 @@ final class BrokerPolicy
     private SecurityMode mode;
     private long digest;
     private boolean isFailing;
+    private long lastAnswerNs;
 
     /** @param hasUsers whether the gateway has secrets or credentials, without which it needs only the mode. */
     BrokerPolicy(final Loop loop, final ClientContext client, final String brokerName, final boolean hasUsers)
@@ -53,6 +56,7 @@ final class BrokerPolicy
         this.loop = loop;
         this.brokerName = brokerName;
         this.hasUsers = hasUsers;
+        lastAnswerNs = loop.nowNs();
         session = new PolicySession(client, brokerName);
         loop.add(session::poll);
         loop.onClose(session::close);
@@ -68,6 +72,11 @@ final class BrokerPolicy
     boolean isReachable()
     {
         return null != mode && !isFailing;
+    }
+
+    boolean isAbsent()
+    {
+        return isFailing && loop.nowNs() - lastAnswerNs >= ABSENCE_NS;
     }
 
     /** Any thread. */
@@ -147,6 +156,7 @@ final class BrokerPolicy
 
     private CompletableFuture<Void> onStatus(final PolicySession.Status status)
     {
+        lastAnswerNs = loop.nowNs();
         if (mode != status.mode())
         {
             mode = status.mode();

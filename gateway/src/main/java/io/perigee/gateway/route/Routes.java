@@ -17,11 +17,13 @@ import io.perigee.protocol.Permission;
 import io.perigee.protocol.access.SystemTopics;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Answers the queries for routes and brokers. Every broker appears as one master at its port of the gateway, so a
@@ -34,11 +36,13 @@ public final class Routes
 
     private final Map<Connection, Integer> waitingCounts = new HashMap<>();
     private final Cluster cluster;
+    private final Predicate<Broker> isAbsent;
     private int waitingBytes;
 
-    public Routes(final Cluster cluster)
+    public Routes(final Cluster cluster, final Predicate<Broker> isAbsent)
     {
         this.cluster = cluster;
+        this.isAbsent = isAbsent;
     }
 
     public void addRequests(final RequestTable requests)
@@ -63,9 +67,10 @@ public final class Routes
                 request.refuse(ErrorCode.OK == code ? ErrorCode.NO_BROKER : code, topic);
                 return;
             }
+            final Collection<Broker> brokers = present(queuesByBroker.keySet().stream().map(cluster::broker).toList());
             request.reply(Command.success().json(Map.of(
-                "brokerDatas", queuesByBroker.keySet().stream().map(cluster::broker).map(Routes::brokerData).toList(),
-                "queueDatas", queuesByBroker.values(),
+                "brokerDatas", brokers.stream().map(Routes::brokerData).toList(),
+                "queueDatas", brokers.stream().map(Broker::name).map(queuesByBroker::get).toList(),
                 "filterServerTable", Map.of())));
         });
     }
@@ -76,13 +81,23 @@ public final class Routes
         {
             final Map<String, Object> brokers = new TreeMap<>();
             final Map<String, List<String>> clusters = new TreeMap<>();
-            for (final Broker broker : cluster.brokers())
+            for (final Broker broker : present(cluster.brokers()))
             {
                 brokers.put(broker.name(), brokerData(broker));
                 clusters.computeIfAbsent(broker.info().cluster(), (name) -> new ArrayList<>()).add(broker.name());
             }
             request.reply(Command.success().json(Map.of("brokerAddrTable", brokers, "clusterAddrTable", clusters)));
         });
+    }
+
+    /**
+     * The NameServers keep a killed broker for minutes. If all brokers of a topic are absent they stay, because a
+     * producer without a route would create the topic elsewhere.
+     */
+    private Collection<Broker> present(final Collection<Broker> brokers)
+    {
+        final List<Broker> present = brokers.stream().filter(isAbsent.negate()).toList();
+        return present.isEmpty() ? brokers : present;
     }
 
     private void lookUp(
