@@ -37,6 +37,7 @@ final class BrokerSends implements Duty, AckHandler
     private static final long OUTAGE_NS = SECONDS.toNanos(10);
     private static final long TIMEOUT_NS = SECONDS.toNanos(30);
     private static final long CHECK_INTERVAL_MS = 50;
+    private static final long SHRINK_INTERVAL_MS = 10_000;
 
     private final Map<String, TopicSends> topicByName = new HashMap<>();
     /** The topics with waiting sends. */
@@ -62,6 +63,7 @@ final class BrokerSends implements Duty, AckHandler
         publisher.ackHandler(this);
         loop.add(this);
         loop.every(CHECK_INTERVAL_MS, this::expire);
+        loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
         loop.onClose(publisher::close);
     }
 

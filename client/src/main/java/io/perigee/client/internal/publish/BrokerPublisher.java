@@ -224,6 +224,14 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
         return session.hasHeardWithin(intervalNs);
     }
 
+    /**
+     * Free the buffers that long messages have needed, unless sends are unanswered.
+     */
+    public void shrinkBuffers()
+    {
+        sends.shrinkBuffers();
+    }
+
     @Override
     public void giveUp(final long sequence)
     {

@@ -17,6 +17,8 @@ final class SendCopies
     private static final int INITIAL_LENGTH = 64 * 1024;
     /** The buffer grows beyond this length for a single message only. */
     private static final int LENGTH_LIMIT = 16 * 1024 * 1024;
+    /** A buffer up to this length is not worth shrinking. */
+    private static final int KEPT_LENGTH = 1024 * 1024;
 
     private UnsafeBuffer buffer = new UnsafeBuffer(new byte[INITIAL_LENGTH]);
     private long head;
@@ -74,6 +76,17 @@ final class SendCopies
     void free(final long position)
     {
         head = position;
+    }
+
+    /** Return to the first length, if the buffer is long and has no copies. */
+    boolean tryShrink()
+    {
+        final boolean shrinks = head == tail && buffer.capacity() > KEPT_LENGTH;
+        if (shrinks)
+        {
+            buffer = new UnsafeBuffer(new byte[INITIAL_LENGTH]);
+        }
+        return shrinks;
     }
 
     /** End of the last copy. */

@@ -100,6 +100,14 @@ final class SendProxy
         return sentLength < payloadLength;
     }
 
+    void shrinkBuffers()
+    {
+        if (null != copies && !hasParts() && !isClaimed() && copies.tryShrink())
+        {
+            payload = new UnsafeBuffer(new byte[0]);
+        }
+    }
+
     /** Longest payload of one frame, 0 without an open session. */
     int maxSliceLength()
     {
@@ -429,7 +437,7 @@ final class SendProxy
         return bornTimestampMs;
     }
 
-    /** The buffer that holds a payload until all its parts are written. It is made once, for the longest message. */
+    /** The buffer that holds a payload until all its parts are written. It has room for the longest message. */
     private UnsafeBuffer payload(final int length)
     {
         if (payload.capacity() < length)

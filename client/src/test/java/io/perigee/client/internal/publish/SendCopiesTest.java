@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.SplittableRandom;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SendCopiesTest
@@ -39,6 +40,24 @@ class SendCopiesTest
                 copies.free(expected.isEmpty() ? copies.tail() : expected.peek()[0]);
             }
         }
+    }
+
+    @Test
+    void shouldShrinkOnlyWithoutCopies()
+    {
+        final UnsafeBuffer frame = new UnsafeBuffer(new byte[4_000_000]);
+        final int firstLength = copies.buffer().capacity();
+        for (int round = 0; round < 2; round++)
+        {
+            assertTrue(copies.hasRoom(frame.capacity()));
+            copies.add(frame, 0, HEAD_LENGTH, frame, HEAD_LENGTH, frame.capacity() - HEAD_LENGTH);
+            assertFalse(copies.tryShrink());
+
+            copies.free(copies.tail());
+            assertTrue(copies.tryShrink());
+            assertEquals(firstLength, copies.buffer().capacity());
+        }
+        assertFalse(copies.tryShrink());
     }
 
     @Test
