@@ -11,6 +11,8 @@ import io.perigee.protocol.TopicReplyDecoder;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -33,17 +35,19 @@ class GroupQueryTest
         assertEquals(List.of(), fixture.errors);
     }
 
-    @Test
-    void shouldReportLagRateAndOwner()
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void shouldReportLagRateAndOwner(final boolean isOnlyMember)
     {
+        first.memberId = isOnlyMember ? 0 : 1;
         for (int i = 0; i < 65; i++)
         {
             first.send(1, 0, "m" + i);
             first.offsetOfStored();
         }
-        join(first);
+        final long membership = join(first);
         assertEquals(List.of("member test"), members());
-        final long generation = acquire(first);
+        final long generation = isOnlyMember ? membership : acquire(first);
         first.commitOffset(groupId, generation, 10, false);
         first.commitOffset(groupId, generation, 60, false);
 
@@ -102,13 +106,14 @@ class GroupQueryTest
             List.of("test joined", "test#2 joined", "test#2 was disconnected", "test#3 joined"), rebalances());
     }
 
-    private void join(final TestMember member)
+    private long join(final TestMember member)
     {
         member.joinGroup("desk");
         final GroupReplyDecoder reply = new GroupReplyDecoder().wrapAndApplyHeader(
             member.frame(GroupReplyDecoder.TEMPLATE_ID), 0, member.replyHeader());
         assertEquals(ErrorCode.OK, ErrorCode.of(reply.status()));
         groupId = reply.groupId();
+        return reply.generation();
     }
 
     private long acquire(final TestMember member)

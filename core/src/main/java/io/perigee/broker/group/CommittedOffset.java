@@ -14,6 +14,8 @@ public final class CommittedOffset
     private int committedEpoch;
     private long committedOffset = Group.NO_OFFSET;
 
+    /** The sequencer only. */
+    final ConsumptionRate rate = new ConsumptionRate();
     /** The member that reads the queue for the group; null if none has asked in this term. The sequencer only. */
     QueueOwner owner;
     /** Next in the list of {@link ChangedOffsets}. */

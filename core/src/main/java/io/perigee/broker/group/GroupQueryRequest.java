@@ -149,11 +149,23 @@ final class GroupQueryRequest extends GroupRequest
         final long maxOffset = queue.maxOffset();
         final long lag = FailedMessages.isResendMark(group, topic, offset) ?
             0 : Math.max(0, maxOffset - Math.max(queue.minOffset(), offset.currentOffset()));
-        final ClientSession owner = null == offset.owner ? null : offset.owner.session();
+        final ClientSession owner = owner(offset);
 
         return new Row(offset.topicId(), offset.queueId(), offset.currentOffset(), maxOffset, lag,
-            null == owner ? 0 : offset.owner.rate().perSecond(coordinator.writer.storeTimestampMs()),
+            null == owner ? 0 : offset.rate.perSecond(coordinator.writer.storeTimestampMs()),
             null == owner ? "" : members.name(groupId, owner));
+    }
+
+    /** Null if there is none. An only member owns all queues, without leases. */
+    private ClientSession owner(final CommittedOffset offset)
+    {
+        final GroupMembers.Member[] ofGroup = members.of(groupId);
+        if (1 == ofGroup.length && 0 == ofGroup[0].memberId())
+        {
+            return ofGroup[0].session();
+        }
+
+        return null == offset.owner ? null : offset.owner.session();
     }
 
     // A member with its name, a queue with the name of its owner, or a rebalance with its time and reason.

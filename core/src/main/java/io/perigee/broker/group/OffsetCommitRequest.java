@@ -61,9 +61,9 @@ final class OffsetCommitRequest extends QueueRequest
         if (ErrorCode.OK == code && offset.moveTo(offset.resetEpoch(), target))
         {
             coordinator.changedOffsets.add(offset);
-            if (null != offset.owner && before >= 0)
+            if (before >= 0)
             {
-                offset.owner.rate().add(target - before, coordinator.writer.storeTimestampMs());
+                offset.rate.add(target - before, coordinator.writer.storeTimestampMs());
             }
         }
         finish(code);

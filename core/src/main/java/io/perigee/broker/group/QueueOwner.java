@@ -10,7 +10,6 @@ import io.perigee.broker.topic.Lease;
 final class QueueOwner
 {
     private final Lease lease;
-    private final ConsumptionRate rate = new ConsumptionRate();
     private ClientSession session;
     private long endNs;
     /** The member that was refused last, and is notified when the queue is free; null if none. */
@@ -34,12 +33,6 @@ final class QueueOwner
     Lease lease()
     {
         return lease;
-    }
-
-    /** How fast this owner consumes. */
-    ConsumptionRate rate()
-    {
-        return rate;
     }
 
     /** Null if the owner is lost, or has released the queue. */

@@ -14,18 +14,15 @@ import java.util.Set;
  * @param perSecond      messages that it consumes.
  * @param waitingRetries messages that it has failed on and will get again; null if a broker does not report them.
  * @param deadLetters    that were not resent; null if a broker does not report them.
- * @param hasRate        whether a queue has an owner; brokers measure only owners.
  */
-public record GroupSum(
-    Set<String> members, int queues, long lag, long perSecond, Long waitingRetries, Long deadLetters, boolean hasRate)
+public record GroupSum(Set<String> members, int queues, long lag, long perSecond, Long waitingRetries, Long deadLetters)
 {
     public static GroupSum of(final Admin.Group group)
     {
         return new GroupSum(Set.copyOf(group.members()), group.queues().size(),
             group.queues().stream().mapToLong(Admin.GroupQueue::lag).sum(),
             group.queues().stream().mapToLong(Admin.GroupQueue::perSecond).sum(),
-            known(group.waitingRetries()), known(group.deadLetters()),
-            group.queues().stream().anyMatch((queue) -> !queue.owner().isEmpty()));
+            known(group.waitingRetries()), known(group.deadLetters()));
     }
 
     public GroupSum add(final GroupSum other)
@@ -33,7 +30,7 @@ public record GroupSum(
         final Set<String> all = new HashSet<>(members);
         all.addAll(other.members);
         return new GroupSum(all, queues + other.queues, lag + other.lag, perSecond + other.perSecond,
-            sum(waitingRetries, other.waitingRetries), sum(deadLetters, other.deadLetters), hasRate || other.hasRate);
+            sum(waitingRetries, other.waitingRetries), sum(deadLetters, other.deadLetters));
     }
 
     public boolean hasFailedMessages()

@@ -193,11 +193,6 @@ final class Snapshot
             return "current";
         }
 
-        if (drainedPerS <= 0 && !group.hasRate())
-        {
-            return "no rate";
-        }
-
         return drainedPerS > 0 ? "catching up" : 0 == group.perSecond() ? "stalled" : "behind";
     }
 

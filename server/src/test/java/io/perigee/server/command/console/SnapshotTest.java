@@ -53,16 +53,6 @@ class SnapshotTest
     }
 
     @Test
-    void shouldNotCallGroupWithoutRateStalled()
-    {
-        final Admin.Group group = new Admin.Group(
-            "a", List.of("gateway"), List.of(new Admin.GroupQueue(0, 0, 95, 100, 5, 0, "")), List.of());
-        final JsonNode page = page(snapshot(broker("b1", 1, List.of(group), false)).groups(null), "");
-
-        assertEquals(List.of("no rate"), page.findValuesAsString("state"));
-    }
-
-    @Test
     void shouldDistinguishDrainingFromStalledGroups()
     {
         history.add(NOW_MS - 10_000, Map.of("a", 10L, "b", 1_500L, "c", 900L, "d", 1_000L));
