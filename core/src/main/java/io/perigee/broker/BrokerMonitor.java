@@ -16,6 +16,7 @@ import io.perigee.journal.log.LogReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -233,7 +234,10 @@ public final class BrokerMonitor
         }
         for (final Group group : tables.groups.shared())
         {
-            rows.accept(group.name(), value.applyAsLong(group, byGroup.get(group.name())));
+            if (!SystemTopics.GATEWAY.equals(group.name()))
+            {
+                rows.accept(group.name(), value.applyAsLong(group, byGroup.get(group.name())));
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.perigee.server.command;
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeException;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.command.admin.GroupReport;
 import io.perigee.server.command.admin.GroupSum;
 import io.perigee.server.command.admin.OffsetReset;
@@ -53,6 +54,7 @@ final class GroupsCommand implements Callable<Integer>
             final Map<String, GroupSum> sums = new TreeMap<>();
             brokers.request(Admin::listGroups).values().forEach((groups) ->
                 groups.forEach((group) -> sums.merge(group.name(), GroupSum.of(group), GroupSum::add)));
+            sums.remove(SystemTopics.GATEWAY);
             final boolean hasFailed = sums.values().stream().anyMatch(GroupSum::hasFailedMessages);
             final Table table = new Table("GROUP", "MEMBERS", "QUEUES", "LAG",
                 (hasFailed ? "WAITING RETRIES" : "") + "=waitingRetries",

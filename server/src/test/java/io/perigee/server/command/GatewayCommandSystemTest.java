@@ -1,5 +1,6 @@
 package io.perigee.server.command;
 
+import io.perigee.protocol.access.SystemTopics;
 import io.perigee.server.FreePorts;
 import io.perigee.server.metrics.HttpAnswer;
 import io.perigee.server.terminal.ExitCode;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -65,6 +67,9 @@ class GatewayCommandSystemTest
             assertTrue(dev.awaitLine("ready in ").lines().get(0).contains("  gateway " + HOST + ":" + port));
             Await.until(() -> 200 == get("/health").status());
             Await.until(() -> get(port + 3, "/api/v1/brokers").text().contains(HOST + ":" + (port + 4)));
+            assertEquals(List.of(), Stream.of(get(port + 3, "/api/v1/groups").text(), get(port + 6, "/metrics").text(),
+                Commands.run("groups", "-n", nameServer).out())
+                .flatMap(String::lines).filter((line) -> line.contains(SystemTopics.GATEWAY)).toList());
 
             try (Socket socket = new Socket(HOST, port + 4))
             {

@@ -57,6 +57,7 @@ final class Snapshot
                 }
             }
         }
+        groups.remove(SystemTopics.GATEWAY);
     }
 
     /** Whether any broker answers. */
@@ -167,7 +168,7 @@ final class Snapshot
 
         return new Listing(List.of("name", "members", "queues", "lag", "perSecond", "state", "catchUpMs", "stale",
             "waitingRetries", "deadLetters"),
-            names.stream().map((name) -> groupCells(name, groups.get(name))).toList());
+            names.stream().filter(groups::containsKey).map((name) -> groupCells(name, groups.get(name))).toList());
     }
 
     private Object[] groupCells(final String name, final GroupSum group)
