@@ -356,7 +356,7 @@ class AccessTest
     {
         final ClientContext client = new ClientContext().nameServers(fixture.nameServer())
             .aeronContext(new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP));
-        return Gateway.launch(new GatewayContext().set(GatewayContext.PORT, 0)
+        return Gateway.launch(new GatewayContext().errorHandler(fixture.errors()::add).set(GatewayContext.PORT, 0)
             .set(GatewayContext.MODE, GatewayMode.INDEPENDENT).set(GatewayContext.SECRETS, secrets.toString())
             .client(null == credentials ? client : client.credentials(credentials)).noticeHandler(notices));
     }

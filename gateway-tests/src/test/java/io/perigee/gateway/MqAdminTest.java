@@ -79,7 +79,7 @@ class MqAdminTest
     {
         expect("updateSubGroup -o true -r 3 -g " + group + CLUSTER, "success");
         try (Gateway other = Gateway.launch(new GatewayContext().set(GatewayContext.PORT, 0)
-            .set(GatewayContext.MODE, GatewayMode.INDEPENDENT)
+            .set(GatewayContext.MODE, GatewayMode.INDEPENDENT).errorHandler(fixture.errors()::add)
             .client(new ClientContext().nameServers(fixture.nameServer()))))
         {
             expect(other, "getConsumerConfig -g " + group, "consumeMessageOrderly = true .* retryMaxTimes = 3 ");

@@ -32,6 +32,7 @@ class StandbyTest
 
             final List<String> notices = new CopyOnWriteArrayList<>();
             final GatewayContext context = new GatewayContext().set(GatewayContext.PORT, 0)
+                .errorHandler(fixture.errors()::add)
                 .client(new ClientContext().nameServers(fixture.nameServer())).noticeHandler(notices::add);
             try (Gateway standby = Gateway.launch(context))
             {

@@ -50,7 +50,7 @@ public final class GatewayContext extends Settings<GatewayContext>
 
     private ClientContext client;
     private InetAddress advertisedAddress;
-    private ErrorHandler errorHandler = Throwable::printStackTrace;
+    private ErrorHandler errorHandler;
     private Consumer<String> noticeHandler = (notice) -> {};
     private AuditHandler auditHandler = AuditHandler.NONE;
 
@@ -62,6 +62,7 @@ public final class GatewayContext extends Settings<GatewayContext>
     public GatewayContext conclude()
     {
         checkSettings();
+        require(null != errorHandler, "errorHandler must be set");
         final InetAddress bound = resolve(HOST);
         advertisedAddress = get(ADVERTISED_HOST).isEmpty() ? bound : resolve(ADVERTISED_HOST);
         require(!advertisedAddress.isAnyLocalAddress(),
@@ -91,7 +92,7 @@ public final class GatewayContext extends Settings<GatewayContext>
     }
 
     /**
-     * Receives unexpected errors, after which the gateway goes on.
+     * Receives unexpected errors, after which the gateway goes on. Required.
      */
     public GatewayContext errorHandler(final ErrorHandler errorHandler)
     {
