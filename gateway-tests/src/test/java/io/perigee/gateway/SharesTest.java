@@ -11,9 +11,12 @@ import org.junit.jupiter.api.Timeout;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /** One client takes all that it can get, and another must still be served. */
 @Tag("system")
@@ -67,6 +70,50 @@ class SharesTest
         assertEquals(ResultCode.SUCCESS, greedy.raw.nextResponse().code());
 
         assertEquals(6, other.raw.call(greedy.request(RequestCode.GET_TOPIC_CONFIG)).json().intValue("perm"));
+    }
+
+    @Test
+    @Tag("long")
+    void shouldLeaveTransactionGroups()
+    {
+        try (GatewayFixture own = new GatewayFixture((server) -> {}, (gateway) -> {}))
+        {
+            final String topic = own.newTopic(1);
+            assertHalfIsLeft(own, 64, ResultCode.SYSTEM_BUSY, (i) -> Command.request(RequestCode.SEND_MESSAGE_V2)
+                .with("b", topic).with("e", 0).with("f", 4).with("i", "TRAN_MSG\1true\2PGROUP\1group" + i));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldLeavePopTopics()
+    {
+        try (GatewayFixture own = new GatewayFixture((server) -> {}, (gateway) -> {}))
+        {
+            final List<String> topics = Stream.generate(() -> own.newTopic(1)).limit(16).toList();
+            assertHalfIsLeft(own, 4096, ResultCode.POLLING_FULL, (i) -> Command.request(RequestCode.POP_MESSAGE)
+                .with("consumerGroup", "group" + i / 16).with("topic", topics.get(i % 16)).with("queueId", -1)
+                .with("maxMsgNums", 1).with("invisibleTime", 1000));
+        }
+    }
+
+    /** @param request takes the unit with a number. */
+    private static void assertHalfIsLeft(
+        final GatewayFixture own, final int limit, final int refusal, final IntFunction<Command> request)
+    {
+        try (RawClient first = own.rawBroker(); RawClient second = own.rawBroker())
+        {
+            final int step = Math.min(512, limit / 2);
+            for (int start = 0; start < limit / 2; start += step)
+            {
+                IntStream.range(start, start + step).mapToObj(request).forEach(first::send);
+                IntStream.range(0, step).forEach((i) -> assertNotEquals(refusal, first.nextResponse().code()));
+            }
+
+            assertEquals(refusal, first.call(request.apply(limit)).code());
+            assertNotEquals(refusal, first.call(request.apply(0)).code());
+            assertNotEquals(refusal, second.call(request.apply(limit)).code());
+        }
     }
 
     private static Command locks(final RawConsumer client, final int code, final int block)

@@ -30,6 +30,8 @@ final class PopTopic
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long DESCRIBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Of the first pop. */
+    final Object owner;
     final Loop loop;
     final BrokerGroups groups;
     final IntSupplier maxRetries;
@@ -46,6 +48,7 @@ final class PopTopic
     private long nextDescribeNs;
 
     PopTopic(
+        final Object owner,
         final Loop loop,
         final BrokerGroups groups,
         final String group,
@@ -54,6 +57,7 @@ final class PopTopic
         final Budget heldPops,
         final Budget invisibleBytes)
     {
+        this.owner = owner;
         this.loop = loop;
         this.groups = groups;
         this.group = group;

@@ -43,6 +43,7 @@ public final class Popping
     private final Consuming consuming;
     private final ToIntBiFunction<Broker, String> maxRetries;
     private final Map<Key, PopTopic> topics = new HashMap<>();
+    private final Budget poppedTopics = new Budget(MAX_TOPICS);
     private final Budget heldPops = new Budget(MAX_HELD_POPS);
     private final Budget invisibleBytes = new Budget(MAX_INVISIBLE_BYTES);
 
@@ -57,7 +58,7 @@ public final class Popping
         this.cluster = cluster;
         this.consuming = consuming;
         this.maxRetries = maxRetries;
-        loop.every(SCAN_INTERVAL_MS, () -> topics.values().removeIf((topic) -> !topic.scan()));
+        loop.every(SCAN_INTERVAL_MS, () -> topics.values().removeIf(this::tryRelease));
     }
 
     public void addRequests(final RequestTable requests)
@@ -73,13 +74,29 @@ public final class Popping
     {
         final Key key = Key.of(request);
         final Pop pop = new Pop(request, new Batch(request, cluster.name()), invisibleMs(request), loop.nowNs());
-        if (topics.size() >= MAX_TOPICS && !topics.containsKey(key))
+        topics.computeIfAbsent(key, (ignored) -> newTopic(pop.owner, key)).add(pop);
+    }
+
+    private PopTopic newTopic(final Object owner, final Key key)
+    {
+        if (!poppedTopics.hasRoom(owner))
         {
-            throw new Refusal(ResultCode.POLLING_FULL, "the gateway's groups pop " + MAX_TOPICS + " topics");
+            throw new Refusal(ResultCode.POLLING_FULL,
+                "this client has its share of the " + MAX_TOPICS + " topics that the gateway's groups pop");
         }
-        topics.computeIfAbsent(key, (ignored) -> new PopTopic(loop, consuming.at(key.broker), key.group, key.topic,
-            () -> maxRetries.applyAsInt(key.broker, key.group), heldPops, invisibleBytes))
-            .add(pop);
+        poppedTopics.take(owner, 1);
+        return new PopTopic(owner, loop, consuming.at(key.broker), key.group, key.topic,
+            () -> maxRetries.applyAsInt(key.broker, key.group), heldPops, invisibleBytes);
+    }
+
+    private boolean tryRelease(final PopTopic topic)
+    {
+        final boolean isOver = !topic.scan();
+        if (isOver)
+        {
+            poppedTopics.take(topic.owner, -1);
+        }
+        return isOver;
     }
 
     /** A repeated or late acknowledgement is no error. */

@@ -12,6 +12,7 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.Compression;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.message.StoredFormat;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
@@ -54,6 +55,7 @@ final class Transactions
     private final Map<String, Group> groupByName = new HashMap<>();
     /** For the rights of their ends; the oldest first. */
     private final Map<Long, Open> openById = new LinkedHashMap<>();
+    private final Budget budget = new Budget(MAX_GROUPS);
     private final Loop loop;
     private final PerigeeClient client;
     private final ClientTable clients;
@@ -74,7 +76,8 @@ final class Transactions
     {
         final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
-        use(group).lastSender = new Producer(request.connection(), request.caller(), Compression.of(request.command()));
+        use(request.caller().owner(), group).lastSender =
+            new Producer(request.connection(), request.caller(), Compression.of(request.command()));
         return new MessageSend(request, half)
         {
             @Override
@@ -101,7 +104,7 @@ final class Transactions
         }
         request.caller().require(Right.WRITE, open.topic);
 
-        final TransactionSession session = use(open.group).session;
+        final TransactionSession session = use(request.caller().owner(), open.group).session;
         if (session.pendingEnds() >= MAX_PENDING_ENDS)
         {
             throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name());
@@ -123,14 +126,14 @@ final class Transactions
         }
     }
 
-    private Group use(final String name)
+    private Group use(final Object owner, final String name)
     {
-        if (groupByName.size() >= MAX_GROUPS && !groupByName.containsKey(name))
+        if (!groupByName.containsKey(name) && !budget.hasRoom(owner))
         {
-            throw new Refusal(ResultCode.SYSTEM_BUSY,
-                MAX_GROUPS + " other producer groups have transactions at " + broker.name() + ": use fewer groups");
+            throw new Refusal(ResultCode.SYSTEM_BUSY, "This client has its share of the " + MAX_GROUPS +
+                " producer groups with transactions at " + broker.name() + ": use fewer groups");
         }
-        final Group group = groupByName.computeIfAbsent(name, Group::new);
+        final Group group = groupByName.computeIfAbsent(name, (ignored) -> new Group(owner, name));
         group.lastUseNs = loop.nowNs();
         return group;
     }
@@ -153,10 +156,15 @@ final class Transactions
         isListing = false;
         if (null == failure)
         {
-            open.stream().map(TransactionInfo::group).distinct()
-                .filter((name) -> !groupByName.containsKey(name) && !clients.producers(broker, name).isEmpty())
-                .limit(MAX_GROUPS - groupByName.size()).forEach(this::use);
+            open.stream().map(TransactionInfo::group).distinct().filter((name) -> !groupByName.containsKey(name))
+                .forEach(this::useForProducer);
         }
+    }
+
+    private void useForProducer(final String name)
+    {
+        clients.producers(broker, name).stream().map((member) -> member.caller().owner()).filter(budget::hasRoom)
+            .findFirst().ifPresent((owner) -> use(owner, name));
     }
 
     private record Open(String group, String topic)
@@ -169,16 +177,19 @@ final class Transactions
 
     private final class Group implements Duty, TransactionSession.Listener
     {
+        private final Object owner;
         private final String name;
         private final TransactionSession session;
         private Producer lastSender;
         private long lastUseNs;
 
-        private Group(final String name)
+        private Group(final Object owner, final String name)
         {
+            this.owner = owner;
             this.name = name;
             this.session = client.addTransactionSession(broker.name(), name, this);
             loop.add(this);
+            budget.take(owner, 1);
         }
 
         @Override
@@ -250,6 +261,7 @@ final class Transactions
                 clients.producers(broker, name).isEmpty();
             if (isUnused)
             {
+                budget.take(owner, -1);
                 loop.remove(this);
                 session.close();
             }
