@@ -97,6 +97,21 @@ class SharesTest
         }
     }
 
+    /** A retry topic that does not exist yet has any queue. */
+    @Test
+    @Tag("long")
+    void shouldLeaveGroupQueues()
+    {
+        try (GatewayFixture own = new GatewayFixture((server) -> {}, (gateway) -> {});
+            RawConsumer member = new RawConsumer(own))
+        {
+            member.join("CONSUME_PASSIVELY");
+            assertHalfIsLeft(own, 65_536, ResultCode.SYSTEM_BUSY,
+                (i) -> member.request(RequestCode.UPDATE_CONSUMER_OFFSET)
+                .with("topic", "%RETRY%" + member.group).with("queueId", i).with("commitOffset", 0));
+        }
+    }
+
     /** @param request takes the unit with a number. */
     private static void assertHalfIsLeft(
         final GatewayFixture own, final int limit, final int refusal, final IntFunction<Command> request)

@@ -35,7 +35,7 @@ class GroupQueueTest
     {
         final String group = GatewayFixture.newName("group");
         final QueueName name = new QueueName(fixture.newTopic(1), 0);
-        final GroupQueue queue = new GroupQueue(session, group, name);
+        final GroupQueue queue = new GroupQueue(this, session, group, name);
         fixture.producer().send(Stream.generate(() -> new Message(name.topic(), new byte[1])).limit(3).toList());
 
         queue.commit(committed, false);

@@ -5,6 +5,7 @@ import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
+import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
@@ -39,7 +40,7 @@ public final class BrokerGroups
     private final GroupSession session;
     private final QueueReaders readers;
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
-    private int queueCount;
+    private final Budget budget = new Budget(MAX_QUEUES);
 
     BrokerGroups(
         final Loop loop,
@@ -70,18 +71,19 @@ public final class BrokerGroups
         return readers;
     }
 
-    public GroupQueue queue(final String group, final QueueName name)
+    public GroupQueue queue(final Object owner, final String group, final QueueName name)
     {
         GroupQueue queue = find(group, name);
         if (null == queue)
         {
-            if (queueCount >= MAX_QUEUES)
+            if (!budget.hasRoom(owner))
             {
-                throw new Refusal(ResultCode.SYSTEM_BUSY, "the gateway's groups consume " + MAX_QUEUES + " queues");
+                throw new Refusal(ResultCode.SYSTEM_BUSY,
+                    "this client has its share of the " + MAX_QUEUES + " queues that the gateway's groups consume");
             }
-            queue = new GroupQueue(session, group, name);
+            queue = new GroupQueue(owner, session, group, name);
             groups.computeIfAbsent(group, (ignored) -> new HashMap<>()).put(name, queue);
-            queueCount++;
+            budget.take(owner, 1);
         }
         return queue;
     }
@@ -131,9 +133,14 @@ public final class BrokerGroups
             return completedFuture(null);
         }
         final Collection<GroupQueue> queues = groups.remove(group).values();
-        queueCount -= queues.size();
+        queues.forEach(this::refund);
         return CompletableFuture.allOf(queues.stream().map(GroupQueue::close).toArray(CompletableFuture<?>[]::new))
             .thenCompose((ignored) -> groups.containsKey(group) ? completedFuture(null) : session.leave(group));
+    }
+
+    private void refund(final GroupQueue queue)
+    {
+        budget.take(queue.owner, -1);
     }
 
     /** A reset ends the session too. */
@@ -148,9 +155,8 @@ public final class BrokerGroups
         {
             final Collection<GroupQueue> queues = groups.get(group).values();
             queues.forEach(GroupQueue::flush);
-            queueCount -= queues.size();
+            queues.stream().filter(GroupQueue::isRefused).forEach(this::refund);
             queues.removeIf(GroupQueue::isRefused);
-            queueCount += queues.size();
             if (broker.isServedElsewhere() || queues.stream().noneMatch(GroupQueue::isInUse))
             {
                 release(group);

@@ -22,6 +22,9 @@ public final class GroupQueue
 {
     private static final int MAX_STEPS = 256;
 
+    /** Whose request has named the queue first. */
+    final Object owner;
+
     private final GroupSession session;
     private final String group;
     private final QueueName name;
@@ -35,8 +38,9 @@ public final class GroupQueue
     private long unsentOffset = NONE;
     private long resetOffset = NONE;
 
-    GroupQueue(final GroupSession session, final String group, final QueueName name)
+    GroupQueue(final Object owner, final GroupSession session, final String group, final QueueName name)
     {
+        this.owner = owner;
         this.session = session;
         this.group = group;
         this.name = name;

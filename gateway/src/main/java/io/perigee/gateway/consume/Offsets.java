@@ -56,7 +56,8 @@ final class Offsets
         final QueueName name = Requests.queue(request);
         final boolean mayAssumeZero = !"false".equals(request.command().text("setZeroIfNotFound", ""));
         final boolean isServed = null != groups.find(group, name) || groups.isClustering(group);
-        final CompletableFuture<Long> committed = isServed ? groups.queue(group, name).load() :
+        final CompletableFuture<Long> committed = isServed ?
+            groups.queue(request.caller().owner(), group, name).load() :
             groups.session().committed(group, name).thenApply(GroupOffset::queueOffset);
         then(request, committed, (offset) ->
         {
@@ -79,7 +80,7 @@ final class Offsets
         final long offset = request.command().longValue("commitOffset");
         final boolean maySeek =
             groups.members(group).stream().noneMatch((member) -> "CONSUME_PASSIVELY".equals(member.consumeType()));
-        then(request, groups.queue(group, Requests.queue(request)).commit(offset, maySeek),
+        then(request, groups.queue(request.caller().owner(), group, Requests.queue(request)).commit(offset, maySeek),
             (stored) -> request.reply(Command.success()));
     }
 

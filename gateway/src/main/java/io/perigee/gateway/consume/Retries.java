@@ -86,7 +86,8 @@ public final class Retries
                 {
                     throw new Refusal(ResultCode.NO_PERMISSION, "the user may not read the topic of this message");
                 }
-                final GroupQueue queue = groups.queue(group, new QueueName(topic, message.queueId()));
+                final GroupQueue queue =
+                    groups.queue(request.caller().owner(), group, new QueueName(topic, message.queueId()));
                 then(request, queue.sendBack(message, delayLevel, maxRetries),
                     (ignored) -> request.reply(Command.success()));
             }));

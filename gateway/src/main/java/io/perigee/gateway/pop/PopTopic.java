@@ -200,7 +200,7 @@ final class PopTopic
         while (queues.size() < count)
         {
             final QueueName name = new QueueName(topic, queues.size());
-            queues.add(new PopQueue(this, name, groups.queue(group, name)));
+            queues.add(new PopQueue(this, name, groups.queue(owner, group, name)));
         }
         serve();
     }
