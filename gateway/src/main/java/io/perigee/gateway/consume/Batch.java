@@ -29,7 +29,7 @@ public final class Batch
     private final List<byte[]> messages = new ArrayList<>();
     private final InetSocketAddress host;
     private final Compression compression;
-    private final Map<String, String> addedProperties;
+    private final byte[] addedProperties;
     private final int maxCount;
     private final int maxBytes;
     private int lengthBytes;
@@ -39,7 +39,7 @@ public final class Batch
         host = request.broker().address();
         compression = Compression.of(request.command());
         // A reply to the message needs it.
-        addedProperties = Map.of("CLUSTER", clusterName);
+        addedProperties = StoredFormat.text(Map.of("CLUSTER", clusterName));
         maxCount = Math.max(1, request.command().intValue("maxMsgNums"));
         maxBytes = Math.min(MAX_BYTES, request.command().intValue("maxMsgBytes", MAX_BYTES));
     }

@@ -1,8 +1,16 @@
 package io.perigee.gateway.message;
 
 import io.perigee.client.internal.message.CompactProperties;
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.PropertiesCodec;
+import io.perigee.journal.record.RecordView;
+import org.agrona.DirectBuffer;
 
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Map;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * RocketMQ's form of the properties of a message: for each a name, the character 1, a value, and the character 2.
@@ -11,6 +19,8 @@ public final class PropertyText
 {
     private static final char NAME_END = 1;
     private static final char VALUE_END = 2;
+    private static final byte[] KEYS = (MessageConst.PROPERTY_KEYS + NAME_END).getBytes(UTF_8);
+    private static final byte[] COMPRESSED = MessageConst.PROPERTY_COMPRESSED.getBytes(UTF_8);
 
     private PropertyText()
     {
@@ -51,6 +61,59 @@ public final class PropertyText
             }
         });
         return text.toString();
+    }
+
+    /**
+     * The properties and keys of an ordinary record, converted as bytes.
+     *
+     * @param added properties in this form.
+     * @return null if the record is a copy or compressed, or if some property must be left out.
+     */
+    static byte[] tryFormat(final RecordView record, final byte[] added)
+    {
+        final DirectBuffer buffer = record.buffer();
+        final int start = record.propertiesOffset();
+        final int length = record.propertiesLength();
+        final int maxLength = length + KEYS.length + record.keysLength() + 1 + added.length;
+        if (maxLength > Short.MAX_VALUE || record.originLength() > 0 ||
+            !PropertiesCodec.isValid(buffer, start, length) ||
+            PropertiesCodec.NOT_FOUND != PropertiesCodec.find(buffer, start, length, COMPRESSED))
+        {
+            return null;
+        }
+
+        final ByteBuffer text = ByteBuffer.allocate(maxLength);
+        boolean isPlain = true;
+        int offset = start + Short.BYTES;
+        for (int i = 0; offset <= start + length; i++)
+        {
+            final int partLength = PropertiesCodec.valueLength(buffer, offset);
+            isPlain &= copy(buffer, offset, partLength, text, 0 == i % 2 ? NAME_END : VALUE_END);
+            offset += partLength + Short.BYTES;
+        }
+        if (record.keysLength() > 0)
+        {
+            isPlain &= copy(buffer, record.keysOffset(), record.keysLength(), text.put(KEYS), VALUE_END);
+        }
+        return isPlain ? Arrays.copyOf(text.put(added).array(), text.position()) : null;
+    }
+
+    /** Returns false if there are no bytes, or a separator is among them. */
+    private static boolean copy(
+        final DirectBuffer from, final int offset, final int length, final ByteBuffer to, final char end)
+    {
+        final byte[] bytes = to.array();
+        final int start = to.position();
+        from.getBytes(offset, bytes, start, length);
+        to.position(start + length).put((byte)end);
+        for (int i = start; i < start + length; i++)
+        {
+            if (NAME_END == bytes[i] || VALUE_END == bytes[i])
+            {
+                return false;
+            }
+        }
+        return length > 0;
     }
 
     private static int endAt(final String text, final char separator, final int start)

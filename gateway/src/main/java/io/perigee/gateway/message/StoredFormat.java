@@ -32,6 +32,7 @@ public final class StoredFormat
     /** Without the two IP addresses. */
     private static final int FIXED_LENGTH = 83;
     private static final int IPV6_HOSTS = 16 | 32;
+    private static final byte[] NO_PROPERTIES = {};
 
     private StoredFormat()
     {
@@ -40,38 +41,35 @@ public final class StoredFormat
     public static byte[] encode(
         final RecordView record, final String topic, final InetSocketAddress host, final Compression compression)
     {
-        return encode(record, topic, host, compression, Map.of(), 0, reconsumeTimes(record, topic));
+        return encode(record, topic, host, compression, NO_PROPERTIES, 0, reconsumeTimes(record, topic));
     }
 
     /**
      * @param host  of the broker's port. It also stands for the producer's address, which a record does not have.
-     * @param added properties.
+     * @param added properties, as {@link #text}.
      */
     public static byte[] encode(
         final RecordView record,
         final String topic,
         final InetSocketAddress host,
         final Compression compression,
-        final Map<String, String> added,
+        final byte[] added,
         final int sysFlag,
         final int reconsumeTimes)
     {
-        final Map<String, String> properties = new LinkedHashMap<>();
-        record.properties(properties);
-        if (record.keysLength() > 0)
-        {
-            properties.put(
-                "KEYS", record.buffer().getStringWithoutLengthUtf8(record.keysOffset(), record.keysLength()));
-        }
-        properties.putAll(added);
-
         final byte[] storedBody = new byte[record.bodyLength()];
         record.buffer().getBytes(record.bodyOffset(), storedBody);
-        final Compression.Body body = compression.outwards(properties, storedBody);
+        Compression.Body body = new Compression.Body(0, storedBody);
+        byte[] text = PropertyText.tryFormat(record, added);
+        if (null == text)
+        {
+            final Map<String, String> properties = properties(record, added);
+            body = compression.outwards(properties, storedBody);
+            text = text(properties);
+        }
         final CRC32 crc = new CRC32();
         crc.update(body.bytes());
 
-        final byte[] text = text(properties);
         final byte[] name = topic.getBytes(StandardCharsets.UTF_8);
         final byte[] ip = host.getAddress().getAddress();
         final boolean isLong = name.length > Byte.MAX_VALUE;
@@ -110,7 +108,7 @@ public final class StoredFormat
     }
 
     /** A record can have more properties than this format. Then the shortest are kept. */
-    private static byte[] text(final Map<String, String> properties)
+    public static byte[] text(final Map<String, String> properties)
     {
         final byte[] all = PropertyText.format(properties).getBytes(StandardCharsets.UTF_8);
         if (all.length <= Short.MAX_VALUE)
@@ -125,5 +123,18 @@ public final class StoredFormat
             .takeWhile((property) -> property.length <= kept.remaining())
             .forEach(kept::put);
         return Arrays.copyOf(kept.array(), kept.position());
+    }
+
+    private static Map<String, String> properties(final RecordView record, final byte[] added)
+    {
+        final Map<String, String> properties = new LinkedHashMap<>();
+        record.properties(properties);
+        if (record.keysLength() > 0)
+        {
+            properties.put(
+                "KEYS", record.buffer().getStringWithoutLengthUtf8(record.keysOffset(), record.keysLength()));
+        }
+        properties.putAll(PropertyText.parse(new String(added, StandardCharsets.UTF_8)));
+        return properties;
     }
 }

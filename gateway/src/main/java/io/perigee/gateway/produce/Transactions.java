@@ -242,8 +242,8 @@ final class Transactions
                 .with("offsetMsgId", broker.messageId(message.position()))
                 .with("msgId", uniqueId)
                 .with("transactionId", uniqueId)
-                .body(StoredFormat.encode(
-                    message, transaction.topic(), broker.address(), compression, added, PREPARED, 0));
+                .body(StoredFormat.encode(message, transaction.topic(), broker.address(), compression,
+                    StoredFormat.text(added), PREPARED, 0));
         }
 
         private List<Producer> producers()
