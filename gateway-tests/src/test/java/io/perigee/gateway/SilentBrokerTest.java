@@ -10,7 +10,9 @@ import io.perigee.testkit.process.Await;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.JavaCommand;
 import org.agrona.CloseHelper;
+import org.apache.rocketmq.client.exception.MQBrokerException;
 import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +28,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** A second broker is suspended. Until it continues, the gateway cannot distinguish it from a killed one. */
 @Tag("system")
@@ -71,6 +74,7 @@ class SilentBrokerTest
     void shouldMoveOnlySendsThatAnotherBrokerCanTake() throws Exception
     {
         final Message message = new Message(sharedTopic, new byte[1]);
+        final MessageQueue queue = new MessageQueue(sharedTopic, SECOND, 0);
         fixture.producer().send(message);
         fixture.producer().send(message);
 
@@ -80,10 +84,34 @@ class SilentBrokerTest
         {
             assertNotEquals(SECOND, fixture.producer().send(message, 3_000).getMessageQueue().getBrokerName());
         }
+        fixture.producer().sendOneway(new Message(sharedTopic, "", "one-way", new byte[1]), queue);
+        // It follows on the same connection, so the one-way send has arrived.
+        assertThrows(MQBrokerException.class, () -> fixture.producer().send(message, queue));
         second.suspend(false);
 
         assertEquals(1, raw.nextResponse().intValue("queueOffset"));
         Await.until(() -> ResultCode.SUCCESS == raw.call(send(sharedTopic)).code());
+        try (Admin admin = fixture.client().admin(SECOND))
+        {
+            Await.until(() -> !admin.queryMessage(sharedTopic, "one-way", 1, 0, Long.MAX_VALUE).messages().isEmpty());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldMoveSendsOnceAnotherBrokerHasTheirTopic()
+    {
+        second.suspend(true);
+        raw.send(send(OWN_TOPIC));
+        raw.send(send(sharedTopic));
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.nextResponse().code());
+        try (Admin admin = fixture.client().admin("b0"))
+        {
+            admin.createTopic(OWN_TOPIC, 1);
+        }
+
+        assertEquals(ResultCode.SYSTEM_ERROR, raw.nextResponse().code());
+        assertEquals(2, route(sharedTopic).size(), "the send has waited until its broker left the routes");
     }
 
     @Test

@@ -207,11 +207,15 @@ final class BrokerSends implements Duty, AckHandler
             publisher.isConnected() ? TIMEOUT_NS : nowNs - lastConnectedNs < OUTAGE_NS ? CONNECT_WAIT_NS : 0;
         for (final TopicSends topic : turns)
         {
-            while (!topic.waiting.isEmpty() &&
-                (nowNs - topic.waiting.element().startNs >= maxWaitNs || silence.shouldMove(topic.waiting.element())))
+            topic.waiting.removeIf((send) ->
             {
-                release(topic.waiting.remove()).fail(Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name()));
-            }
+                final boolean isOver = nowNs - send.startNs >= maxWaitNs || silence.shouldMove(send);
+                if (isOver)
+                {
+                    release(send).fail(Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name()));
+                }
+                return isOver;
+            });
         }
         turns.removeIf((topic) -> topic.waiting.isEmpty());
         topicByName.values().removeIf(TopicSends::tryClose);

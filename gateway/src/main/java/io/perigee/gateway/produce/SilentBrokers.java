@@ -44,6 +44,11 @@ final class SilentBrokers
         return silence;
     }
 
+    private boolean hasTaker(final List<BrokerInfo> route)
+    {
+        return route.stream().anyMatch(this::takesSends);
+    }
+
     private boolean takesSends(final BrokerInfo other)
     {
         return Permission.isWritable(other.permission()) && other.writeQueueCount() > 0 &&
@@ -53,7 +58,7 @@ final class SilentBrokers
     /** Of one broker. */
     final class Silence
     {
-        /** Each is queried once in a silence, and is empty until the answer. */
+        /** Each is empty until the answer. One without another broker is queried every second. */
         private final Map<String, List<BrokerInfo>> routeByTopic = new HashMap<>();
         private long checkCount;
         private boolean isLasting;
@@ -66,8 +71,8 @@ final class SilentBrokers
 
         boolean shouldMove(final Send send)
         {
-            return isLasting && !(send instanceof Recall) &&
-                route(send.topic).stream().anyMatch(SilentBrokers.this::takesSends);
+            return isLasting && send.request.awaitsResponse() && !(send instanceof Recall) &&
+                hasTaker(route(send.topic));
         }
 
         private List<BrokerInfo> route(final String topic)
@@ -86,6 +91,10 @@ final class SilentBrokers
             if (!isLasting)
             {
                 routeByTopic.clear();
+            }
+            else if (0 == checkCount % SILENT_CHECKS)
+            {
+                routeByTopic.values().removeIf((route) -> !hasTaker(route));
             }
         }
     }

@@ -60,6 +60,14 @@ public final class Request
     }
 
     /**
+     * Whether the client would learn of a refusal.
+     */
+    public boolean awaitsResponse()
+    {
+        return !isAnswered && !command.isOneWay();
+    }
+
+    /**
      * Count the message against the user's quota until it is due, or until this request is refused.
      */
     public void chargeWaiting(final int delayKind, final long delay)
