@@ -116,8 +116,9 @@ final class BrokerThreads
         final DutyAgent agent = hotAgent("hot", Stream.of(
             List.of(loop.receiver()), writing, List.of(loop.sender()), answering, List.of(loop.sender()))
             .flatMap(List::stream).toArray(Duty[]::new));
-        final DoorbellIdleStrategy.Clients clients =
-            new DoorbellIdleStrategy.Clients(this::sessionCount, ctx.patience()::areAllPatient);
+        // A datagram would not end a park.
+        final DoorbellIdleStrategy.Clients clients = new DoorbellIdleStrategy.Clients(
+            this::sessionCount, () -> ctx.patience().areAllPatient() && !ctx.transport().sockets().hasPeers());
         final IdleStrategy polling = !usesDoorbell ? newIdleStrategy() : new DoorbellIdleStrategy(
             doorbell, lull, position, clients, ctx.nanoClock(), touchLog, agent::onWake, timers.isDueWithin());
         scheduler.start(agent, loop.waiting(polling, () -> IdleStrategyKind.YIELD == kind && !isGatheringSends() &&

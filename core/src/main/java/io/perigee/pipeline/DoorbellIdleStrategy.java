@@ -98,7 +98,7 @@ public final class DoorbellIdleStrategy implements IdleStrategy, AutoCloseable
         }
         else if (clients.arePatient.getAsBoolean())
         {
-            parking.sleepAtOnce();
+            parking.idlePatiently();
             return;
         }
         parking.idle(workCount);

@@ -111,12 +111,19 @@ final class ParkingIdleStrategy implements IdleStrategy
         idle(0);
     }
 
-    /** Idle without yields, however recent the last message is. */
-    void sleepAtOnce()
+    /** Idle without yields while messages flow. After a silence, work such as a catch-up read keeps its yields. */
+    void idlePatiently()
     {
         final long silenceNs = silenceNs();
-        idles = YIELDS_AFTER_WORK;
-        sleep.sleep(silenceNs, parkNs(silenceNs));
+        if (silenceNs < SILENCE_NS)
+        {
+            idles = YIELDS_AFTER_WORK;
+            sleep.sleep(silenceNs, PARK_NS);
+        }
+        else
+        {
+            idle();
+        }
     }
 
     long parkNs(final long silenceNs)

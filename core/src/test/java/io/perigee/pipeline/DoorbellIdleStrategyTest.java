@@ -83,6 +83,17 @@ class DoorbellIdleStrategyTest implements Doorbell
     }
 
     @Test
+    void shouldYieldAfterWorkOnAQuietLogAlsoForPatientClients()
+    {
+        arePatient = true;
+        nowNs += DoorbellIdleStrategy.DOORBELL_SILENCE_NS;
+        strategy.idle(1);
+        idle(YIELDS_AFTER_WORK);
+
+        assertEquals(List.of(), calls);
+    }
+
+    @Test
     void shouldParkAndEndTheLullIfALinkCannotRing()
     {
         beginLull();
