@@ -22,7 +22,7 @@ public final class GroupQueue
 {
     private static final int MAX_STEPS = 256;
 
-    /** Whose request has named the queue first. */
+    /** Whose share of the queues it takes: that of the first request. */
     final Object owner;
 
     private final GroupSession session;

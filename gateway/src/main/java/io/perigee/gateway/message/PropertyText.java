@@ -64,7 +64,8 @@ public final class PropertyText
     }
 
     /**
-     * The properties and keys of an ordinary record, converted as bytes.
+     * The properties and keys of an ordinary record, converted as bytes. A name can occur twice: the later value
+     * counts, for RocketMQ's clients too.
      *
      * @param added properties in this form.
      * @return null if the record is a copy or compressed, or if some property must be left out.

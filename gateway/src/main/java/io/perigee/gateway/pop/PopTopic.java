@@ -30,7 +30,7 @@ final class PopTopic
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long DESCRIBE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Of the first pop. */
+    /** Whose share of the popped topics it takes: that of the first pop. */
     final Object owner;
     final Loop loop;
     final BrokerGroups groups;

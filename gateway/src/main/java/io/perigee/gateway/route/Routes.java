@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * Answers the queries for routes and brokers. Every broker appears as one master at its port of the gateway, so a
+ * Answers the queries for routes and brokers. A broker appears as one master at its port of the gateway, so a
  * failover changes no route.
  */
 public final class Routes

@@ -225,7 +225,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     }
 
     /**
-     * Free the buffers that long messages have needed, unless sends are unanswered.
+     * Free the buffers that long messages have needed, if the publisher is idempotent and all sends are answered.
      */
     public void shrinkBuffers()
     {
