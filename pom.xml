@@ -491,7 +491,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- What Maven Central requires; see docs/building.md. -->
+      <!-- What Maven Central requires; see docs/internals/building.md. -->
       <id>release</id>
       <build>
         <plugins>

@@ -33,7 +33,7 @@ public final class ConfigFile
     private static final String PREFIX = "perigee.";
     /** Properties by which the launcher and its tools pass on what they know. */
     private static final Set<String> INTERNAL = Set.of("perigee.home", "perigee.command", "perigee.stack.traces");
-    private static final String REFERENCE = "All settings are in docs/configuration.md.";
+    private static final String REFERENCE = "All settings are in docs/reference/configuration.md.";
     private static final int MAX_REPORTED = 20;
 
     private ConfigFile()

@@ -20,7 +20,7 @@ class SettingsTest
 {
     private static final String TABLES_START = "<!-- start of the generated tables -->\n";
     private static final String TABLES_END = "<!-- end of the generated tables -->\n";
-    private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
 
     @Test
     void shouldHaveOneSettingForEachName()
@@ -49,7 +49,7 @@ class SettingsTest
         {
             Files.writeString(PAGE, expected);
         }
-        assertEquals(expected, Files.readString(PAGE), "docs/configuration.md is not up to date. This writes it: " +
+        assertEquals(expected, Files.readString(PAGE), PAGE + " is not up to date. This writes it: " +
             "mvn test -pl server -am -Dtest=SettingsTest -Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
     }
 

@@ -96,7 +96,7 @@ final class Setup extends Settings<Setup>
         final Setting<?> setting = declaredBy(BrokerContext.class, JournalContext.class).stream()
             .filter((known) -> parts.length > 1 && parts[0].strip().equals(known.name()))
             .findFirst().orElseThrow(() -> new TestkitError(SETUP_INVALID, "The setting '" + text + "' is not known",
-            "write NAME=VALUE, with a name of the broker or the journal in docs/configuration.md"));
+            "write NAME=VALUE, with a name of the broker or the journal in docs/reference/configuration.md"));
         parse(setting, parts[1].strip());
     }
 

@@ -5,6 +5,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 import javax.xml.parsers.DocumentBuilderFactory;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,30 +17,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Generates docs/protocol-reference.md from the schema, {@link ErrorCode} and {@link Limit}, and compares the page with
- * the result.
+ * Generates the reference of errors from {@link ErrorCode} and that of frames from the schema and {@link Limit}, and
+ * compares the pages with the result.
  */
 class ProtocolPageTest
 {
-    private static final Path PAGE = Path.of("..", "docs", "protocol-reference.md");
     private static final List<String> SESSION_FIELDS = List.of("sessionId", "sequence");
-    private static final String INTRODUCTION = """
-        # Error codes and frames
+    private static final String ERRORS = """
+        # Error codes
 
-        `ProtocolPageTest` generates this page from `ErrorCode` and the
-        [SBE schema](../transport-aeron/src/main/resources/perigee-protocol.xml). [The protocol](protocol.md) explains
-        how the frames are used.
+        <!-- ProtocolPageTest generates this page from ErrorCode. -->
 
-        ## Error codes
-
-        The number of a code is the `status` in frames; 0 means success.
+        Commands and exceptions report these codes. The number of a code is also the `status` in [frames](frames.md) and
+        callbacks, where 0 means success.
 
         | code | meaning and fix |
         |---|---|
         """;
     private static final String FRAMES = """
+        # Frames
 
-        ## Frames
+        <!-- ProtocolPageTest generates this page from the schema. -->
+
+        These are the frames of the SBE schema `perigee-protocol.xml`, which is in the jar of `perigee-transport-aeron`.
+        [The protocol](../internals/protocol.md) explains how they are used.
 
         The schema has id %s and version %s. Each frame is listed with the length of its fixed block. `int32@8` is a
         field at offset 8 of that block, or of a row in a group. A **session frame** starts with `sessionId` and
@@ -47,17 +48,31 @@ class ProtocolPageTest
         """;
 
     @Test
-    void shouldDescribeEveryErrorAndFrame() throws Exception
+    void shouldDescribeEveryError() throws IOException
     {
-        final StringBuilder page = new StringBuilder(INTRODUCTION);
+        final StringBuilder page = new StringBuilder(ERRORS);
         appendErrors(page);
+        assertPage("errors.md", page);
+    }
+
+    @Test
+    void shouldDescribeEveryFrame() throws Exception
+    {
+        final StringBuilder page = new StringBuilder();
         appendFrames(page);
+        appendLimits(page);
+        assertPage("frames.md", page);
+    }
+
+    private static void assertPage(final String name, final StringBuilder expected) throws IOException
+    {
+        final Path page = Path.of("..", "docs", "reference", name);
         if (Boolean.getBoolean("write.docs"))
         {
-            Files.writeString(PAGE, page);
+            Files.writeString(page, expected);
         }
-        assertEquals(page.toString(), Files.readString(PAGE), "docs/protocol-reference.md is not up to date. This " +
-            "writes it: mvn test -pl transport-aeron -am -Dtest=ProtocolPageTest " +
+        assertEquals(expected.toString(), Files.readString(page), page + " is not up to date. This writes it: " +
+            "mvn test -pl transport-aeron -am -Dtest=ProtocolPageTest " +
             "-Dsurefire.failIfNoSpecifiedTests=false -Dwrite.docs=true");
     }
 
@@ -71,8 +86,11 @@ class ProtocolPageTest
                 page.append("| %s `%s` | %s |\n".formatted(code.label(), code.name(), text.replace("|", "\\|")));
             }
         }
+    }
 
-        page.append("\nThe field `reachedLimit` of a reply names a limit by its number:\n\n");
+    private static void appendLimits(final StringBuilder page)
+    {
+        page.append("\n## Limits\n\nThe field `reachedLimit` of a reply names a limit by its number:\n\n");
         for (final Limit limit : Limit.values())
         {
             page.append(limit.field(0) >> Integer.SIZE).append(". `").append(limit.setting()).append("`\n");
@@ -110,7 +128,7 @@ class ProtocolPageTest
         assertEquals(decoder.getField("BLOCK_LENGTH").getInt(null), length, name);
 
         final String kind = (isOfSession ? "Session frame, " : "") + length + " bytes" + since(frame) + ".";
-        page.append("\n### ").append(frame.getAttribute("id")).append(' ').append(name).append("\n\n")
+        page.append("\n## ").append(frame.getAttribute("id")).append(' ').append(name).append("\n\n")
             .append((sentence(frame.getAttribute("description")) + " " + kind).strip()).append('\n');
         final int first = isOfSession ? SESSION_FIELDS.size() : 0;
         if (first < fields.size())

@@ -22,7 +22,7 @@ class CountsTest
     private static final String FILE = "src/test/resources/counts.txt";
     private static final String WRITE_PROPERTY = "counts.write";
     private static final String HEAD =
-        "# The work for 1,000 messages in the simulator. CountsTest compares it; docs/testing.md explains it.\n";
+        "# The work for 1,000 messages in the simulator. CountsTest compares it; see docs/internals/testing.md.\n";
 
     @Test
     void shouldDoExactlyTheRecordedWork() throws Exception

@@ -9,8 +9,8 @@ import java.util.Map;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * The queues of a snapshot, from its TOPIC and QUEUES rows (docs/storage.md). Their entries were forced before the
- * snapshot was completed; all other entries are written again by a start.
+ * The queues of a snapshot, from its TOPIC and QUEUES rows (docs/internals/storage.md). Their entries were forced
+ * before the snapshot was completed; all other entries are written again by a start.
  */
 final class CheckpointedQueues
 {

@@ -19,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Compares the record layout in docs/storage.md with the code.
+ * Compares the record layout in docs/internals/storage.md with the code.
  */
 class StoragePageTest
 {
@@ -30,7 +30,7 @@ class StoragePageTest
 
     StoragePageTest() throws IOException
     {
-        page = Files.readString(Path.of("..", "docs", "storage.md"));
+        page = Files.readString(Path.of("..", "docs", "internals", "storage.md"));
     }
 
     @Test
@@ -47,7 +47,7 @@ class StoragePageTest
         offsets.add(RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH);
 
         final int begin = page.indexOf("| 0 | 4 | length of the whole record");
-        assertTrue(begin > 0, "docs/storage.md lacks the fields of a record");
+        assertTrue(begin > 0, "docs/internals/storage.md lacks the fields of a record");
         final Set<Integer> described = page.substring(begin, page.indexOf("\n\n", begin)).lines()
             .map(ROW::matcher)
             .filter(Matcher::matches)
@@ -68,11 +68,11 @@ class StoragePageTest
         final String list = types.entrySet().stream()
             .map((type) -> type.getKey() + " " + type.getValue())
             .collect(Collectors.joining(", "));
-        assertTrue(page.contains("| type: " + list + ";"), () -> "docs/storage.md lacks " + list);
+        assertTrue(page.contains("| type: " + list + ";"), () -> "docs/internals/storage.md lacks " + list);
         types.forEach((number, name) ->
         {
             final String title = "\n**" + name + "** (" + number + ")";
-            assertTrue(page.contains(title), () -> "docs/storage.md lacks " + title);
+            assertTrue(page.contains(title), () -> "docs/internals/storage.md lacks " + title);
         });
     }
 }

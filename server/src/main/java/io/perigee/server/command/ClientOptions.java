@@ -39,7 +39,7 @@ final class ClientOptions
 
     @Option(
         names = "--config", paramLabel = "FILE",
-        description = "Settings, in HOCON or as properties. See docs/configuration.md.")
+        description = "Settings, in HOCON or as properties. See docs/reference/configuration.md.")
     private Path configFile;
 
     @Option(

@@ -59,7 +59,7 @@ final class GatewayCommand implements Callable<Integer>
 
     @Option(
         names = "--config", paramLabel = "FILE",
-        description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
+        description = "Settings, in HOCON or as properties; options win. See docs/reference/configuration.md.")
     private Path configFile;
 
     GatewayCommand(final Terminal terminal)

@@ -46,7 +46,7 @@ final class NameServerCommand implements Callable<Integer>
 
     @Option(
         names = "--config", paramLabel = "FILE",
-        description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
+        description = "Settings, in HOCON or as properties; options win. See docs/reference/configuration.md.")
     private Path configFile;
 
     NameServerCommand(final Terminal terminal)

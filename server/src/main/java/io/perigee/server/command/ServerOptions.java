@@ -75,7 +75,7 @@ final class ServerOptions
 
     @Option(
         names = "--config", paramLabel = "FILE",
-        description = "Settings, in HOCON or as properties; options override them. See docs/configuration.md.")
+        description = "Settings, in HOCON or as properties; options win. See docs/reference/configuration.md.")
     private Path configFile;
 
     boolean hasFlushMode()

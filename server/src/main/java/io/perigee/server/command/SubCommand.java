@@ -69,7 +69,7 @@ final class SubCommand implements Callable<Integer>
     @Option(
         names = {"-f", "--format"}, paramLabel = "FORMAT", converter = MessageFormat.Converter.class,
         description = "Print each message as in '%%k %%v\\n': %%v body, %%k key, %%g tag, %%h headers, %%h{NAME} one " +
-            "of them, %%t topic, %%b broker, %%p queue, %%o offset, %%d time. See docs/commands.md for more.")
+            "of them, %%t topic, %%b broker, %%p queue, %%o offset, %%d time. See docs/reference/commands.md.")
     private MessageFormat format;
 
     @Option(

@@ -28,11 +28,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * docs/commands.md has all arguments of all verbs, and no others.
+ * docs/reference/commands.md has all arguments of all verbs, and no others.
  */
 class CommandPageTest
 {
-    private static final Path PAGE = Path.of("..", "docs", "commands.md");
+    private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
     private static final Pattern OPTION = Pattern.compile("(?<![\\w-])--[a-z][a-z-]*");
     private static final Set<String> OF_ALL = Set.of("--help", "--version");
 
