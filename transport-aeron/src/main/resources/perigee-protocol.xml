@@ -2,7 +2,7 @@
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.perigee.protocol"
                    id="9876"
-                   version="12"
+                   version="13"
                    semanticVersion="0.11"
                    description="Frames between Perigee clients, brokers and NameServers"
                    byteOrder="littleEndian">
@@ -135,6 +135,7 @@
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="queueCount" id="3" type="int32" description="0: the broker's default for automatic creation"/>
+    <field name="maxAutoQueues" id="5" type="int32" sinceVersion="13" description="Lowers that default; 0 for no limit"/>
     <data name="topicName" id="4" type="text"/>
   </sbe:message>
 
@@ -398,7 +399,7 @@
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="transactionId" id="3" type="int64"/>
-    <field name="wanted" id="4" type="int32" description="1 commit, 2 roll back"/>
+    <field name="wanted" id="4" type="int32" description="1 commit, 2 roll back; from version 13 on, 0 answers a check without an outcome, and its reply has the partOffset -1"/>
     <data name="groupName" id="5" type="text" description="Of the producer; empty for an operator"/>
   </sbe:message>
 
@@ -439,7 +440,7 @@
       <field name="transactionId" id="7" type="int64"/>
       <field name="ageMs" id="8" type="int64"/>
       <field name="queueId" id="9" type="int32"/>
-      <field name="checkCount" id="10" type="int32" description="In this term, with this check"/>
+      <field name="checkCount" id="10" type="int32" description="Answered in this term, and this check"/>
       <field name="recordLengthBytes" id="11" type="int32"/>
       <data name="topicName" id="12" type="text"/>
       <data name="groupName" id="13" type="text"/>
@@ -952,6 +953,7 @@
     <field name="mode" id="10" type="int32" description="0 off, 1 optional, 2 required"/>
     <field name="plainSessions" id="11" type="int32" description="Over UDP without TLS, on all lanes"/>
     <field name="secureSessions" id="12" type="int32" description="With TLS"/>
+    <field name="autoQueues" id="15" type="int32" sinceVersion="13" description="Queues of a topic that its first use creates; 0 if that is not allowed"/>
     <data name="nextExpiryPrincipal" id="13" type="text" description="Kind and name"/>
     <data name="explanation" id="14" type="text" description="Of a refusal"/>
   </sbe:message>

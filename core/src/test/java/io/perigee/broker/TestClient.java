@@ -298,7 +298,7 @@ class TestClient
     void createTopic(final String name, final int queueCount)
     {
         final TopicCreateEncoder create = new TopicCreateEncoder().wrapAndApplyHeader(buffer, 0, header)
-            .sessionId(sessionId).sequence(nextSequence++).queueCount(queueCount).topicName(name);
+            .sessionId(sessionId).sequence(nextSequence++).queueCount(queueCount).maxAutoQueues(0).topicName(name);
         deliver(create.encodedLength());
     }
 

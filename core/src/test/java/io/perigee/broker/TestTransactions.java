@@ -3,6 +3,7 @@ package io.perigee.broker;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
+import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.TransactionEndEncoder;
@@ -97,9 +98,13 @@ final class TestTransactions
             .partOffset(offset).encodedLength());
     }
 
+    /** Answers each without an outcome. */
     List<Long> takeChecks()
     {
-        return query(Integer.MAX_VALUE);
+        final List<Long> ids = query(Integer.MAX_VALUE);
+        ids.forEach((checked) -> assertEquals(ErrorCode.OK, end(checked, TransactionOutcome.NONE)));
+
+        return ids;
     }
 
     List<Long> list()
@@ -107,14 +112,26 @@ final class TestTransactions
         return query(0);
     }
 
-    private List<Long> query(final int maxChecks)
+    List<Long> query(final int maxChecks)
     {
         final TestClient client = connect();
+        final List<Long> ids = query(client, MessageHeaderEncoder.SCHEMA_VERSION, maxChecks);
+        client.link().close();
+
+        return ids;
+    }
+
+    List<Long> query(final TestClient client, final int schemaVersion, final int maxChecks)
+    {
+        final int length = new TransactionQueryEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
+            .sessionId(client.sessionId).sequence(client.nextSequence++).fromPosition(0).maxChecks(maxChecks)
+            .groupName(group).encodedLength();
+        client.header.version(schemaVersion);
+        client.deliver(length);
+
         final List<Long> ids = new ArrayList<>();
-        new TransactionInfoDecoder().wrapAndApplyHeader(
-            ask(client, new TransactionQueryEncoder().wrapAndApplyHeader(client.buffer, 0, client.header)
-            .sessionId(client.sessionId).sequence(client.nextSequence).fromPosition(0).maxChecks(maxChecks)
-            .groupName(group).encodedLength()), 0, client.replyHeader()).rows().forEach((row) ->
+        new TransactionInfoDecoder().wrapAndApplyHeader(client.reply(), 0, client.replyHeader()).rows().forEach(
+            (row) ->
             {
                 ids.add(row.transactionId());
                 row.skipTopicName();

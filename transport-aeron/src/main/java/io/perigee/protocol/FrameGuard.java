@@ -152,6 +152,8 @@ public final class FrameGuard
         texts(IdentityReplyDecoder.TEMPLATE_ID, IdentityReplyDecoder.BLOCK_LENGTH, 0);
         texts(ErrorReplyDecoder.TEMPLATE_ID, ErrorReplyDecoder.BLOCK_LENGTH, 1);
 
+        grown(13, TopicCreateDecoder.TEMPLATE_ID, TopicCreateDecoder.maxAutoQueuesEncodingOffset());
+        grown(13, AccessReplyDecoder.TEMPLATE_ID, AccessReplyDecoder.autoQueuesEncodingOffset());
         grown(12, GroupInfoDecoder.TEMPLATE_ID, GroupInfoDecoder.waitingRetriesEncodingOffset());
         grown(12, ReplicaReplyDecoder.TEMPLATE_ID, ReplicaReplyDecoder.logLengthBytesEncodingOffset());
         grown(12, RouteReplyDecoder.TEMPLATE_ID, RouteReplyDecoder.partialEncodingOffset());

@@ -9,6 +9,8 @@ public final class HalfSend
 {
     /** The first version of the schema with transactions. */
     public static final int SCHEMA_VERSION = 12;
+    /** The first version in which a producer also answers the checks that leave a transaction open. */
+    public static final int UNDECIDED_SCHEMA_VERSION = 13;
     /** Ids of transactions are from 1 to this. */
     public static final long MAX_ID = Long.MAX_VALUE >>> 1;
     /** Property with the producer group. */

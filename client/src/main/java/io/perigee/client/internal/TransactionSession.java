@@ -25,6 +25,9 @@ public interface TransactionSession
     /** The next polls send it until it is answered. */
     void end(long id, boolean isCommit);
 
+    /** A listener has answered a check without an outcome. Only such checks count towards the broker's limit. */
+    void leaveOpen(long id);
+
     int poll();
 
     int pendingEnds();

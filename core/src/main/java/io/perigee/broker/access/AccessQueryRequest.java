@@ -71,6 +71,7 @@ public class AccessQueryRequest extends Request
             .ownExpiryMs(null == own ? 0 : own.expiryMs())
             .nextExpiryMs(null == next ? 0 : next.expiryMs())
             .mode(ctx.securityMode().ordinal())
+            .autoQueues(ctx.get(BrokerContext.AUTO_CREATE_QUEUES))
             .plainSessions(lanes.stream().mapToInt((lane) -> lane.plainCount).sum())
             .secureSessions(lanes.stream().mapToInt((lane) -> lane.secureCount).sum())
             .nextExpiryPrincipal(null == next ? "" : next.principal().toString())

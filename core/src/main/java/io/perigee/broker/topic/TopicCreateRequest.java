@@ -16,6 +16,7 @@ final class TopicCreateRequest extends TopicRequest
 {
     private final TopicCreateDecoder frame = new TopicCreateDecoder();
     private int requestedCount;
+    private int maxAutoQueues;
 
     TopicCreateRequest(final TopicCoordinator coordinator)
     {
@@ -27,6 +28,7 @@ final class TopicCreateRequest extends TopicRequest
     {
         frame.wrapAndApplyHeader(buffer, offset, header);
         requestedCount = frame.queueCount();
+        maxAutoQueues = frame.maxAutoQueues() > 0 ? frame.maxAutoQueues() : Integer.MAX_VALUE;
         name = frame.topicName();
 
         return 0 == requestedCount ? RequestKind.TOPIC_USE : RequestKind.TOPIC_CREATE;
@@ -54,7 +56,8 @@ final class TopicCreateRequest extends TopicRequest
     boolean serve()
     {
         final boolean isAutomatic = RequestKind.TOPIC_USE == kind;
-        final int queueCount = isAutomatic ? coordinator.ctx.get(AUTO_CREATE_QUEUES) : requestedCount;
+        final int queueCount =
+            isAutomatic ? Math.min(maxAutoQueues, coordinator.ctx.get(AUTO_CREATE_QUEUES)) : requestedCount;
         if (!Names.isTopic(name))
         {
             return finish(ErrorCode.TOPIC_NAME_INVALID);

@@ -11,12 +11,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * When transactions are checked, and when they are given up. A check counts once a producer has taken it, so a group
- * without producers loses nothing. Only the leader has the counts: the next one starts them again. Part of the
- * sequencer.
+ * When transactions are checked, and when they are given up. A check counts once a listener has answered it, so a group
+ * whose producers are absent or stuck loses nothing. Only the leader has the counts: the next one starts them again.
+ * Part of the sequencer.
  */
 final class CheckSchedule
 {
+    /** Head start of the other producers after a check without an answer. They query twice in that time. */
+    private static final long OTHERS_FIRST_MS = 1000;
+
+    final ImpliedAnswers implied = new ImpliedAnswers();
     /** After its last check; the times rise. */
     private final ArrayDeque<LastCheck> lastChecks = new ArrayDeque<>();
     private final TransactionTable table;
@@ -53,6 +57,7 @@ final class CheckSchedule
     {
         final long nowMs = nowMs();
         lastChecks.clear();
+        implied.clear();
         table.all().forEach((open) -> start(open, clockMs, nowMs));
     }
 
@@ -61,11 +66,13 @@ final class CheckSchedule
     {
         final long immunityMs = open.immunitySeconds < 0 ? timeoutMs : TimeUnit.SECONDS.toMillis(open.immunitySeconds);
         open.checkCount = 0;
+        open.checkSessionId = 0;
+        open.giveUpMs = Transaction.NEVER;
         table.schedule(open, nowMs + Math.max(0, immunityMs - Math.max(0, clockMs - open.startMs)));
     }
 
     /** The transaction of a group whose check is due first, among those that a producer can answer; null for none. */
-    Transaction due(final String group, final long nowMs, final Predicate<Transaction> canAnswer)
+    Transaction due(final String group, final long sessionId, final long nowMs, final Predicate<Transaction> canAnswer)
     {
         for (final Transaction open : table.ofGroup(group))
         {
@@ -73,7 +80,7 @@ final class CheckSchedule
             {
                 break;
             }
-            if (canAnswer.test(open))
+            if ((sessionId != open.checkSessionId || nowMs - open.dueMs >= OTHERS_FIRST_MS) && canAnswer.test(open))
             {
                 return open;
             }
@@ -83,13 +90,26 @@ final class CheckSchedule
     }
 
     /** A producer gets the check. */
-    void onCheck(final Transaction open, final long nowMs)
+    void onCheck(final Transaction open, final long sessionId, final long nowMs)
     {
         counters.onCheck();
-        open.checkCount++;
-        table.schedule(open, open.checkCount < maxChecks ? nowMs + intervalMs : Transaction.NEVER);
-        if (open.checkCount >= maxChecks)
+        open.checkSessionId = sessionId;
+        table.schedule(open, nowMs + intervalMs);
+    }
+
+    /** A listener has answered a check without an outcome. Further answers to the same check do not count. */
+    void onUndecided(final long id, final long nowMs)
+    {
+        final Transaction open = table.get(id);
+        if (null == open || open.isEnding() || 0 == open.checkSessionId)
         {
+            return;
+        }
+
+        open.checkSessionId = 0;
+        if (++open.checkCount >= maxChecks)
+        {
+            table.schedule(open, Transaction.NEVER);
             open.giveUpMs = nowMs + intervalMs;
             lastChecks.add(new LastCheck(open.id, open.giveUpMs));
         }
@@ -98,12 +118,13 @@ final class CheckSchedule
     /** An outcome has come that cannot be stored now. The checks start again, so that it is not given up. */
     void onRefusedEnd(final Transaction open, final long nowMs)
     {
+        open.checkSessionId = 0;
         open.checkCount = 0;
         open.giveUpMs = Transaction.NEVER;
         table.schedule(open, nowMs + intervalMs);
     }
 
-    /** The first transactions whose last check has had no answer for an interval. */
+    /** The first transactions that have had no outcome for an interval after their last check. */
     List<Transaction> unanswered(final int limit, final long nowMs)
     {
         final List<Transaction> unanswered = new ArrayList<>();

@@ -23,7 +23,10 @@ final class Transaction
     // The rest is in the memory of a leader only.
     /** When the next check is due, by the monotonic clock. Changed by the table, which sorts by it. */
     long dueMs = NEVER;
+    /** Checks that were answered without an outcome. */
     int checkCount;
+    /** The session that has not answered the last check yet; 0 for none. */
+    long checkSessionId;
     /** End of the interval after the last check, by the same clock. */
     long giveUpMs = NEVER;
     /** That of a record which is appended and not committed yet, and the end of that record. */

@@ -14,6 +14,8 @@ final class TransactionEndRequest extends TransactionRequest
 {
     /** Empty for an operator. */
     private String group;
+    /** Whether it answers a check without an outcome. */
+    private boolean isUndecided;
 
     TransactionEndRequest(final TransactionCoordinator transactions)
     {
@@ -27,6 +29,8 @@ final class TransactionEndRequest extends TransactionRequest
         id = frame.transactionId();
         wanted = TransactionOutcome.of(frame.wanted());
         group = frame.groupName();
+        isUndecided = 0 == frame.wanted() && !group.isEmpty();
+        partOffset = isUndecided ? -1 : 0;
 
         return group.isEmpty() ? RequestKind.TRANSACTION_FORCE : RequestKind.TRANSACTION_END;
     }
@@ -47,7 +51,7 @@ final class TransactionEndRequest extends TransactionRequest
     public boolean serve(final Server server, final long nowNs)
     {
         final Transaction open = transactions.table.get(id);
-        if (TransactionOutcome.COMMITTED != wanted && TransactionOutcome.ROLLED_BACK != wanted)
+        if (TransactionOutcome.COMMITTED != wanted && TransactionOutcome.ROLLED_BACK != wanted && !isUndecided)
         {
             return finish(ErrorCode.REQUEST_INVALID);
         }
@@ -58,6 +62,11 @@ final class TransactionEndRequest extends TransactionRequest
         if (null == open || open.isEnding())
         {
             return finishEnded(open);
+        }
+        if (isUndecided)
+        {
+            transactions.schedule.onUndecided(id, transactions.schedule.nowMs());
+            return finish(ErrorCode.OK);
         }
 
         final long nowMs = transactions.schedule.nowMs();
@@ -74,6 +83,6 @@ final class TransactionEndRequest extends TransactionRequest
     @Override
     public boolean storesMessage()
     {
-        return ErrorCode.OK.status() == status;
+        return ErrorCode.OK.status() == status && !isUndecided;
     }
 }

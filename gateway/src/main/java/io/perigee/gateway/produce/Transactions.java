@@ -114,6 +114,10 @@ final class Transactions
             openById.remove(id);
             session.end(id, COMMIT == decision);
         }
+        else if (command.isTrue("fromTransactionCheck"))
+        {
+            session.leaveOpen(id);
+        }
         request.reply(Command.success());
     }
 

@@ -55,7 +55,7 @@ final class AdminProxy extends RequestProxy
     long topicCreate(final String topic, final int queueCount)
     {
         topicCreateEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
-            .queueCount(queueCount).topicName(namespace.qualify(topic));
+            .queueCount(queueCount).maxAutoQueues(0).topicName(namespace.qualify(topic));
         return write(topicCreateEncoder.encodedLength());
     }
 

@@ -11,6 +11,10 @@ import java.util.Map;
 /** The copy of a message that is sent in a transaction. The original stays a plain message. */
 public final class HalfMessage extends Message
 {
+    /** The warning for a message with a delay level. */
+    public static final String DELAY_IGNORED = "a message in a transaction cannot be delayed, so its delay level is " +
+        "ignored and it is delivered at its commit: remove the level, or send it without a transaction";
+
     private static final long serialVersionUID = 1L;
 
     /** A hook can change the property, but not this. */
@@ -42,6 +46,11 @@ public final class HalfMessage extends Message
                     "a message in a transaction cannot be delayed: remove its property " + name);
             }
         }
+    }
+
+    public static boolean hasDelayLevel(final Map<String, String> properties)
+    {
+        return !"0".equals(properties.getOrDefault(MessageConst.PROPERTY_DELAY_TIME_LEVEL, "0"));
     }
 
     /** Give the original the properties that hooks have set, as a plain send does. */

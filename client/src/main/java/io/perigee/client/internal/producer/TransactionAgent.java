@@ -9,6 +9,7 @@ import io.perigee.client.internal.AccessRefusals;
 import io.perigee.client.internal.TopicRoutes;
 import io.perigee.client.internal.TransactionSession;
 import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.Agent;
@@ -40,7 +41,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
     private volatile boolean isExpecting;
     private volatile boolean isClosing;
 
-    private record End(String brokerName, long id, boolean isCommit)
+    private record End(String brokerName, long id, LocalTransactionState state)
     {
     }
 
@@ -62,12 +63,12 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         runner.start();
     }
 
-    /** Called by any thread. An end that finds no room is left to a check. */
-    void end(final String brokerName, final long id, final boolean isCommit)
+    /** Called by any thread. An end that finds no room is left to a check. UNKNOW is only for answers to checks. */
+    void end(final String brokerName, final long id, final LocalTransactionState state)
     {
         if (pending.tryAcquire(0))
         {
-            ends.add(new End(brokerName, id, isCommit));
+            ends.add(new End(brokerName, id, state));
             runner.wake();
         }
     }
@@ -90,8 +91,9 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         End end;
         while (null != (end = ends.poll()))
         {
-            brokers.computeIfAbsent(end.brokerName, Broker::new).session.end(end.id, end.isCommit);
+            brokers.computeIfAbsent(end.brokerName, Broker::new).send(end);
         }
+        sender.checks().watch();
         int workCount = routes.poll();
         boolean isAnyExpecting = false;
         for (final Broker broker : brokers.values())
@@ -140,6 +142,19 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         {
             this.name = name;
             this.session = client.addTransactionSession(name, group, this);
+        }
+
+        void send(final End end)
+        {
+            if (LocalTransactionState.UNKNOW == end.state)
+            {
+                session.leaveOpen(end.id);
+                pending.release(0);
+            }
+            else
+            {
+                session.end(end.id, LocalTransactionState.COMMIT_MESSAGE == end.state);
+            }
         }
 
         int poll()

@@ -9,7 +9,6 @@ import io.perigee.client.hook.EndTransactionContext;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.message.MessageReader;
-import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.LocalTransactionState;
 import io.perigee.client.producer.SendResult;
 import io.perigee.client.producer.SendStatus;
@@ -26,28 +25,19 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.transport.HostPort;
 
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** The transactions of a running producer, as the threads of the application see them: sends, and checks. */
 public final class TransactionSender
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
-    /** Of the half messages that wait for their checks; the last ones may exceed it. */
-    private static final long MAX_HELD_BYTES = 32 * 1024 * 1024;
 
-    private final AtomicInteger heldChecks = new AtomicInteger();
-    private final AtomicLong heldBytes = new AtomicLong();
+    private final AtomicBoolean hasWarnedOfDelay = new AtomicBoolean();
     private final TransactionMQProducer settings;
     private final MessageSender sender;
     private final String group;
-    private final int maxHeldChecks;
-    private final TaskThreads checkThreads;
-    /** That of the application; null without one. */
-    private final ExecutorService executor;
+    private final CheckCalls checks;
     private final TransactionAgent agent;
 
     public TransactionSender(final TransactionMQProducer settings, final MessageSender sender)
@@ -55,10 +45,8 @@ public final class TransactionSender
         this.settings = settings;
         this.sender = sender;
         group = Namespace.of(sender.client().context()).qualify(settings.getProducerGroup());
-        maxHeldChecks = settings.getCheckRequestHoldMax();
-        executor = settings.getExecutorService();
-        checkThreads = new TaskThreads(settings.getCheckThreadPoolMaxSize(),
-            (task) -> new Thread(task, "PerigeeTransactionCheck"), sender.client().context().nanoClock());
+        checks = new CheckCalls(settings, sender.client().context().nanoClock(),
+            (warning) -> LOGGER.log(System.Logger.Level.WARNING, warning));
         agent = new TransactionAgent(sender.client(), group, this);
         agent.start();
     }
@@ -73,6 +61,10 @@ public final class TransactionSender
         msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
 
         final HalfMessage copy = new HalfMessage(msg, group);
+        if (HalfMessage.hasDelayLevel(msg.getProperties()) && !hasWarnedOfDelay.getAndSet(true))
+        {
+            LOGGER.log(System.Logger.Level.WARNING, "producer group " + group + ": " + HalfMessage.DELAY_IGNORED);
+        }
         final SendResult half = sendHalf(copy);
         final SendHooks hooks = sender.hooks();
         if (null != hooks)
@@ -86,7 +78,10 @@ public final class TransactionSender
         {
             runHooks(hooks, msg, sender.address(queue), state, false);
         }
-        end(queue.getBrokerName(), half.getQueueOffset(), state);
+        if (LocalTransactionState.UNKNOW != state)
+        {
+            agent.end(queue.getBrokerName(), half.getQueueOffset(), state);
+        }
 
         final TransactionSendResult result = new TransactionSendResult();
         result.setSendStatus(half.getSendStatus());
@@ -102,48 +97,37 @@ public final class TransactionSender
     public void close()
     {
         agent.close(settings.getSendMsgTimeout());
-        checkThreads.close();
-        if (null != executor)
-        {
-            executor.shutdown();
-        }
+        checks.close();
+    }
+
+    CheckCalls checks()
+    {
+        return checks;
     }
 
     int roomForChecks()
     {
-        return null == settings.getTransactionListener() && !hasCheckListener() || heldBytes.get() >= MAX_HELD_BYTES ?
-            0 : maxHeldChecks - heldChecks.get();
+        return null == settings.getTransactionListener() && !hasCheckListener() ? 0 : checks.room();
     }
 
-    /** Hand a check to its thread. One that the executor rejects comes again. */
     void check(final TransactionInfo transaction, final RecordView record, final BrokerInfo broker)
     {
-        hold(1, record);
-        try
+        checks.add(broker.name(), transaction.id(), record.length(), () ->
         {
-            (null == executor ? checkThreads : executor).execute(() ->
+            final MessageExt msg = new MessageReader().read(record, transaction.topic(), broker);
+            msg.setQueueOffset(-1);
+            msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
+            MessageAccessor.putProperty(
+                msg, MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
+            final LocalTransactionState state = ask(() -> checkLocalTransaction(msg), msg);
+            final SendHooks hooks = sender.hooks();
+            if (null != hooks)
             {
-                hold(-1, record);
-                final MessageExt msg = new MessageReader().read(record, transaction.topic(), broker);
-                msg.setQueueOffset(-1);
-                msg.setTransactionId(MessageClientIDSetter.getUniqID(msg));
-                MessageAccessor.putProperty(
-                    msg, MessageConst.PROPERTY_TRANSACTION_CHECK_TIMES, Integer.toString(transaction.checkCount()));
-                final LocalTransactionState state = ask(() -> checkLocalTransaction(msg), msg);
-                final SendHooks hooks = sender.hooks();
-                if (null != hooks)
-                {
-                    final String address = HostPort.text(broker.address().host(), broker.address().requestPort());
-                    runHooks(hooks, msg, address, state, true);
-                }
-                end(broker.name(), transaction.id(), state);
-            });
-        }
-        catch (final RejectedExecutionException ex)
-        {
-            hold(-1, record);
-            LOGGER.log(System.Logger.Level.WARNING, "the executor has rejected the check of a transaction", ex);
-        }
+                final String address = HostPort.text(broker.address().host(), broker.address().requestPort());
+                runHooks(hooks, msg, address, state, true);
+            }
+            agent.end(broker.name(), transaction.id(), state);
+        });
     }
 
     @SuppressWarnings("deprecation")
@@ -177,12 +161,6 @@ public final class TransactionSender
         hooks.onTransactionEnd(context, sender.client().context().epochClock());
     }
 
-    private void hold(final int count, final RecordView record)
-    {
-        heldChecks.addAndGet(count);
-        heldBytes.addAndGet((long)count * record.length());
-    }
-
     private SendResult sendHalf(final HalfMessage half) throws MQClientException
     {
         try
@@ -201,14 +179,6 @@ public final class TransactionSender
         {
             Thread.currentThread().interrupt();
             throw notSent(ex);
-        }
-    }
-
-    private void end(final String brokerName, final long id, final LocalTransactionState state)
-    {
-        if (LocalTransactionState.UNKNOW != state)
-        {
-            agent.end(brokerName, id, LocalTransactionState.COMMIT_MESSAGE == state);
         }
     }
 

@@ -190,13 +190,18 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
     @Override
     public void onCheck(final TransactionInfo transaction, final RecordView message)
     {
+        TransactionDecision decision = TransactionDecision.UNKNOWN;
         try
         {
-            decide(transaction.id(), handler.onCheck(transaction, message));
+            decision = handler.onCheck(transaction, message);
         }
         catch (final Throwable failure)
         {
             onHandlerFailure(failure);
+        }
+        if (!decide(transaction.id(), decision))
+        {
+            session.leaveOpen(transaction.id());
         }
     }
 
@@ -235,12 +240,16 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         }
     }
 
-    private void decide(final long id, final TransactionDecision decision)
+    /** Returns false if the transaction stays open. */
+    private boolean decide(final long id, final TransactionDecision decision)
     {
-        if (TransactionDecision.COMMIT == decision || TransactionDecision.ROLLBACK == decision)
+        final boolean isDecided = TransactionDecision.COMMIT == decision || TransactionDecision.ROLLBACK == decision;
+        if (isDecided)
         {
             session.end(id, TransactionDecision.COMMIT == decision);
         }
+
+        return isDecided;
     }
 
     private boolean end(final long id, final boolean isCommit)

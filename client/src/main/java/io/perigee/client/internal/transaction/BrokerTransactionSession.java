@@ -52,6 +52,15 @@ public final class BrokerTransactionSession implements TransactionSession, Conne
     }
 
     @Override
+    public void leaveOpen(final long id)
+    {
+        if (isConnected() && session.handshake().schemaVersion() >= HalfSend.UNDECIDED_SCHEMA_VERSION)
+        {
+            checks.leaveOpen(id);
+        }
+    }
+
+    @Override
     public int poll()
     {
         nowNs = clock.nanoTime();

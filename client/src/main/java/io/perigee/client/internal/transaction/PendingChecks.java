@@ -7,6 +7,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.TransactionInfoDecoder;
+import io.perigee.protocol.TransactionOutcome;
 import io.perigee.protocol.TransactionReplyDecoder;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -20,8 +21,11 @@ final class PendingChecks
     private static final long LOADING_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Bytes that are requested ahead. */
     private static final int WINDOW_LENGTH = 32 * HalfSend.PART_LENGTH;
+    private static final int MAX_UNDECIDED = 4096;
 
     private final ArrayDeque<Check> checks = new ArrayDeque<>();
+    /** Answers without an outcome. Each is sent at most once, because a lost one only causes another check. */
+    private final ArrayDeque<Long> undecided = new ArrayDeque<>();
     private final TransactionSession.Listener listener;
     private final Namespace namespace;
     private boolean isAsking;
@@ -46,9 +50,18 @@ final class PendingChecks
         return !checks.isEmpty();
     }
 
+    void leaveOpen(final long id)
+    {
+        if (undecided.size() < MAX_UNDECIDED)
+        {
+            undecided.add(id);
+        }
+    }
+
     /** The checks of the last session are read in this one. */
     void onSessionOpen(final long nowNs)
     {
+        undecided.clear();
         isAsking = false;
         nextNs = nowNs;
         requestedLength = receivedLength;
@@ -56,6 +69,10 @@ final class PendingChecks
 
     int send(final TransactionProxy requests, final long nowNs)
     {
+        while (!undecided.isEmpty() && requests.end(undecided.element(), TransactionOutcome.NONE) > 0)
+        {
+            undecided.remove();
+        }
         if (isAsking || nowNs - nextNs < 0)
         {
             return 0;

@@ -31,9 +31,16 @@ public final class TransactionProxy extends RequestProxy
 
     public long end(final long id, final boolean isCommit)
     {
+        return end(id, isCommit ? TransactionOutcome.COMMITTED : TransactionOutcome.ROLLED_BACK);
+    }
+
+    /**
+     * @param wanted NONE to answer a check without an outcome.
+     */
+    long end(final long id, final TransactionOutcome wanted)
+    {
         return write(endEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder).transactionId(id)
-            .wanted((isCommit ? TransactionOutcome.COMMITTED : TransactionOutcome.ROLLED_BACK).ordinal())
-            .putGroupName(group, 0, group.length).encodedLength());
+            .wanted(wanted.ordinal()).putGroupName(group, 0, group.length).encodedLength());
     }
 
     public long read(final long id, final int offset)
