@@ -94,6 +94,20 @@ class ReleasedProgramsSystemTest
     }
 
     @Test
+    void shouldRunTradingExampleOfThirdVersion() throws Exception
+    {
+        try (ReleasedPrograms programs = ReleasedPrograms.compile("0.3", server.nameServer(), directory))
+        {
+            final List<String> lines = programs.run(EXAMPLE + "trading.Market");
+            for (final String text : List.of(
+                "snapshot of 4 values", "After 200000 prices", "A is filled at ", "B is cancelled", "has expired"))
+            {
+                assertEquals(1, count(lines, text), lines::toString);
+            }
+        }
+    }
+
+    @Test
     void shouldRunProgramsOnWholeApiOfFirstVersion(@TempDir final Path data) throws Exception
     {
         try (ReleasedPrograms programs = ReleasedPrograms.compile("0.1-api", server.nameServer(), directory))

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -183,7 +184,11 @@ class StoredSamplesTest
         final Sample sample = new Sample("format-3-last-values");
         final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
         assertEquals(sample.listing(), cluster.listing());
+        assertServesLastValues(cluster);
+    }
 
+    private static void assertServesLastValues(final SampleCluster cluster)
+    {
         final List<String> values = new ArrayList<>();
         final MessageHandler handler = (record) -> values.add(record.queueOffset() + " " + record.buffer()
             .getStringWithoutLengthAscii(record.keysOffset(), record.keysLength() + record.bodyLength()));
@@ -205,14 +210,16 @@ class StoredSamplesTest
         assertEquals(sample.listing(), before.listing());
         before.stop();
 
-        final SampleCluster after = new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(storage);
-        try (Admin admin = after.client().admin())
+        assertDeliversTimers(new SampleCluster(sample.endTimeMs() + AFTER_RETRY_MS).startAlone(storage));
+    }
+
+    private static void assertDeliversTimers(final SampleCluster cluster)
+    {
+        try (Admin admin = cluster.client().admin())
         {
-            after.await(() -> 0 == admin.describeReplica().storage().delayedMessages());
+            cluster.await(() -> 0 == admin.describeReplica().storage().delayedMessages());
         }
-        assertEquals(List.of("'due'", "'waiting'", "'waiting'"), after.listing().stream()
-            .filter((line) -> line.startsWith("message later"))
-            .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+        assertEquals(List.of("'due'", "'waiting'", "'waiting'"), bodies(cluster, "later"));
     }
 
     @Test
@@ -222,13 +229,8 @@ class StoredSamplesTest
         final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
         assertEquals(sample.listing(), cluster.listing());
 
-        try (Admin admin = cluster.client().admin())
-        {
-            admin.listTransactions("shop", 10).forEach((open) -> admin.endTransaction(open.id(), true));
-        }
-        assertEquals(List.of("'COMMIT_MESSAGE'", "'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), cluster.listing().stream()
-            .filter((line) -> line.startsWith("message sales"))
-            .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList());
+        commitOpenTransactions(cluster);
+        assertEquals(List.of("'COMMIT_MESSAGE'", "'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), bodies(cluster, "sales"));
     }
 
     @Test
@@ -237,6 +239,11 @@ class StoredSamplesTest
         final Sample sample = new Sample("format-3-policy");
         final SampleCluster cluster = new SampleCluster(sample.endTimeMs()).startAlone(sample.storage(1));
         assertEquals(sample.listing(), cluster.listing());
+        assertEnforcesPolicy(cluster);
+    }
+
+    private static void assertEnforcesPolicy(final SampleCluster cluster)
+    {
         try (Admin admin = cluster.client().admin())
         {
             assertEquals(2, admin.accessStatus().policyVersion());
@@ -261,14 +268,7 @@ class StoredSamplesTest
     {
         final Sample sample = new Sample("format-3-slave");
         final SimulatedStorageIo storage = sample.storage(1);
-        final SampleCluster slave = new SampleCluster(sample.endTimeMs()).startAlone(storage);
-        try (Admin lookup = slave.client().admin();
-            Admin admin = slave.client().admin(lookup.replicas("").get(0)))
-        {
-            admin.promote();
-        }
-        slave.awaitRoleChange();
-        slave.stop();
+        promote(storage, sample.endTimeMs());
 
         final SampleCluster master = new SampleCluster(sample.endTimeMs() + 60_000).startAlone(storage);
         assertEquals(sample.listing(), master.listing());
@@ -286,6 +286,86 @@ class StoredSamplesTest
         group.stop();
 
         assertDeliversRetries(sample, startGroup(disks, sample.endTimeMs() + AFTER_RETRY_MS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAllFeaturesOfReleasedBroker(final boolean hasLostQueues)
+    {
+        final Sample sample = new Sample("release-0.3-alone");
+        final SimulatedStorageIo storage = sample.storage(1);
+        final JournalInspector inspector = new JournalInspector(storage, Sample.DIRECTORY);
+        assertTrue(messages(sample.listing()).stream().map((line) -> inspector.record(Sample.number(line, "position")))
+            .anyMatch((message) -> message.enclosingPosition() < message.position()), "the sample has batch records");
+        if (hasLostQueues)
+        {
+            filesIn(storage, "consumequeue").forEach(storage::lose);
+        }
+
+        assertKeepsAllFeatures(sample, (timeMs) -> new SampleCluster(timeMs).startAlone(storage));
+    }
+
+    @Test
+    void shouldKeepAllFeaturesOfReleasedSlave()
+    {
+        final Sample sample = new Sample("release-0.3-slave");
+        final SimulatedStorageIo storage = sample.storage(1);
+        promote(storage, sample.endTimeMs());
+
+        assertKeepsAllFeatures(sample, (timeMs) -> new SampleCluster(timeMs).startAlone(storage));
+    }
+
+    @Test
+    void shouldKeepAllFeaturesOfReleasedRaftGroup()
+    {
+        final Sample sample = new Sample("release-0.3-raft");
+        final List<SimulatedStorageIo> disks = List.of(sample.storage(1), sample.storage(2), sample.storage(3));
+
+        assertKeepsAllFeatures(sample, (timeMs) -> startGroup(disks, timeMs));
+    }
+
+    /** Half of each feature's state is older than the start of the log, and half is newer than the last snapshot. */
+    private static void assertKeepsAllFeatures(final Sample sample, final LongFunction<SampleCluster> startAtMs)
+    {
+        final SampleCluster before = startAtMs.apply(sample.endTimeMs() + 60_000);
+        assertEquals(sample.listing(), before.listing());
+        assertServesLastValues(before);
+        commitOpenTransactions(before);
+        assertEnforcesPolicy(before);
+        before.stop();
+
+        final SampleCluster after = startAtMs.apply(sample.endTimeMs() + AFTER_RETRY_MS);
+        assertDeliversRetries(sample, after);
+        assertDeliversTimers(after);
+        assertServesLastValues(after);
+        assertEquals(List.of("'COMMIT_MESSAGE'", "'UNKNOW'", "'UNKNOW'"), bodies(after, "sales"));
+        assertEquals(List.of("'later'", "'later'", "'now'"), bodies(after, "demo").stream().sorted().toList());
+    }
+
+    private static void promote(final SimulatedStorageIo storage, final long timeMs)
+    {
+        final SampleCluster slave = new SampleCluster(timeMs).startAlone(storage);
+        try (Admin lookup = slave.client().admin();
+            Admin admin = slave.client().admin(lookup.replicas("").get(0)))
+        {
+            admin.promote();
+        }
+        slave.awaitRoleChange();
+        slave.stop();
+    }
+
+    private static void commitOpenTransactions(final SampleCluster cluster)
+    {
+        try (Admin admin = cluster.client().admin())
+        {
+            admin.listTransactions("shop", 10).forEach((open) -> admin.endTransaction(open.id(), true));
+        }
+    }
+
+    private static List<String> bodies(final SampleCluster cluster, final String topic)
+    {
+        return cluster.listing().stream().filter((line) -> line.startsWith("message " + topic))
+            .map((line) -> line.substring(line.lastIndexOf(' ') + 1)).toList();
     }
 
     private static SampleCluster startGroup(final List<SimulatedStorageIo> disks, final long timeMs)

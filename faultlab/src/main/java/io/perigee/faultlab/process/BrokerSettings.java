@@ -6,6 +6,7 @@ import io.perigee.testkit.process.JavaCommand;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.ChannelPreference;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,8 @@ public final class BrokerSettings
 
     private static final int MAX_ATTRIBUTES_LENGTH = 1024;
     private static final int MAX_IN_FLIGHT = 512;
+    /** The highest record version of each release that supports more than the first. */
+    private static final Map<String, Integer> RECORD_VERSIONS = Map.of("0.3.0", 5);
     private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
     static final String MAIN_CLASS = "io.perigee.server.command.PerigeeCommand";
 
@@ -37,7 +40,7 @@ public final class BrokerSettings
     private String verb = "dev";
     private String nameServer;
     private String classPath = OWN_CLASS_PATH;
-    private boolean keepsFirstVersion;
+    private int maxRecordVersion;
 
     /**
      * Settings of a broker on loopback.
@@ -93,7 +96,9 @@ public final class BrokerSettings
      */
     public BrokerSettings upgradeFrom(final Path home)
     {
-        keepsFirstVersion = null != home;
+        maxRecordVersion = null == home ? 0 : RECORD_VERSIONS.entrySet().stream()
+            .filter((release) -> Files.exists(home.resolve("lib/perigee-core-" + release.getKey() + ".jar")))
+            .mapToInt(Map.Entry::getValue).findAny().orElse(1);
         return distribution(home);
     }
 
@@ -152,9 +157,9 @@ public final class BrokerSettings
         }
         flags.addAll(jvmOptions);
         properties.forEach((name, value) -> flags.add("-D" + name + "=" + value));
-        if (keepsFirstVersion && OWN_CLASS_PATH.equals(classPath))
+        if (0 != maxRecordVersion && OWN_CLASS_PATH.equals(classPath))
         {
-            flags.add("-Dperigee.broker.max.record.version=1");
+            flags.add("-Dperigee.broker.max.record.version=" + maxRecordVersion);
         }
         final List<String> arguments = new ArrayList<>(
             List.of(verb, "--data", directory.toString(), "--port", Integer.toString(port)));

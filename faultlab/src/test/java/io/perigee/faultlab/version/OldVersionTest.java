@@ -17,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,7 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Runs the clients and brokers of version 0.2 with those of this build. */
+/** Runs the clients and brokers of released versions with those of this build. */
 @Tag("system")
 @Tag("long")
 @Timeout(180)
@@ -44,27 +46,35 @@ class OldVersionTest
     private static final Duration TIMEOUT = Duration.ofSeconds(40);
     private static final String COMMAND = "io.perigee.server.command.PerigeeCommand";
 
-    private static Release old;
+    private static Release second;
+    private static Release third;
 
     @TempDir
     Path directory;
 
     @BeforeAll
-    @Timeout(400)
+    @Timeout(800)
     static void build() throws IOException
     {
-        old = Release.build("0.2", "c258acd7");
+        second = Release.build("0.2", "c258acd7");
+        third = Release.build("0.3", "f742ee05");
     }
 
-    @Test
-    void shouldServeOldClientsOverSharedMemoryAndUdp()
+    static List<Release> releases()
+    {
+        return List.of(second, third);
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void shouldServeOldClientsOverSharedMemoryAndUdp(final Release old)
     {
         for (final String transport : List.of("ipc", "udp"))
         {
             try (BrokerCluster cluster = new BrokerCluster(
                 directory.resolve(transport), 1, 1, (settings) -> settings.option("--idle", "backoff")))
             {
-                final OldClients clients = new OldClients(cluster.nameServers(), transport);
+                final OldClients clients = new OldClients(old, cluster.nameServers(), transport);
                 assertEquals(20, clients.count("SEND_OK", "quickstart.Producer", 20));
                 assertEquals(1, clients.count("SEND_OK", "batch.BatchProducer", 20));
                 assertEquals(20, clients.count("OK ", "simple.AsyncProducer", 20));
@@ -79,22 +89,37 @@ class OldVersionTest
         }
     }
 
-    @Test
-    void shouldUpgradeAndDowngradeARaftGroupUnderLoad()
+    @ParameterizedTest
+    @MethodSource("releases")
+    void shouldUpgradeAndDowngradeARaftGroupUnderLoad(final Release old)
     {
-        final String out = experiment("failover", "--runs", "6", "--rate", "500");
+        final String out = experiment(old, "failover", "--runs", "6", "--rate", "500");
 
         assertContains("6 passed, 0 failed", out);
         assertContains("members downgraded", out);
     }
 
-    @Test
-    void shouldUpgradeAndDowngradeAPairUnderLoad()
+    @ParameterizedTest
+    @MethodSource("releases")
+    void shouldUpgradeAndDowngradeAPairUnderLoad(final Release old)
     {
-        final String out = experiment("replication", "--cycles", "10");
+        final String out = experiment(old, "replication", "--cycles", "10");
 
         assertContains("1 passed, 0 failed", out);
         assertContains("brokers downgraded", out);
+    }
+
+    @Test
+    void shouldServeLastValuesAndDelaysToOldClients()
+    {
+        try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, (broker) -> broker.option("--idle", "backoff")))
+        {
+            final String out = third.run(List.of("-Dperigee.namesrv.addr=" + cluster.nameServers()),
+                "io.perigee.example.trading.Market", List.of());
+
+            List.of("snapshot of 4 values", "A is filled at ", "B is cancelled", "has expired")
+                .forEach((text) -> assertContains(text, out));
+        }
     }
 
     @Test
@@ -105,14 +130,14 @@ class OldVersionTest
         final BlockingQueue<MessageExt> deliveries = new LinkedBlockingQueue<>();
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, settings))
         {
-            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(old.distribution())));
+            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(second.distribution())));
             awaitPrinted(cluster, 1, "following the master");
             sendLongestMessage(cluster);
             final DefaultMQPushConsumer consumer = startFailingConsumer(cluster, deliveries);
             try
             {
                 awaitRetry(deliveries, 1);
-                cluster.replaceBroker(0, old.distribution());
+                cluster.replaceBroker(0, second.distribution());
                 cluster.broker(0).awaitReady(TIMEOUT);
                 deliveries.clear();
                 awaitRetry(deliveries, awaitRetry(deliveries, 1) + 1);
@@ -126,10 +151,10 @@ class OldVersionTest
                 consumer.shutdown();
             }
 
-            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(old.distribution())));
+            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(second.distribution())));
             awaitPrinted(cluster, 2, "cannot serve this slave");
             awaitPrinted(cluster, 0, "it supports records up to version 1 and the log has version 2");
-            cluster.replaceBroker(1, old.distribution());
+            cluster.replaceBroker(1, second.distribution());
             awaitPrinted(cluster, 1, "which this version of Perigee does not support");
         }
     }
@@ -185,7 +210,7 @@ class OldVersionTest
             () -> "no line has '" + text + "'" + cluster.broker(index).tail());
     }
 
-    private String experiment(final String... arguments)
+    private String experiment(final Release old, final String... arguments)
     {
         final StringWriter out = new StringWriter();
         final int exitCode = FaultlabCommand.newCommandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out))
@@ -202,7 +227,7 @@ class OldVersionTest
         assertTrue(output.contains(text), () -> "'" + text + "' is missing in: " + output);
     }
 
-    private record OldClients(String nameServers, String transport)
+    private record OldClients(Release old, String nameServers, String transport)
     {
         /** The lines with a text that an example program prints. */
         long count(final String text, final String program, final int messageCount)
