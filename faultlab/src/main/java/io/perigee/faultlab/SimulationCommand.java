@@ -4,10 +4,14 @@ import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentCommand;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import org.junit.platform.engine.CancellationToken;
+import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.launcher.Launcher;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
+import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherExecutionRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
@@ -15,7 +19,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 import java.io.PrintWriter;
-import java.util.List;
 
 /**
  * {@code faultlab simulation}: the seeds of the simulations of a broker and of a cluster, one a run.
@@ -51,7 +54,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
     private Integer nodes;
 
     @Option(names = "--test", paramLabel = "CLASS", hidden = true,
-        description = "unit test to run instead, for a planted bug that the simulation cannot find")
+        description = "test class or JUnit id to run instead, for a planted bug that the simulation cannot find")
     private String test;
 
     private long firstSeed;
@@ -90,7 +93,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
         request = LauncherDiscoveryRequestBuilder.request()
             .selectors(null == test ?
                 DiscoverySelectors.selectMethod(simulation, METHOD) :
-                DiscoverySelectors.selectClass(test))
+                test.startsWith("[") ? DiscoverySelectors.selectUniqueId(test) : DiscoverySelectors.selectClass(test))
             .build();
         return this;
     }
@@ -112,14 +115,31 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
         lowestSeed = Math.min(lowestSeed, seed);
         highestSeed = Math.max(highestSeed, seed);
         System.setProperty(SEED_PROP_NAME, Long.toString(seed));
-        final SummaryGeneratingListener listener = new SummaryGeneratingListener();
-        launcher.execute(request, listener);
-        final TestExecutionSummary summary = listener.getSummary();
-        if (0 == summary.getTestsSucceededCount() || 0 != summary.getTotalFailureCount())
+        final CancellationToken cancellation = CancellationToken.create();
+        final SummaryGeneratingListener listener = new SummaryGeneratingListener()
         {
-            final List<TestExecutionSummary.Failure> failures = summary.getFailures();
-            final Throwable cause = failures.isEmpty() ? null : failures.get(0).getException();
-            throw new AssertionError("simulation of seed " + seed + " failed", cause);
+            @Override
+            public void executionFinished(final TestIdentifier identifier, final TestExecutionResult result)
+            {
+                super.executionFinished(identifier, result);
+                if (TestExecutionResult.Status.FAILED == result.getStatus())
+                {
+                    cancellation.cancel();
+                }
+            }
+        };
+        launcher.execute(LauncherExecutionRequestBuilder.request(request)
+            .listeners(listener).cancellationToken(cancellation).build());
+        final TestExecutionSummary summary = listener.getSummary();
+        if (!summary.getFailures().isEmpty())
+        {
+            final TestIdentifier failed = summary.getFailures().get(0).getTestIdentifier();
+            throw new AssertionError("simulation of seed " + seed + " failed in " + failed.getLegacyReportingName() +
+                "\n  test: " + failed.getUniqueId(), summary.getFailures().get(0).getException());
+        }
+        if (0 == summary.getTestsSucceededCount())
+        {
+            throw new AssertionError("simulation of seed " + seed + " has run no test");
         }
     }
 }

@@ -3,6 +3,8 @@ package io.perigee.faultlab.mutants;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Shell;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,6 +18,8 @@ import java.util.regex.Pattern;
 record Finding(String experiment, String failure)
 {
     private static final String FAILED_RUN = "FAILED run ";
+    private static final Pattern FAILED_TEST = Pattern.compile("(?m)^  test: (\\[engine:.*)$");
+    private static final Pattern REPLAYED_RUNS = Pattern.compile("(?m)^  replay: .* --only (\\S+)$");
     private static final int MAX_LENGTH = 140;
     /** Errors of a run that has tested nothing, because changed classes do not fit the others. */
     private static final Pattern UNTESTED = Pattern.compile(
@@ -55,6 +59,23 @@ record Finding(String experiment, String failure)
         }
         final String line = failed.get();
         return new Finding(experiment, line.length() > MAX_LENGTH ? line.substring(0, MAX_LENGTH) + " ..." : line);
+    }
+
+    /** The arguments of an experiment, narrowed to the run and the test that have failed in a child. */
+    static List<String> replay(final List<String> arguments, final Shell.Result child)
+    {
+        final List<String> replay = new ArrayList<>(arguments);
+        final Matcher test = FAILED_TEST.matcher(child.output());
+        if (replay.contains("--test") && test.find())
+        {
+            replay.set(replay.indexOf("--test") + 1, test.group(1));
+        }
+        final Matcher runs = REPLAYED_RUNS.matcher(child.output());
+        if (runs.find())
+        {
+            replay.addAll(List.of("--only", runs.group(1)));
+        }
+        return replay;
     }
 
     @Override

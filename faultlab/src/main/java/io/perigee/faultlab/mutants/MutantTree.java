@@ -10,24 +10,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.ToolProvider;
 
 /**
- * A copy of the sources for planted bugs. Only the modules of a patch are compiled, into a directory that comes first
- * on the class path. Used by one thread.
+ * A copy of the sources for planted bugs. Only the files of a patch are compiled, into a directory that comes first
+ * on the class path. So a patch must not change a signature or a constant that other files use. Used by one thread.
  */
 final class MutantTree implements AutoCloseable
 {
-    private static final String SOURCES = "src/main/java";
+    private static final String PATCHED_FILE = "+++ b/";
 
     private final Path checkout;
     private final TemporaryDirectory temporary;
@@ -66,10 +61,11 @@ final class MutantTree implements AutoCloseable
     {
         IoUtil.delete(directory.toFile(), true);
         Files.createDirectories(directory);
-        final Set<String> modules = modulesOf(mutant.patch());
-        for (final String module : modules)
+        final List<String> files = filesOf(mutant.patch());
+        for (final String file : files)
         {
-            copy(checkout.resolve(module).resolve(SOURCES), directory.resolve(module).resolve(SOURCES));
+            Files.createDirectories(directory.resolve(file).getParent());
+            Files.copy(checkout.resolve(file), directory.resolve(file));
         }
         final Shell.Result patched = Shell.execute(
             List.of("patch", "-p1", "-F0", "-s", "-f", "-d", directory.toString(), "-i", mutant.patch().toString()),
@@ -83,10 +79,7 @@ final class MutantTree implements AutoCloseable
         final List<String> args = new ArrayList<>(List.of(
             "-nowarn", "-proc:none", "-parameters", "-d", classes.toString(), "-cp",
             System.getProperty("java.class.path")));
-        for (final String module : modules)
-        {
-            addSources(directory.resolve(module).resolve(SOURCES), args);
-        }
+        files.forEach((file) -> args.add(directory.resolve(file).toString()));
         final ByteArrayOutputStream messages = new ByteArrayOutputStream();
         if (0 != compiler.run(null, messages, messages, args.toArray(new String[0])))
         {
@@ -102,47 +95,14 @@ final class MutantTree implements AutoCloseable
         temporary.close();
     }
 
-    private static Set<String> modulesOf(final Path patch) throws IOException
+    private static List<String> filesOf(final Path patch) throws IOException
     {
-        final Set<String> modules = new TreeSet<>();
-        for (final String line : Files.readAllLines(patch))
+        final List<String> files = Files.readAllLines(patch).stream().filter((line) -> line.startsWith(PATCHED_FILE))
+            .map((line) -> line.substring(PATCHED_FILE.length()).split("\t")[0]).distinct().toList();
+        if (files.isEmpty())
         {
-            if (line.startsWith("+++ b/"))
-            {
-                modules.add(line.substring("+++ b/".length()).split("/")[0]);
-            }
+            throw new AssertionError(patch + " changes nothing");
         }
-        if (modules.isEmpty())
-        {
-            throw new AssertionError(String.format(Locale.ROOT, "%s changes nothing", patch));
-        }
-        return modules;
-    }
-
-    private static void copy(final Path from, final Path to) throws IOException
-    {
-        try (Stream<Path> files = Files.walk(from))
-        {
-            for (final Path file : (Iterable<Path>)files::iterator)
-            {
-                final Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isDirectory(file))
-                {
-                    Files.createDirectories(target);
-                }
-                else
-                {
-                    Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
-                }
-            }
-        }
-    }
-
-    private static void addSources(final Path directory, final List<String> args) throws IOException
-    {
-        try (Stream<Path> files = Files.walk(directory))
-        {
-            files.map(Path::toString).filter((name) -> name.endsWith(".java")).forEach(args::add);
-        }
+        return files;
     }
 }

@@ -3,6 +3,7 @@ package io.perigee.faultlab.mutants;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentRun;
+import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.JavaCommand;
 import io.perigee.testkit.process.Shell;
 
@@ -17,13 +18,17 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Plants bugs and lets the other experiments search for them, each in its own process. Run 0 plants none and must find
- * none. Used by one thread.
+ * Plants bugs and lets the other experiments search for them, each in its own process and with fixed seeds. A bug
+ * counts as caught if a run fails with it, and passes without it. Used by one thread.
  */
 final class Mutants implements Experiment
 {
     private static final String SIMULATION = "simulation";
     private static final String SIMULATION_SEEDS = "300";
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+    /** Most children end before the second compiler would pay. */
+    private static final List<String> JVM_OPTIONS = List.of(
+        "-Xmx1g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Dperigee.broker.warm.up=0");
     /** The experiments in the order of their cost. */
     static final List<List<String>> EXPERIMENTS = List.of(
         List.of("crash-images", "--count", "4000"),
@@ -33,39 +38,26 @@ final class Mutants implements Experiment
 
     private final List<Mutant> mutants;
     private final MutantTree tree;
-    private final long seed;
     private final long timeoutSeconds;
 
     /**
      * Create an experiment.
      *
-     * @param mutants        to plant, from run 1 on.
+     * @param mutants        to plant, one in each run.
      * @param tree           for the planted bugs.
-     * @param seed           of the experiments.
-     * @param timeoutSeconds of each of them.
+     * @param timeoutSeconds of each experiment.
      */
-    Mutants(final List<Mutant> mutants, final MutantTree tree, final long seed, final long timeoutSeconds)
+    Mutants(final List<Mutant> mutants, final MutantTree tree, final long timeoutSeconds)
     {
         this.mutants = mutants;
         this.tree = tree;
-        this.seed = seed;
         this.timeoutSeconds = timeoutSeconds;
     }
 
     @Override
     public void run(final ExperimentRun run) throws IOException
     {
-        if (0 == run.number())
-        {
-            final Finding finding = firstFinding(null, null, run.counts());
-            if (null != finding)
-            {
-                throw new AssertionError("an experiment failed without a planted bug: " + finding);
-            }
-            return;
-        }
-
-        final Mutant mutant = mutants.get((int)run.number() - 1);
+        final Mutant mutant = mutants.get((int)run.number());
         final long beginNs = System.nanoTime();
         final Path classes = tree.plant(mutant);
         final Finding finding = firstFinding(classes, mutant.expected(), run.counts());
@@ -94,27 +86,25 @@ final class Mutants implements Experiment
         return "; its patch names " + mutant.expected();
     }
 
-    /** The first finding, or null. Without a planted bug every experiment must end in time. */
+    /** The first finding, or null. */
     private Finding firstFinding(final Path classes, final String expected, final Counts counts)
     {
         for (final List<String> experiment : experimentsFor(expected))
         {
             final String name = null != expected && experiment.contains(expected) ? expected : experiment.get(0);
-            final Shell.Result child = Shell.execute(command(classes, experiment), Duration.ofSeconds(timeoutSeconds));
+            final List<String> arguments = new ArrayList<>(experiment);
+            arguments.addAll(List.of("--seed", "1", "--failures", "1", "--state", classes + "-state"));
+            final Shell.Result child = execute(classes + File.pathSeparator + CLASS_PATH, arguments);
             final Finding finding = Finding.of(name, child);
             if (null != finding)
             {
+                requirePassWithoutBug(finding, Finding.replay(arguments, child));
                 counts.count("caught by " + name);
                 return finding;
             }
             if (Shell.TIMED_OUT == child.exitCode())
             {
                 counts.count("not done in time: " + name);
-                if (null == classes)
-                {
-                    throw new AssertionError(name + " was not done after " + timeoutSeconds +
-                        " s without a planted bug: " + child.output());
-                }
             }
         }
         return null;
@@ -132,19 +122,18 @@ final class Mutants implements Experiment
             .sorted(Comparator.comparing((experiment) -> !experiment.get(0).equals(expected))).toList();
     }
 
-    private List<String> command(final Path classes, final List<String> experiment)
+    private void requirePassWithoutBug(final Finding finding, final List<String> replay)
     {
-        final List<String> arguments = new ArrayList<>(experiment);
-        if (!SIMULATION.equals(experiment.get(0)))
+        final Shell.Result child = execute(CLASS_PATH, replay);
+        if (ExitCode.OK != child.exitCode())
         {
-            // The first seeds of the simulation find every bug that it can find.
-            arguments.addAll(List.of("--seed", Long.toString(seed)));
+            throw new AssertionError(finding.experiment() + " fails without a planted bug, too:\n" + child.output());
         }
-        arguments.addAll(List.of("--failures", "1",
-            "--state", Path.of(System.getProperty("java.io.tmpdir"), "perigee-mutants-state").toString()));
-        return JavaCommand.of(
-            (null == classes ? "" : classes + File.pathSeparator) + System.getProperty("java.class.path"),
-            List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:-UsePerfData"),
-            "io.perigee.faultlab.FaultlabCommand", arguments);
+    }
+
+    private Shell.Result execute(final String classPath, final List<String> arguments)
+    {
+        return Shell.execute(JavaCommand.of(classPath, JVM_OPTIONS, "io.perigee.faultlab.FaultlabCommand", arguments),
+            Duration.ofSeconds(timeoutSeconds));
     }
 }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The experiment {@code mutants}: proves that the other experiments find bugs.
@@ -21,11 +22,11 @@ import java.util.List;
     mixinStandardHelpOptions = true,
     description = {
         "Plant each bug of */src/test/mutants into a copy of the sources, one at a time, and run the other",
-        "experiments until one of them fails. Run 0 plants no bug, and every experiment must pass."})
+        "experiments until one of them fails. The same run must pass without the bug."})
 public final class MutantsCommand extends ExperimentCommand
 {
     @Option(names = "--patch", paramLabel = "TEXT", defaultValue = "",
-        description = "only patches whose names contain this text")
+        description = "only patches whose names contain this text, or one of several with commas between them")
     private String patch;
 
     @Option(names = "--sample", paramLabel = "N", description = "only so many patches, which the seed chooses")
@@ -47,13 +48,13 @@ public final class MutantsCommand extends ExperimentCommand
         {
             throw new ParameterException(spec.commandLine(), "--sample must be at least 1, not " + sample);
         }
-        return Math.min(sample, mutants().size()) + 1;
+        return Math.min(sample, mutants().size());
     }
 
     @Override
     protected Experiment prepare(final long seed) throws IOException
     {
-        return new Mutants(Mutant.sample(mutants(), sample, seed), new MutantTree(checkout()), seed, seconds);
+        return new Mutants(Mutant.sample(mutants(), sample, seed), new MutantTree(checkout()), seconds);
     }
 
     private List<Mutant> mutants()
@@ -62,7 +63,8 @@ public final class MutantsCommand extends ExperimentCommand
         {
             try
             {
-                mutants = Mutant.findAll(checkout()).stream().filter((m) -> m.name().contains(patch)).toList();
+                mutants = Mutant.findAll(checkout()).stream()
+                    .filter((mutant) -> Stream.of(patch.split(",")).anyMatch(mutant.name()::contains)).toList();
             }
             catch (final IOException exception)
             {

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -29,6 +30,17 @@ class FindingTest
     {
         final Finding finding = Finding.of("rot", new Shell.Result(ExitCode.FAILED, FAILED));
         assertEquals("caught by rot: FAILED run 3: java.lang.AssertionError: lost", finding.toString());
+    }
+
+    @Test
+    void shouldReplayOnlyTheFailedRunAndTest()
+    {
+        final Shell.Result child = new Shell.Result(ExitCode.FAILED,
+            FAILED + "  test: [engine:e]/[method:m(int, int)]\n  replay: scripts/faultlab rot --seed 1 --only 3\n");
+
+        assertEquals(List.of("rot", "--only", "3"), Finding.replay(List.of("rot"), child));
+        assertEquals(List.of("simulation", "--test", "[engine:e]/[method:m(int, int)]", "--only", "3"),
+            Finding.replay(List.of("simulation", "--test", "RunTest"), child));
     }
 
     @Test

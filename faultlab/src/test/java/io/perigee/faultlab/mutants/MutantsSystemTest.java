@@ -31,8 +31,8 @@ class MutantsSystemTest
     void shouldFindAPlantedBug() throws IOException
     {
         final Mutant mutant = mutant("tail-unchecked");
-        final ExperimentRun run = new ExperimentRun(1, 1);
-        try (Mutants mutants = new Mutants(List.of(mutant), new MutantTree(root()), 1, TIMEOUT_SECONDS))
+        final ExperimentRun run = new ExperimentRun(1, 0);
+        try (Mutants mutants = new Mutants(List.of(mutant), new MutantTree(root()), TIMEOUT_SECONDS))
         {
             mutants.run(run);
         }
