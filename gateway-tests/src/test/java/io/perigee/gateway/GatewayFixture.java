@@ -49,8 +49,9 @@ public final class GatewayFixture implements AutoCloseable
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
     private final Path directory;
     private final PerigeeServer server;
-    private final Gateway gateway;
+    private final Consumer<GatewayContext> gatewaySetup;
     private final PerigeeClient client;
+    private Gateway gateway;
     private DefaultMQProducer producer;
 
     static
@@ -76,6 +77,22 @@ public final class GatewayFixture implements AutoCloseable
         server = PerigeeServer.launch(serverContext);
         assertTrue(server.awaitReady(Duration.ofSeconds(60)));
         client = PerigeeClient.connect(new ClientContext().nameServers(nameServer()));
+
+        this.gatewaySetup = gatewaySetup;
+        restartGateway();
+    }
+
+    /**
+     * The new gateway has other ports.
+     */
+    public synchronized void restartGateway()
+    {
+        if (null != producer)
+        {
+            producer.shutdown();
+            producer = null;
+        }
+        CloseHelper.close(gateway);
 
         final GatewayContext context = new GatewayContext().set(GatewayContext.PORT, 0)
             .client(new ClientContext().nameServers(nameServer())).errorHandler(this::onError);

@@ -41,6 +41,7 @@ final class SettingsTable
     private final PerigeeClient client;
     private final String brokerName;
     private volatile Map<String, String> valueByKey = Map.of();
+    private volatile boolean isRead;
     /** The range of the topic when it was read; null if it did not exist. */
     private QueueOffsets readRange;
 
@@ -48,6 +49,12 @@ final class SettingsTable
     {
         this.client = client;
         this.brokerName = brokerName;
+    }
+
+    /** Until then the table has only defaults. */
+    boolean isRead()
+    {
+        return isRead;
     }
 
     Stream<String> groups()
@@ -88,6 +95,7 @@ final class SettingsTable
             valueByKey = null == range || 0 == range.maxOffset() ? Map.of() : read();
             readRange = range;
         }
+        isRead = true;
 
         return this;
     }

@@ -25,9 +25,10 @@ public final class StoredSettings
         });
     }
 
+    /** Unlimited until the settings are read: the default could end the retries of a message too early. */
     public int maxRetries(final Broker broker, final String group)
     {
-        return at(broker).group(group).maxRetries();
+        return at(broker).isRead() ? at(broker).group(group).maxRetries() : Integer.MAX_VALUE;
     }
 
     SettingsTable at(final Broker broker)

@@ -57,6 +57,8 @@ public final class BrokerGroups
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
         loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
         loop.every(FILTER_SCAN_INTERVAL_MS, readers::closeUnusedFilters);
+        loop.beforeClose(() -> 0 == groups.values().stream().flatMap((queues) -> queues.values().stream())
+            .filter((queue) -> !queue.flush()).count());
         loop.onClose(readers::close);
         loop.onClose(session::close);
     }

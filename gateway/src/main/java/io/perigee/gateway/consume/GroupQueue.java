@@ -69,6 +69,18 @@ public final class GroupQueue
         }
     }
 
+    /**
+     * Move the offset past a message if it is the group's next one, unless a reset may have put the group there.
+     *
+     * @return whether the group is past the message.
+     */
+    public CompletableFuture<Boolean> pass(final long queueOffset)
+    {
+        return enqueue(() -> fetch().thenCompose((last) -> queueOffset == last.queueOffset() && 0 == last.resetEpoch() ?
+            session.commit(group, last, queueOffset + 1, false) : completedFuture(last)))
+            .thenApply((last) -> last.queueOffset() > queueOffset);
+    }
+
     /** The log has lost its messages from an offset on. That is a reset: commits past it would skip new messages. */
     public CompletableFuture<GroupOffset> onCut(final long cutOffset)
     {
@@ -126,12 +138,15 @@ public final class GroupQueue
         return NONE != resetOffset ? completedFuture(stored) : enqueue(() -> store(queueOffset, mayMoveBack));
     }
 
-    void flush()
+    /** Returns true if the broker has answered all commits. */
+    public boolean flush()
     {
         if (0 == stepCount)
         {
             sendUnsent();
         }
+
+        return 0 == stepCount;
     }
 
     /** Rejoin and reread the offset. */

@@ -11,11 +11,14 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import static java.util.concurrent.TimeUnit.MICROSECONDS;
@@ -39,6 +42,7 @@ public final class Loop implements Executor, AutoCloseable
     private static final int WORKER_COUNT = 8;
     private static final int MAX_WORKER_TASKS = 16 * 1024;
     private static final long CLOSE_TIMEOUT_S = 10;
+    private static final long SETTLE_TIMEOUT_NS = SECONDS.toNanos(2);
 
     private final Thread thread = new DefaultThreadFactory("perigee-gateway").newThread(this::run);
     private final ManualIoEventLoop sockets = new ManualIoEventLoop(thread, NioIoHandler.newFactory());
@@ -46,6 +50,7 @@ public final class Loop implements Executor, AutoCloseable
         new ArrayBlockingQueue<>(MAX_WORKER_TASKS), new DefaultThreadFactory("perigee-gateway-worker", true));
     private final ArrayDeque<Runnable> endOfCycle = new ArrayDeque<>();
     private final ArrayDeque<Runnable> closeActions = new ArrayDeque<>();
+    private final List<BooleanSupplier> settlements = new ArrayList<>();
     private final NanoClock nanoClock;
     private final EpochClock epochClock;
     private final ErrorHandler errorHandler;
@@ -145,6 +150,17 @@ public final class Loop implements Executor, AutoCloseable
         closeActions.push(action);
     }
 
+    /**
+     * The loop runs for up to 2 s after its close, until the brokers have answered all work that clients were not made
+     * to wait for.
+     *
+     * @param trySettle may start requests, and returns true when none is left.
+     */
+    public void beforeClose(final BooleanSupplier trySettle)
+    {
+        settlements.add(trySettle);
+    }
+
     public void onError(final Throwable error)
     {
         errorHandler.onError(error);
@@ -180,6 +196,7 @@ public final class Loop implements Executor, AutoCloseable
             attempt(cycle);
         }
 
+        attempt(this::settle);
         stopWorkers();
         sockets.shutdownGracefully(0, CLOSE_TIMEOUT_S, SECONDS);
         while (!sockets.isTerminated())
@@ -187,6 +204,25 @@ public final class Loop implements Executor, AutoCloseable
             sockets.runNow();
         }
         closeActions.forEach(this::attempt);
+    }
+
+    private void settle()
+    {
+        final long startNs = nowNs();
+        boolean isSettled = false;
+        while (!isSettled && nowNs() - startNs < SETTLE_TIMEOUT_NS)
+        {
+            cycle();
+            isSettled = true;
+            for (final BooleanSupplier settlement : List.copyOf(settlements))
+            {
+                isSettled &= settlement.getAsBoolean();
+            }
+        }
+        if (!isSettled)
+        {
+            notice("stopping with requests that no broker has answered: one-way requests among them may be lost");
+        }
     }
 
     private void cycle()

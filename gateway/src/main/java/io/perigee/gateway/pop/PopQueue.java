@@ -33,6 +33,7 @@ final class PopQueue
     private final PopTopic topic;
     private final QueueName name;
     private final GroupQueue group;
+    private final long openedMs;
     private final TreeMap<Long, Delivered> byOffset = new TreeMap<>();
     private final TreeSet<Delivered> byTime = new TreeSet<>((a, b) ->
         a.visibleNs == b.visibleNs ? Long.compare(a.offset(), b.offset()) : Long.signum(a.visibleNs - b.visibleNs));
@@ -48,6 +49,7 @@ final class PopQueue
         this.topic = topic;
         this.name = name;
         this.group = group;
+        openedMs = topic.loop.epochMs();
         group.hold();
     }
 
@@ -74,6 +76,12 @@ final class PopQueue
             topic.invisibleBytes.take(topic, delivered.lengthBytes());
             message = reader.advance();
         }
+    }
+
+    /** Whether a receipt of an open message is from before this gateway began to serve the queue. */
+    boolean isForeign(final long offset, final long popTimeMs)
+    {
+        return popTimeMs < openedMs && (startOffset < 0 || offset >= firstOpenOffset());
     }
 
     /** The receipt of any delivery counts, unless it is from before a reset. */
@@ -107,8 +115,15 @@ final class PopQueue
         if (group.isCurrent())
         {
             followReset();
-            group.advance(byOffset.isEmpty() ? nextOffset() : byOffset.firstKey());
+            group.advance(firstOpenOffset());
         }
+    }
+
+    /** Returns true if the broker has the offset. */
+    boolean flush()
+    {
+        scan();
+        return group.flush();
     }
 
     long remainingCount()
@@ -205,7 +220,7 @@ final class PopQueue
         final long nowNs = topic.loop.nowNs();
         while (null != due && nowNs - due.visibleNs > 0 && pop.batch.hasRoom())
         {
-            if (due.count > topic.maxRetries.getAsInt())
+            if (due.count > topic.maxRetries.getAsInt() && !due.isExpired)
             {
                 giveUp(due);
             }
@@ -234,10 +249,13 @@ final class PopQueue
         hide(delivered, DEAD_LETTER_RETRY_MS);
         group.sendBack(location, DEAD_LETTER, 0).whenComplete((ignored, failure) ->
         {
-            // Retention may have deleted the message.
-            if (null == failure || ErrorCode.MESSAGE_NOT_FOUND == Futures.code(failure))
+            if (null == failure)
             {
                 remove(delivered);
+            }
+            else if (ErrorCode.MESSAGE_NOT_FOUND == Futures.code(failure))
+            {
+                delivered.isExpired = true;
             }
         });
     }
@@ -263,6 +281,11 @@ final class PopQueue
         List.copyOf(byOffset.tailMap(offset).values()).forEach(this::remove);
     }
 
+    private long firstOpenOffset()
+    {
+        return byOffset.isEmpty() ? nextOffset() : byOffset.firstKey();
+    }
+
     private long nextOffset()
     {
         return null == reader ? startOffset : reader.offset();
@@ -285,6 +308,8 @@ final class PopQueue
         long lastPopTimeMs;
         long visibleNs;
         int count;
+        /** Retention has deleted it, so it cannot become a dead letter, and is delivered until it is acknowledged. */
+        boolean isExpired;
 
         Delivered(final StoredMessage message, final long firstPopTimeMs)
         {

@@ -123,6 +123,12 @@ final class PopTopic
         return !queues.isEmpty() || !pops.isEmpty();
     }
 
+    /** Returns true if the broker has the offsets of all queues. */
+    boolean flush()
+    {
+        return 0 == queues.stream().filter((queue) -> !queue.flush()).count();
+    }
+
     private boolean tryAnswer(final Pop pop)
     {
         final Connection connection = pop.request.connection();

@@ -5,6 +5,7 @@ import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.consume.Batch;
+import io.perigee.gateway.consume.BrokerGroups;
 import io.perigee.gateway.consume.Consuming;
 import io.perigee.gateway.consume.Requests;
 import io.perigee.gateway.loop.Loop;
@@ -15,6 +16,7 @@ import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
+import io.perigee.gateway.session.QueueName;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
@@ -22,6 +24,7 @@ import io.perigee.protocol.access.SystemTopics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
 import java.util.stream.IntStream;
@@ -59,6 +62,7 @@ public final class Popping
         this.consuming = consuming;
         this.maxRetries = maxRetries;
         loop.every(SCAN_INTERVAL_MS, () -> topics.values().removeIf(this::tryRelease));
+        loop.beforeClose(() -> 0 == topics.values().stream().filter((topic) -> !topic.flush()).count());
     }
 
     public void addRequests(final RequestTable requests)
@@ -102,10 +106,37 @@ public final class Popping
     /** A repeated or late acknowledgement is no error. */
     private void acknowledge(final Request request)
     {
+        final long offset = request.command().longValue("offset");
+        final long popTimeMs = popTimeMs(request);
         final PopQueue queue = queue(request);
-        if (null != queue)
+        if (null == queue)
         {
-            queue.acknowledge(request.command().longValue("offset"), popTimeMs(request));
+            acknowledgeAtBroker(request, offset, popTimeMs);
+        }
+        else
+        {
+            queue.acknowledge(offset, popTimeMs);
+            answerAcknowledgement(request, !queue.isForeign(offset, popTimeMs));
+        }
+    }
+
+    /** The message must be older than its receipt, because the topic may have been recreated. */
+    private void acknowledgeAtBroker(final Request request, final long offset, final long popTimeMs)
+    {
+        final BrokerGroups groups = consuming.at(request.broker());
+        final QueueName name = Requests.queue(request);
+        final CompletableFuture<Boolean> passed = groups.session().offsetAt(name, popTimeMs + 1).thenCompose((end) ->
+            offset < 0 || offset >= end ? CompletableFuture.completedFuture(false) :
+            groups.queue(request.caller().owner(), Requests.group(request), name).pass(offset));
+        Requests.then(request, passed, (isPassed) -> answerAcknowledgement(request, isPassed));
+    }
+
+    private static void answerAcknowledgement(final Request request, final boolean isTaken)
+    {
+        if (!isTaken)
+        {
+            throw new Refusal(ResultCode.NO_MESSAGE,
+                "the receipt has expired, or is of a former gateway: acknowledge the next delivery of the message");
         }
         request.reply(Command.success());
     }

@@ -64,6 +64,7 @@ final class BrokerSends implements Duty, AckHandler
         loop.add(this);
         loop.every(CHECK_INTERVAL_MS, this::expire);
         loop.every(SHRINK_INTERVAL_MS, publisher::shrinkBuffers);
+        loop.beforeClose(() -> 0 == pendingBytes);
         loop.onClose(publisher::close);
     }
 

@@ -58,7 +58,7 @@ public final class Producing
         cluster.onBroker((broker) ->
         {
             sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker, silentBrokers));
-            transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker));
+            transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, sessions.apply(broker)));
         });
     }
 

@@ -1,8 +1,11 @@
 package io.perigee.gateway.produce;
 
+import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.TransactionInfo;
+import io.perigee.client.internal.Names;
 import io.perigee.client.internal.TransactionSession;
+import io.perigee.client.internal.producer.HalfMessage;
 import io.perigee.common.message.MessageConst;
 import io.perigee.gateway.client.ClientTable;
 import io.perigee.gateway.client.Member;
@@ -19,12 +22,14 @@ import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Caller;
-import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Futures;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
+import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,28 +52,39 @@ final class Transactions
     private static final int MAX_PENDING_ENDS = 65_536;
     private static final int MAX_REMEMBERED = 32_768;
     private static final int CHECKS_AT_ONCE = 16;
-    private static final int MAX_LISTED = 4096;
+    private static final int MAX_LISTED = 256;
+    private static final long LOOKUP_PAUSE_MS = 500;
     private static final long REVIEW_INTERVAL_MS = 5_000;
     /** Longer than the time until the first heartbeat of a producer. */
     private static final long LINGER_NS = SECONDS.toNanos(40);
 
     private final Map<String, Group> groupByName = new HashMap<>();
-    /** For the rights of their ends; the oldest first. */
+    /** Saves a query of the topic when the rights of an end are checked; the oldest first. */
     private final Map<Long, Open> openById = new LinkedHashMap<>();
     private final Budget budget = new Budget(MAX_GROUPS);
     private final Loop loop;
     private final PerigeeClient client;
     private final ClientTable clients;
     private final Broker broker;
+    private final GroupSession queries;
+    /** Ends that the broker has not answered. */
+    private int endCount;
     private boolean isListing;
 
-    Transactions(final Loop loop, final PerigeeClient client, final ClientTable clients, final Broker broker)
+    Transactions(
+        final Loop loop,
+        final PerigeeClient client,
+        final ClientTable clients,
+        final Broker broker,
+        final GroupSession queries)
     {
+        this.queries = queries;
         this.loop = loop;
         this.client = client;
         this.clients = clients;
         this.broker = broker;
         loop.every(REVIEW_INTERVAL_MS, this::review);
+        loop.beforeClose(() -> 0 == endCount);
         loop.onClose(() -> groupByName.values().forEach((group) -> group.session.close()));
     }
 
@@ -76,58 +92,115 @@ final class Transactions
     {
         final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
-        use(request.caller().owner(), group).lastSender =
-            new Producer(request.connection(), request.caller(), Compression.of(request.command()));
+        use(request.caller().owner(), group).onSend(request, half);
         return new MessageSend(request, half)
         {
             @Override
             void describe(final Command response, final long id, final long position)
             {
-                remember(id, group, topic);
+                remember(id, topic);
                 super.describe(response, id, position);
             }
         };
     }
 
     /**
-     * Clients send this one-way. A check makes up for an end that is lost, or whose transaction is not remembered.
+     * Clients mostly send this one-way, and some never answer a check. So an end waits for its broker for any time.
      */
     void onEnd(final Request request)
     {
         final Command command = request.command();
         final long id = command.longValue("tranStateTableOffset");
-        final int decision = command.intValue("commitOrRollback");
-        final Open open = openById.get(id);
-        if (null == open || !open.group.equals(command.text("producerGroup")))
+        if (!isOutcome(command) && !command.isTrue("fromTransactionCheck"))
         {
-            throw Refusals.of(ErrorCode.TRANSACTION_NOT_FOUND, "");
+            request.reply(Command.success());
         }
-        request.caller().require(Right.WRITE, open.topic);
-
-        final TransactionSession session = use(request.caller().owner(), open.group).session;
-        if (session.pendingEnds() >= MAX_PENDING_ENDS)
+        else if (endCount >= MAX_PENDING_ENDS)
         {
-            throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, broker.name());
+            request.refuse(ErrorCode.BROKER_UNREACHABLE, MAX_PENDING_ENDS + " transactions wait for " + broker.name());
         }
-        if (COMMIT == decision || ROLLBACK == decision)
+        else if (openById.containsKey(id))
         {
-            openById.remove(id);
-            session.end(id, COMMIT == decision);
+            relay(request, id, openById.get(id).topic);
         }
-        else if (command.isTrue("fromTransactionCheck"))
+        else
         {
-            session.leaveOpen(id);
+            endCount++;
+            lookUp(request, id);
         }
-        request.reply(Command.success());
     }
 
-    private void remember(final long id, final String group, final String topic)
+    private void lookUp(final Request request, final long id)
     {
-        openById.put(id, new Open(group, topic));
+        queries.topicOfTransaction(id).whenComplete((topic, failure) ->
+        {
+            if (null != failure && isPassing(Futures.code(failure)))
+            {
+                loop.after(LOOKUP_PAUSE_MS, () -> lookUp(request, id));
+                return;
+            }
+
+            endCount--;
+            if (null == failure)
+            {
+                request.attempt(() -> relay(request, id, topic));
+            }
+            else
+            {
+                request.fail(Futures.cause(failure));
+            }
+        });
+    }
+
+    /**
+     * @param topic null if the transaction has ended, so that the broker only compares the outcomes.
+     */
+    private void relay(final Request request, final long id, final String topic)
+    {
+        final Command command = request.command();
+        if (null != topic)
+        {
+            request.caller().require(Right.WRITE, topic);
+        }
+
+        // The broker would take an empty name for an operator.
+        final Group group = use(request.caller().owner(), Names.checkGroup(command.text("producerGroup")));
+        if (isOutcome(command))
+        {
+            group.end(request, new End(id, COMMIT == command.intValue("commitOrRollback")));
+        }
+        else
+        {
+            group.session.leaveOpen(id);
+            request.reply(Command.success());
+        }
+    }
+
+    private static boolean isOutcome(final Command end)
+    {
+        final int decision = end.intValue("commitOrRollback");
+        return COMMIT == decision || ROLLBACK == decision;
+    }
+
+    private static boolean isPassing(final ErrorCode code)
+    {
+        return switch (code)
+        {
+            case BROKER_UNREACHABLE, NOT_LEADER, NOT_MASTER, TERM_ENDED, OUTCOME_UNKNOWN, TRANSACTION_LOADING,
+                LIMIT_REACHED -> true;
+            default -> false;
+        };
+    }
+
+    private Open remember(final long id, final String topic)
+    {
+        final Open open = openById.computeIfAbsent(id, (ignored) -> new Open(topic));
         if (openById.size() > MAX_REMEMBERED)
         {
             openById.remove(openById.keySet().iterator().next());
         }
+
+        return open;
     }
 
     private Group use(final Object owner, final String name)
@@ -148,20 +221,33 @@ final class Transactions
     private void review()
     {
         groupByName.values().removeIf(Group::tryClose);
-        if (!isListing && !groupByName.keySet().containsAll(clients.producerGroups(broker)))
+        final List<String> unserved =
+            clients.producerGroups(broker).stream().filter((name) -> !groupByName.containsKey(name)).toList();
+        if (!isListing && !unserved.isEmpty())
         {
             isListing = true;
-            broker.admin((admin) -> admin.listTransactions("", MAX_LISTED), this::onListed);
+            broker.admin((admin) -> withTransactions(admin, unserved), this::onListed);
         }
     }
 
-    private void onListed(final List<TransactionInfo> open, final RuntimeException failure)
+    /**
+     * Runs on a worker. One list is enough unless it is cut off.
+     */
+    private static List<String> withTransactions(final Admin admin, final List<String> groups)
+    {
+        final List<String> listed =
+            admin.listTransactions("", MAX_LISTED).stream().map(TransactionInfo::group).toList();
+
+        return groups.stream().filter((name) -> listed.contains(name) ||
+            MAX_LISTED == listed.size() && !admin.listTransactions(name, 1).isEmpty()).toList();
+    }
+
+    private void onListed(final List<String> groups, final RuntimeException failure)
     {
         isListing = false;
         if (null == failure)
         {
-            open.stream().map(TransactionInfo::group).distinct().filter((name) -> !groupByName.containsKey(name))
-                .forEach(this::useForProducer);
+            groups.forEach(this::useForProducer);
         }
     }
 
@@ -171,7 +257,19 @@ final class Transactions
             .findFirst().ifPresent((owner) -> use(owner, name));
     }
 
-    private record Open(String group, String topic)
+    private static final class Open
+    {
+        private final String topic;
+        /** Includes those without an answer, which the broker does not count. */
+        private int relayedChecks;
+
+        private Open(final String topic)
+        {
+            this.topic = topic;
+        }
+    }
+
+    private record End(long id, boolean isCommit)
     {
     }
 
@@ -184,7 +282,9 @@ final class Transactions
         private final Object owner;
         private final String name;
         private final TransactionSession session;
+        private final Map<End, ArrayDeque<Request>> unanswered = new HashMap<>();
         private Producer lastSender;
+        private boolean hasWarnedOfDelay;
         private long lastUseNs;
 
         private Group(final Object owner, final String name)
@@ -218,9 +318,8 @@ final class Transactions
                 producers().stream().filter((it) -> it.caller.may(Right.WRITE, transaction.topic())).toList();
             if (!producers.isEmpty())
             {
-                remember(transaction.id(), name, transaction.topic());
-                final Producer next =
-                    producers.get(Math.floorMod(transaction.id() + transaction.checkCount(), producers.size()));
+                final long turn = transaction.id() + remember(transaction.id(), transaction.topic()).relayedChecks++;
+                final Producer next = producers.get(Math.floorMod(turn, producers.size()));
                 next.connection.sendOneWay(check(transaction, message, next.compression));
             }
         }
@@ -228,7 +327,41 @@ final class Transactions
         @Override
         public void onEnded(final long id, final boolean isCommit, final ErrorCode status)
         {
-            // RocketMQ's protocol has no way to report it.
+            final End end = new End(id, isCommit);
+            final Request request = unanswered.get(end).remove();
+            if (unanswered.get(end).isEmpty())
+            {
+                unanswered.remove(end);
+            }
+            endCount--;
+            openById.remove(id);
+
+            // RocketMQ too reports success for an end that its slaves lack.
+            if (ErrorCode.OK == status || ErrorCode.SLAVE_NOT_AVAILABLE == status)
+            {
+                request.reply(Command.success());
+            }
+            else
+            {
+                request.refuse(status, String.format("%016x of the producer group %s", id, name));
+            }
+        }
+
+        private void end(final Request request, final End end)
+        {
+            endCount++;
+            unanswered.computeIfAbsent(end, (ignored) -> new ArrayDeque<>(1)).add(request);
+            session.end(end.id, end.isCommit);
+        }
+
+        private void onSend(final Request request, final IncomingMessage half)
+        {
+            lastSender = new Producer(request.connection(), request.caller(), Compression.of(request.command()));
+            if (!hasWarnedOfDelay && HalfMessage.hasDelayLevel(half.properties()))
+            {
+                hasWarnedOfDelay = true;
+                loop.notice("producer group " + name + ": " + HalfMessage.DELAY_IGNORED);
+            }
         }
 
         private Command check(

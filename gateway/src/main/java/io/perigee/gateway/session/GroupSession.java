@@ -6,13 +6,18 @@ import io.perigee.client.MessageLocation;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.Names;
 import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.client.internal.transaction.TransactionProxy;
+import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
+import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.TransactionReplyDecoder;
 import io.perigee.transport.session.BrokerSession;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -31,6 +36,7 @@ public final class GroupSession
     private final RequestSession requests;
     private final BrokerSession session;
     private final ConsumerProxy proxy;
+    private final TransactionProxy transactions;
 
     /** @param onSessionOpen runs at the start of each session, which has no memberships. */
     public GroupSession(final ClientContext context, final String brokerName, final Runnable onSessionOpen)
@@ -42,6 +48,7 @@ public final class GroupSession
         });
         session = requests.connection.session();
         proxy = new ConsumerProxy(session, requests.connection.namespace());
+        transactions = new TransactionProxy(session, requests.connection.namespace(), "");
     }
 
     public int poll(final long nowNs)
@@ -123,6 +130,13 @@ public final class GroupSession
         return requests.run(() -> describe(topic, TopicReplyDecoder::readQueueCount));
     }
 
+    /** The topic of an open transaction; null if it has ended. */
+    public CompletableFuture<String> topicOfTransaction(final long id)
+    {
+        return requests.run(() -> readTopicId(id))
+            .thenCompose((topicId) -> 0 == topicId ? completedFuture(null) : topicName(topicId));
+    }
+
     /** The replica that the session is open with; null if there is none. */
     BrokerInfo replica()
     {
@@ -144,6 +158,28 @@ public final class GroupSession
                 memberships.put(group, joined);
                 return joined;
             });
+    }
+
+    private CompletableFuture<Integer> readTopicId(final long transactionId)
+    {
+        if (session.handshake().schemaVersion() < HalfSend.SCHEMA_VERSION)
+        {
+            throw new PerigeeException(ErrorCode.TRANSACTIONS_UNSUPPORTED, "");
+        }
+
+        return requests.answer(transactions.read(transactionId, 0), TransactionReplyDecoder.class, (reply) ->
+        {
+            if (ErrorCode.TRANSACTION_ENDED.status() == reply.status())
+            {
+                return 0;
+            }
+
+            check(reply.status(), String.format("%016x", transactionId));
+            final UnsafeBuffer part = new UnsafeBuffer();
+            reply.wrapPart(part);
+
+            return new RecordView().wrap(part, 0).topicId();
+        });
     }
 
     private CompletableFuture<QueueId> find(final QueueName name)

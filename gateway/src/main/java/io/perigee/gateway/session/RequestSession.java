@@ -12,6 +12,7 @@ import io.perigee.protocol.MessageQueryReplyDecoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.PolicyPartDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.TransactionReplyDecoder;
 import io.perigee.transport.FrameAction;
 import org.agrona.DirectBuffer;
 
@@ -43,7 +44,8 @@ final class RequestSession implements ConnectionHandler
     private static final int MAX_WAITING = 32 * 1024;
     private static final int FRAME_LIMIT = 64;
     private static final Set<ErrorCode> TRANSIENT = EnumSet.of(ErrorCode.BROKER_UNREACHABLE, ErrorCode.NOT_LEADER,
-        ErrorCode.TERM_ENDED, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_A_MEMBER, ErrorCode.SEARCH_BUSY);
+        ErrorCode.TERM_ENDED, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_A_MEMBER, ErrorCode.SEARCH_BUSY,
+        ErrorCode.TRANSACTION_LOADING);
 
     final Connection connection;
 
@@ -140,6 +142,8 @@ final class RequestSession implements ConnectionHandler
             case PolicyPartDecoder.TEMPLATE_ID -> new PolicyPartDecoder().wrapAndApplyHeader(buffer, offset, header);
             case MessageQueryReplyDecoder.TEMPLATE_ID ->
                 new MessageQueryReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
+            case TransactionReplyDecoder.TEMPLATE_ID ->
+                new TransactionReplyDecoder().wrapAndApplyHeader(buffer, offset, header);
             default -> null;
         };
         // All answers have this field at the same place.
