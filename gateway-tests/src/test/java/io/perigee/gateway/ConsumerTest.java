@@ -222,8 +222,25 @@ class ConsumerTest
 
     @Test
     @Tag("long")
+    void shouldPullWhatTheGroupHasPoppedWithoutAcknowledgement() throws Exception
+    {
+        probe.produce("a", "b");
+        probe.raw.call(probe.request(RequestCode.POP_MESSAGE)
+            .with("maxMsgNums", 2).with("invisibleTime", 600_000).with("pollTime", 20_000));
+        Await.until(() -> 0 == probe.committed());
+        final DefaultMQPushConsumer consumer = newConsumer();
+        consumer.setClientRebalance(false);
+        consumer.start();
+
+        assertNull(received.take().getProperty("POP_CK"));
+        assertNull(received.take().getProperty("POP_CK"));
+    }
+
+    @Test
+    @Tag("long")
     void shouldPopWhenBrokerRebalances() throws Exception
     {
+        probe.setMode(probe.topic, "POP", 0);
         final DefaultMQPushConsumer consumer = newConsumer();
         consumer.setClientRebalance(false);
         consumer.start();
@@ -237,6 +254,7 @@ class ConsumerTest
     @Tag("long")
     void shouldGivePopConsumerTheRetriesOfFormerConsumers() throws Exception
     {
+        probe.setMode(probe.topic, "POP", 0);
         probe.raw.call(probe.request(RequestCode.SEND_MESSAGE).with("topic", "%RETRY%" + probe.group)
             .with("properties", "TAGS\1left").body(new byte[1]));
         final DefaultMQPushConsumer consumer = newConsumer();

@@ -68,6 +68,12 @@ final class RawConsumer implements AutoCloseable
             "subscriptionDataSet", List.of(Map.of("topic", topic, "subString", "a"))))))).code());
     }
 
+    int setMode(final String modeTopic, final String mode, final int share)
+    {
+        return raw.call(Command.request(RequestCode.SET_MESSAGE_REQUEST_MODE).json(
+            Map.of("consumerGroup", group, "topic", modeTopic, "mode", mode, "popShareQueueNum", share))).code();
+    }
+
     int commit(final long offset)
     {
         return raw.call(request(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", offset)).code();

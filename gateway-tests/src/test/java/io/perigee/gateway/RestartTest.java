@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.testkit.process.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +86,16 @@ class RestartTest
         assertEquals(ResultCode.NO_MESSAGE, raw.call(acks.get(3)).code());
         assertEquals(ResultCode.SUCCESS, raw.call(acks.get(1)).code());
         assertEquals(2, raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET)).longValue("offset"));
+    }
+
+    @Test
+    void shouldKeepTheModeOfAGroup()
+    {
+        assertEquals(ResultCode.SUCCESS, consumer.setMode(consumer.topic, "POP", 0));
+        restart();
+
+        final Command query = AssignmentsTest.query(consumer.group, consumer.topic, "a");
+        Await.until(() -> List.of("POP -1").equals(AssignmentsTest.queues(raw.call(query))));
     }
 
     private void restart()

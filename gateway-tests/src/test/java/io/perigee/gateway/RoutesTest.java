@@ -1,7 +1,10 @@
 package io.perigee.gateway;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.testkit.process.Await;
+import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -10,8 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
 @Timeout(60)
@@ -29,8 +34,34 @@ class RoutesTest
             fixture.producer().fetchPublishMessageQueues(topic));
     }
 
+    @Test
+    void shouldCreateTheQueuesThatTheProducerAssumesAndReportRefusedOneWaySends() throws Exception
+    {
+        final List<String> notices = new CopyOnWriteArrayList<>();
+        try (GatewayFixture creating = new GatewayFixture(
+            (server) -> server.set(BrokerContext.AUTO_CREATE_QUEUES, 6), (it) -> it.noticeHandler(notices::add)))
+        {
+            for (final int wanted : new int[]{ 4, 8 })
+            {
+                final String topic = "new-" + wanted;
+                creating.producer().setDefaultTopicQueueNums(wanted);
+                final int lastId = creating.producer().send(new Message(topic, new byte[1]),
+                    (queues, message, key) -> queues.get(queues.size() - 1), null).getMessageQueue().getQueueId();
+
+                assertEquals(Math.min(wanted, 6), lastId + 1);
+                assertEquals(lastId + 1, creating.admin((admin) -> admin.describeTopic(topic)).queueCount());
+            }
+
+            creating.producer()
+                .sendOneway(new Message("new-4", new byte[1]), new MessageQueue("new-4", creating.brokerName(), 4));
+            Await.until(() -> 1 == creating.gateway().status().oneWayRefusals().get("send"));
+            assertTrue(notices.toString().contains("4 of new-4"), notices::toString);
+        }
+    }
+
     @ParameterizedTest
-    @CsvSource({ "missing,17", "%RETRY%new,0", "DefaultCluster,0", "DefaultCluster_REPLY_TOPIC,0" })
+    @CsvSource({ "missing,17", "TBW102,17", "RMQ_SYS_TRACE_TOPIC,0",
+        "%RETRY%new,0", "DefaultCluster,0", "DefaultCluster_REPLY_TOPIC,0" })
     void shouldMakeUpOnlyRoutesThatClientsExpect(final String topic, final int result)
     {
         fixture.brokerAddress();

@@ -1,6 +1,7 @@
 package io.perigee.gateway;
 
 import io.perigee.gateway.access.AccessControl;
+import io.perigee.gateway.admin.Assignments;
 import io.perigee.gateway.admin.ClientAdmin;
 import io.perigee.gateway.admin.ClusterAdmin;
 import io.perigee.gateway.admin.GroupAdmin;
@@ -43,7 +44,7 @@ final class Features
             requests.requireOfAll(new Standby(loop, cluster, clients));
         }
 
-        new Routes(cluster, access::isAbsent).addRequests(requests);
+        new Routes(cluster, access::isAbsent, access::whenAllReady).addRequests(requests);
 
         final Consuming consuming = new Consuming(loop, cluster, clients, new ReadAhead(server::isShortOfMemory));
         final StoredSettings settings = new StoredSettings(loop, cluster);
@@ -53,6 +54,7 @@ final class Features
             .addRequests(requests);
 
         new GroupAdmin(settings, clients, consuming::release).addRequests(requests);
+        new Assignments(cluster, clients, settings).addRequests(requests);
         new ClusterAdmin(cluster, access).addRequests(requests);
         new TopicAdmin(loop, cluster, settings).addRequests(requests);
         new OffsetAdmin(loop).addRequests(requests);

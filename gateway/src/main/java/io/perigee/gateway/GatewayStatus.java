@@ -7,6 +7,7 @@ import io.perigee.gateway.remoting.Server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The clients and the traffic of a gateway at one time.
@@ -14,11 +15,13 @@ import java.util.List;
  * @param brokerCount     that have a port and answer.
  * @param connectionCount on all ports.
  * @param requestCount    since the start.
+ * @param oneWayRefusals  since the start, by the kind of request.
  * @param producers       by broker and group.
  * @param consumers       by broker and group.
  */
 public record GatewayStatus(
-    int brokerCount, int connectionCount, long requestCount, List<Group> producers, List<Group> consumers)
+    int brokerCount, int connectionCount, long requestCount, Map<String, Long> oneWayRefusals,
+    List<Group> producers, List<Group> consumers)
 {
     /**
      * A group of RocketMQ clients.
@@ -48,6 +51,7 @@ public record GatewayStatus(
         }
         final int brokerCount = (int)cluster.brokers().stream().filter(features.access::isReachable).count();
         return new GatewayStatus(
-            brokerCount, server.connectionCount(), features.requests.requestCount(), producers, consumers);
+            brokerCount, server.connectionCount(), features.requests.requestCount(), features.requests.oneWayRefusals(),
+            producers, consumers);
     }
 }

@@ -21,6 +21,7 @@ import io.perigee.transport.tls.CredentialsFile;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
@@ -61,7 +62,7 @@ public final class AccessControl implements Access
 
         final boolean hasUsers = null != credentials || null != secrets;
         cluster.onBroker(
-            (broker) -> policies.put(broker.name(), new BrokerPolicy(loop, client, broker.name(), hasUsers)));
+            (broker) -> policies.put(broker.name(), new BrokerPolicy(loop, client, broker, hasUsers)));
         if (hasUsers)
         {
             loop.every(RELOAD_INTERVAL_MS, () -> loop.workers().execute(this::reload));
@@ -72,6 +73,13 @@ public final class AccessControl implements Access
     public void whenReady(final Broker broker, final Runnable action)
     {
         policies.get(broker.name()).firstAttempt.thenRun(() -> loop.execute(action));
+    }
+
+    /** The same for all brokers. */
+    public void whenAllReady(final Runnable action)
+    {
+        CompletableFuture.allOf(policies.values().stream().map((policy) -> policy.firstAttempt)
+            .toArray(CompletableFuture<?>[]::new)).thenRun(() -> loop.execute(action));
     }
 
     /** Whether a broker has answered the last query of its policy. A dead one stays registered for minutes. */

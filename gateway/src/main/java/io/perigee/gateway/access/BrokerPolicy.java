@@ -1,6 +1,7 @@
 package io.perigee.gateway.access;
 
 import io.perigee.client.ClientContext;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.session.Futures;
@@ -40,6 +41,7 @@ final class BrokerPolicy
     private final Map<String, WaitingMessages> delayed = new HashMap<>();
     private final Map<String, WaitingMessages> recalls = new HashMap<>();
     private final Loop loop;
+    private final Broker broker;
     private final String brokerName;
     private final PolicySession session;
     private final boolean hasUsers;
@@ -51,10 +53,11 @@ final class BrokerPolicy
     private long lastAnswerNs;
 
     /** @param hasUsers whether the gateway has secrets or credentials, without which it needs only the mode. */
-    BrokerPolicy(final Loop loop, final ClientContext client, final String brokerName, final boolean hasUsers)
+    BrokerPolicy(final Loop loop, final ClientContext client, final Broker broker, final boolean hasUsers)
     {
         this.loop = loop;
-        this.brokerName = brokerName;
+        this.broker = broker;
+        this.brokerName = broker.name();
         this.hasUsers = hasUsers;
         lastAnswerNs = loop.nowNs();
         session = new PolicySession(client, brokerName);
@@ -157,6 +160,7 @@ final class BrokerPolicy
     private CompletableFuture<Void> onStatus(final PolicySession.Status status)
     {
         lastAnswerNs = loop.nowNs();
+        broker.autoQueueCount(status.autoQueues());
         if (mode != status.mode())
         {
             mode = status.mode();

@@ -31,10 +31,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 final class SettingsTable
 {
     static final String ANY_TYPE = "MIXED";
+    /** Of {@link #popShare}: the group pulls. */
+    static final int PULL = -1;
 
     private static final String TOPIC = SystemTopics.GATEWAY;
     private static final String GROUP_PREFIX = "group:";
     private static final String TYPE_PREFIX = "type:";
+    private static final String POP_PREFIX = "pop:";
     private static final int MAX_KEYS = 4096;
     private static final int MAX_VALUE_BYTES = 512;
 
@@ -85,6 +88,19 @@ final class SettingsTable
     void putMessageType(final Admin admin, final String topic, final String type)
     {
         put(admin, TYPE_PREFIX + topic, ANY_TYPE.equals(type) ? "" : type);
+    }
+
+    /** Of how many other members a member pops the queues too; 0 for all, or {@link #PULL}. */
+    int popShare(final String group, final String topic)
+    {
+        final String share = valueByKey.get(POP_PREFIX + group + ":" + topic);
+        return null == share ? PULL : Integer.parseInt(share);
+    }
+
+    /** Returns whether it has changed. */
+    boolean putPopShare(final Admin admin, final String group, final String topic, final int share)
+    {
+        return put(admin, POP_PREFIX + group + ":" + topic, PULL == share ? "" : Integer.toString(share));
     }
 
     SettingsTable refresh(final Admin admin)

@@ -11,6 +11,7 @@ import java.util.Map;
 public final class StoredSettings
 {
     private static final long REFRESH_INTERVAL_MS = 10_000;
+    private static final long RETRY_INTERVAL_MS = 1000;
 
     private final Map<Broker, SettingsTable> tables = new HashMap<>();
     private final Loop loop;
@@ -39,6 +40,7 @@ public final class StoredSettings
     /** Follows the changes of other gateways. After a failure the known settings stay. */
     private void refresh(final Broker broker)
     {
-        broker.admin(at(broker)::refresh, (table, failure) -> loop.after(REFRESH_INTERVAL_MS, () -> refresh(broker)));
+        broker.admin(at(broker)::refresh, (table, failure) ->
+            loop.after(at(broker).isRead() ? REFRESH_INTERVAL_MS : RETRY_INTERVAL_MS, () -> refresh(broker)));
     }
 }

@@ -16,6 +16,9 @@ import java.util.function.Function;
  */
 public final class Broker
 {
+    /** Of {@link #autoQueueCount()}: the broker is older than version 0.4. */
+    public static final int UNREPORTED = -1;
+
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private final InetSocketAddress address;
@@ -25,6 +28,7 @@ public final class Broker
     private final String ownAddress;
     private BrokerInfo info;
     private String routeAddress;
+    private int autoQueueCount;
 
     Broker(
         final BrokerInfo info,
@@ -75,6 +79,19 @@ public final class Broker
     public void routeAddress(final String routeAddress)
     {
         this.routeAddress = routeAddress;
+    }
+
+    /**
+     * The most queues of a topic that a send creates; 0 if the broker creates none, or has not answered yet.
+     */
+    public int autoQueueCount()
+    {
+        return autoQueueCount;
+    }
+
+    public void autoQueueCount(final int autoQueueCount)
+    {
+        this.autoQueueCount = autoQueueCount;
     }
 
     public boolean isServedElsewhere()

@@ -69,6 +69,14 @@ public final class IncomingMessage
     }
 
     /**
+     * The most queues that the producer assumes for a topic that its send creates; 0 if it names none.
+     */
+    public static int maxQueuesOf(final Command send)
+    {
+        return send.intValue(field(send, "d", "defaultTopicQueueNums"), 0);
+    }
+
+    /**
      * The same message, with the same map of properties, for another queue.
      */
     public IncomingMessage to(final String otherTopic, final int otherQueueId)

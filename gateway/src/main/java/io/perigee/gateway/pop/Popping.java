@@ -1,7 +1,5 @@
 package io.perigee.gateway.pop;
 
-import io.perigee.client.BrokerInfo;
-import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.consume.Batch;
@@ -17,18 +15,12 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.QueueName;
-import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.access.Right;
-import io.perigee.protocol.access.SystemTopics;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntBiFunction;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Serves pops, acknowledgements and changes of the invisible time.
@@ -70,8 +62,6 @@ public final class Popping
         requests.atBroker(RequestCode.POP_MESSAGE, Consuming.CONSUME, this::pop);
         requests.atBroker(RequestCode.ACK_MESSAGE, Consuming.CONSUME, this::acknowledge);
         requests.atBroker(RequestCode.CHANGE_MESSAGE_INVISIBLETIME, Consuming.CONSUME, this::changeInvisibleTime);
-        requests.atBroker(RequestCode.QUERY_ASSIGNMENT,
-            (request) -> request.caller().require(Right.READ, request.command().json().text("topic")), this::assign);
     }
 
     private void pop(final Request request)
@@ -150,37 +140,6 @@ public final class Popping
             throw new Refusal(ResultCode.NO_MESSAGE, "the message was acknowledged, or its receipt has expired");
         }
         request.reply(Pop.withReceipt(Command.success(), loop.epochMs(), invisibleMs));
-    }
-
-    /**
-     * A push consumer that leaves rebalancing to the broker pops from all queues of each broker. As in RocketMQ, the
-     * group's retry topic is pulled instead, by its first member.
-     */
-    private void assign(final Request request)
-    {
-        final String topic = Names.checkTopic(request.command().json().text("topic"));
-        final String clientId = request.command().json().text("clientId", "");
-        cluster.route(topic, (status, brokers) ->
-        {
-            if (ErrorCode.OK != status && ErrorCode.TOPIC_NOT_FOUND != status)
-            {
-                request.refuse(status, topic);
-                return;
-            }
-            final boolean isPulled = topic.startsWith(SystemTopics.RETRY_PREFIX);
-            final boolean isAssigned = !isPulled || consuming.at(request.broker())
-                .members(topic.substring(SystemTopics.RETRY_PREFIX.length())).stream().limit(1)
-                .anyMatch((first) -> clientId.equals(first.clientId()));
-            request.reply(Command.success().json(Map.of("messageQueueAssignments", !isAssigned ? List.of() :
-                brokers.stream().flatMap((broker) -> assignments(topic, broker, isPulled)).distinct().toList())));
-        });
-    }
-
-    private static Stream<Object> assignments(final String topic, final BrokerInfo broker, final boolean isPulled)
-    {
-        return (isPulled ? IntStream.range(0, broker.readQueueCount()) : IntStream.of(Pop.ALL_QUEUES))
-            .mapToObj((queueId) -> Map.of("mode", isPulled ? "PULL" : "POP",
-                "messageQueue", Map.of("topic", topic, "brokerName", broker.name(), "queueId", queueId)));
     }
 
     private PopQueue queue(final Request request)

@@ -11,6 +11,7 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Refusals;
 import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.HalfSend;
 
@@ -47,13 +48,20 @@ final class BrokerSends implements Duty, AckHandler
     private final Loop loop;
     private final ClientContext context;
     private final Broker broker;
+    private final GroupSession session;
     private final BrokerPublisher publisher;
     private final SilentBrokers.Silence silence;
     private long pendingBytes;
     private long lastConnectedNs;
 
-    BrokerSends(final Loop loop, final ClientContext context, final Broker broker, final SilentBrokers silentBrokers)
+    BrokerSends(
+        final Loop loop,
+        final ClientContext context,
+        final Broker broker,
+        final GroupSession session,
+        final SilentBrokers silentBrokers)
     {
+        this.session = session;
         this.loop = loop;
         this.context = context;
         this.broker = broker;
@@ -146,8 +154,8 @@ final class BrokerSends implements Duty, AckHandler
 
     private TopicSends enqueue(final Send send)
     {
-        final TopicSends topic =
-            topicByName.computeIfAbsent(send.topic, (name) -> new TopicSends(context, broker, publisher, name));
+        final TopicSends topic = topicByName.computeIfAbsent(
+            send.topic, (name) -> new TopicSends(context, broker, publisher, session, name));
         if (topic.waiting.isEmpty())
         {
             turns.add(topic);

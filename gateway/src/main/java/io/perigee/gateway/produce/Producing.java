@@ -57,8 +57,9 @@ public final class Producing
         final SilentBrokers silentBrokers = new SilentBrokers(loop, cluster);
         cluster.onBroker((broker) ->
         {
-            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker, silentBrokers));
-            transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, sessions.apply(broker)));
+            final GroupSession session = sessions.apply(broker);
+            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker, session, silentBrokers));
+            transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }
 

@@ -9,8 +9,12 @@ import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
+import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.request.Refusals;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.Futures;
+import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -22,21 +26,26 @@ import java.util.ArrayDeque;
  */
 final class TopicSends
 {
-    private static final int AUTOMATIC = 0;
-
     final ArrayDeque<Send> waiting = new ArrayDeque<>();
 
     private final ClientContext context;
     private final Broker broker;
     private final BrokerPublisher publisher;
+    private final GroupSession session;
     private PublishedTopic target;
     private int nextQueue;
     private boolean isCreating;
-    private boolean wasMissing;
+    private boolean mayHaveFewerQueues;
     private ErrorCode creationStatus = ErrorCode.OK;
 
-    TopicSends(final ClientContext context, final Broker broker, final BrokerPublisher publisher, final String name)
+    TopicSends(
+        final ClientContext context,
+        final Broker broker,
+        final BrokerPublisher publisher,
+        final GroupSession session,
+        final String name)
     {
+        this.session = session;
         this.context = context;
         this.broker = broker;
         this.publisher = publisher;
@@ -65,7 +74,7 @@ final class TopicSends
         waiting.forEach((other) -> other.isRepeated = true);
         if (Publisher.TOPIC_NOT_FOUND == result)
         {
-            create(send.request.caller().owner());
+            create(send.request);
         }
         else
         {
@@ -94,7 +103,7 @@ final class TopicSends
     }
 
     /**
-     * Until its next route, the producer of a new topic assumes the default number of queues.
+     * Until its next route, the producer of a new topic at an older broker assumes the default number of queues.
      */
     private int queueOf(final Send send)
     {
@@ -104,31 +113,46 @@ final class TopicSends
             return Math.floorMod(nextQueue++, queueCount);
         }
         // A larger number could have the mark of a half message.
-        return wasMissing && send.queueId < Cluster.DEFAULT_QUEUE_COUNT ? send.queueId % queueCount :
+        return mayHaveFewerQueues && send.queueId < Cluster.DEFAULT_QUEUE_COUNT ? send.queueId % queueCount :
             Math.min(send.queueId, queueCount);
     }
 
-    private void create(final Object owner)
+    /**
+     * Clients create the topics of traces, replies and groups; for others the broker decides.
+     */
+    private void create(final Request request)
     {
         final String name = target.name();
+        final int maxQueues = IncomingMessage.maxQueuesOf(request.command());
+        final boolean isOfClients =
+            SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
         isCreating = true;
-        wasMissing = true;
-        broker.admin(owner, (admin) -> awaitCreation(admin, name), (status, failure) ->
+        mayHaveFewerQueues = isOfClients || Broker.UNREPORTED == broker.autoQueueCount();
+        if (isOfClients)
         {
-            isCreating = false;
-            creationStatus = null == failure ? status : ErrorCode.BROKER_UNREACHABLE;
-            lookUpAgain();
-        });
+            broker.admin(request.caller().owner(), (admin) -> awaitCreation(admin, name),
+                (status, failure) -> onCreation(null == failure ? status : ErrorCode.BROKER_UNREACHABLE));
+        }
+        else
+        {
+            session.useTopic(name, maxQueues)
+                .whenComplete((ignored, failure) -> onCreation(null == failure ? ErrorCode.OK : Futures.code(failure)));
+        }
+    }
+
+    private void onCreation(final ErrorCode status)
+    {
+        isCreating = false;
+        creationStatus = status;
+        lookUpAgain();
     }
 
     /**
-     * Runs on a worker. Clients create the topics of traces, replies and groups; for others the broker decides.
+     * Runs on a worker.
      */
     private ErrorCode awaitCreation(final Admin admin, final String name)
     {
-        final boolean isOfClients =
-            SystemTopics.TRACE.equals(name) || SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
-        final AdminRequest creation = admin.requestCreateTopic(name, isOfClients ? 1 : AUTOMATIC);
+        final AdminRequest creation = admin.requestCreateTopic(name, 1);
         final Deadline deadline = new Deadline(context, Admin.TIMEOUT_DEFAULT);
         while (!creation.isDone() && !deadline.isOver())
         {

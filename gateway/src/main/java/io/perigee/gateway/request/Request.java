@@ -21,13 +21,20 @@ public final class Request
     private final Connection connection;
     private final Command command;
     private final Broker broker;
+    private final OneWayRefusals oneWayRefusals;
     private final int heldBytes;
     private Caller caller;
     private Runnable refund = () -> {};
     private boolean isAnswered;
 
-    Request(final Loop loop, final Connection connection, final Command command, final Broker broker)
+    Request(
+        final Loop loop,
+        final Connection connection,
+        final Command command,
+        final Broker broker,
+        final OneWayRefusals oneWayRefusals)
     {
+        this.oneWayRefusals = oneWayRefusals;
         this.loop = loop;
         this.connection = connection;
         this.command = command;
@@ -97,6 +104,10 @@ public final class Request
         if (!isAnswered)
         {
             refund.run();
+            if (command.isOneWay())
+            {
+                oneWayRefusals.add(this, remark);
+            }
         }
         reply(Command.response(resultCode, remark));
     }
@@ -161,7 +172,7 @@ public final class Request
      */
     public Request silentCopy()
     {
-        final Request copy = new Request(loop, connection, command, broker);
+        final Request copy = new Request(loop, connection, command, broker, oneWayRefusals);
         copy.caller = caller;
         copy.isAnswered = true;
         connection.hold(-heldBytes);

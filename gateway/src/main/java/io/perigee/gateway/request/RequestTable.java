@@ -28,6 +28,7 @@ public final class RequestTable
     private final Map<Integer, Entry> atBroker = new HashMap<>();
     private final Loop loop;
     private final Access access;
+    private final OneWayRefusals oneWayRefusals;
     private Need commonNeed = Need.USER;
     private long requestCount;
 
@@ -35,6 +36,7 @@ public final class RequestTable
     {
         this.loop = loop;
         this.access = access;
+        oneWayRefusals = new OneWayRefusals(loop);
     }
 
     public void requireOfAll(final Need need)
@@ -62,7 +64,7 @@ public final class RequestTable
         server.listen(socket, access::initChannel, (connection, command) ->
         {
             requestCount++;
-            final Request request = new Request(loop, connection, command, broker);
+            final Request request = new Request(loop, connection, command, broker, oneWayRefusals);
             request.attempt(() -> dispatch(request));
             // A request that waits can outlive its connection, and with it the count of its memory.
             command.dropBody();
@@ -72,6 +74,14 @@ public final class RequestTable
     public long requestCount()
     {
         return requestCount;
+    }
+
+    /**
+     * By the kind of request.
+     */
+    public Map<String, Long> oneWayRefusals()
+    {
+        return oneWayRefusals.counts();
     }
 
     private void dispatch(final Request request)

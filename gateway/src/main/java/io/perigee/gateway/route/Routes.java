@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -33,14 +34,21 @@ public final class Routes
 {
     private static final int MAX_WAITING_BYTES = 8 * 1024 * 1024;
     private static final int MAX_WAITING_PER_CONNECTION = 256;
+    /** RocketMQ's permission of a topic from which others are created. */
+    private static final int INHERIT = 1;
 
     private final Map<Connection, Integer> waitingCounts = new HashMap<>();
     private final Cluster cluster;
     private final Predicate<Broker> isAbsent;
+    private final Executor afterFirstContact;
     private int waitingBytes;
 
-    public Routes(final Cluster cluster, final Predicate<Broker> isAbsent)
+    /**
+     * @param afterFirstContact runs a task once each broker has answered the gateway, or failed to.
+     */
+    public Routes(final Cluster cluster, final Predicate<Broker> isAbsent, final Executor afterFirstContact)
     {
+        this.afterFirstContact = afterFirstContact;
         this.cluster = cluster;
         this.isAbsent = isAbsent;
     }
@@ -54,12 +62,18 @@ public final class Routes
     private void onRoute(final Request request)
     {
         final String topic = Names.checkTopic(request.command().text("topic"));
-        final int count = Cluster.DEFAULT_TOPIC.equals(topic) ? Cluster.DEFAULT_QUEUE_COUNT : 1;
+        final int permission = Permission.READ_WRITE | (Cluster.DEFAULT_TOPIC.equals(topic) ? INHERIT : 0);
         lookUp(request, topic, (code, route) ->
         {
             final Map<String, Object> queuesByBroker = new TreeMap<>();
-            cluster.brokers().stream().filter((broker) -> isImplied(topic, broker)).forEach((broker) ->
-                queuesByBroker.put(broker.name(), queueData(broker.name(), count, count, Permission.READ_WRITE)));
+            for (final Broker broker : cluster.brokers())
+            {
+                final int count = impliedQueueCount(topic, broker, route.isEmpty());
+                if (count > 0)
+                {
+                    queuesByBroker.put(broker.name(), queueData(broker.name(), count, count, permission));
+                }
+            }
             route.forEach((info) -> queuesByBroker.put(info.name(),
                 queueData(info.name(), info.readQueueCount(), info.writeQueueCount(), info.permission())));
             if (queuesByBroker.isEmpty())
@@ -113,22 +127,29 @@ public final class Routes
 
         waitingBytes += bytes;
         waitingCounts.merge(connection, 1, Integer::sum);
-        cluster.route(topic, (code, route) ->
+        final Executor whenKnown = Cluster.DEFAULT_TOPIC.equals(topic) ? afterFirstContact : Runnable::run;
+        cluster.route(topic, (code, route) -> whenKnown.execute(() ->
         {
             waitingBytes -= bytes;
             waitingCounts.compute(connection, (key, count) -> 1 == count ? null : count - 1);
             onRoute.accept(code, route);
-        });
+        }));
     }
 
     /**
-     * Whether clients expect a topic at a broker without creating it.
+     * The queues of a topic that clients expect at a broker without creating it; 0 for other topics. With a route of
+     * the default topic a producer sends to missing topics, so only brokers that create them have one.
      */
-    private static boolean isImplied(final String topic, final Broker broker)
+    private static int impliedQueueCount(final String topic, final Broker broker, final boolean isMissing)
     {
+        if (Cluster.DEFAULT_TOPIC.equals(topic))
+        {
+            return Broker.UNREPORTED == broker.autoQueueCount() ? Cluster.DEFAULT_QUEUE_COUNT : broker.autoQueueCount();
+        }
+
         return topic.startsWith(SystemTopics.RETRY_PREFIX) || topic.equals(broker.name()) ||
             topic.equals(broker.info().cluster()) || topic.equals(broker.replyTopic()) ||
-            Cluster.DEFAULT_TOPIC.equals(topic);
+            isMissing && SystemTopics.TRACE.equals(topic) ? 1 : 0;
     }
 
     private static Object brokerData(final Broker broker)

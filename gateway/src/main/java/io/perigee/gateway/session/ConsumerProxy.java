@@ -13,6 +13,7 @@ import io.perigee.protocol.OffsetResetEncoder;
 import io.perigee.protocol.PullEncoder;
 import io.perigee.protocol.PullStopEncoder;
 import io.perigee.protocol.SendBackEncoder;
+import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.transport.session.BrokerSession;
 
 /**
@@ -25,6 +26,12 @@ final class ConsumerProxy extends RequestProxy
     ConsumerProxy(final BrokerSession session, final Namespace namespace)
     {
         super(session, namespace);
+    }
+
+    long topicUse(final String topic, final int maxQueues)
+    {
+        return write(new TopicCreateEncoder().wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .queueCount(0).maxAutoQueues(maxQueues).topicName(namespace.qualify(topic)).encodedLength());
     }
 
     long groupJoin(final String group)

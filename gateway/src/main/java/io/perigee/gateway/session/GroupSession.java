@@ -130,6 +130,12 @@ public final class GroupSession
         return requests.run(() -> describe(topic, TopicReplyDecoder::readQueueCount));
     }
 
+    /** Have a missing topic created, if the broker does that at a first use. */
+    public CompletableFuture<?> useTopic(final String topic, final int maxQueues)
+    {
+        return requests.run(() -> topicReply(proxy.topicUse(topic, maxQueues), topic, TopicReplyDecoder::topicId));
+    }
+
     /** The topic of an open transaction; null if it has ended. */
     public CompletableFuture<String> topicOfTransaction(final long id)
     {

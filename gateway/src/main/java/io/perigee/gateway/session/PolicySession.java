@@ -4,6 +4,7 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.session.RequestProxy;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.protocol.AccessQueryEncoder;
 import io.perigee.protocol.AccessReplyDecoder;
 import io.perigee.protocol.ErrorCode;
@@ -31,8 +32,9 @@ public final class PolicySession
      *
      * @param mode         of the broker.
      * @param policyDigest changes with the policy.
+     * @param autoQueues   as {@link Broker#autoQueueCount()}.
      */
-    public record Status(SecurityMode mode, long policyDigest)
+    public record Status(SecurityMode mode, long policyDigest, int autoQueues)
     {
     }
 
@@ -56,7 +58,7 @@ public final class PolicySession
     {
         return requests.run(() ->
             requests.connection.session().handshake().schemaVersion() < FIRST_SCHEMA_VERSION ?
-            CompletableFuture.completedFuture(new Status(SecurityMode.OFF, 0)) :
+            CompletableFuture.completedFuture(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED)) :
             requests.answer(proxy.accessQuery(), AccessReplyDecoder.class, PolicySession::decode));
     }
 
@@ -91,7 +93,8 @@ public final class PolicySession
     {
         check(reply.status());
 
-        return new Status(SecurityMode.values()[reply.mode()], reply.policyDigest());
+        return new Status(SecurityMode.values()[reply.mode()], reply.policyDigest(),
+            Math.max(Broker.UNREPORTED, reply.autoQueues()));
     }
 
     private static void check(final int status)

@@ -20,6 +20,8 @@ public final class GatewayMetrics
             .value(status.connectionCount());
         out.metric("perigee_gateway_requests_total", "Requests of RocketMQ clients.").series()
             .value(status.requestCount());
+        out.metric("perigee_gateway_oneway_refused_total", "Refused one-way requests, of which clients do not learn.");
+        status.oneWayRefusals().forEach((kind, count) -> out.series().label("kind", kind).value(count.longValue()));
         writeGroups(out.metric("perigee_gateway_producers", "RocketMQ producers of a group."), status.producers());
         writeGroups(out.metric("perigee_gateway_consumers", "RocketMQ consumers of a group."), status.consumers());
     }
