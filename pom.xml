@@ -491,8 +491,8 @@
       </properties>
     </profile>
     <profile>
-      <!-- What Maven Central requires; see docs/internals/building.md. -->
-      <id>release</id>
+      <!-- Jars of the sources and the Javadoc. -->
+      <id>javadoc</id>
       <build>
         <plugins>
           <plugin>
@@ -525,6 +525,14 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- What Maven Central requires besides the profile javadoc; see docs/internals/building.md. -->
+      <id>release</id>
+      <build>
+        <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-gpg-plugin</artifactId>
