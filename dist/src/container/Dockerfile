@@ -18,5 +18,5 @@ USER 10911:10911
 WORKDIR /var/lib/perigee
 VOLUME /var/lib/perigee
 ENTRYPOINT ["perigee"]
-# NameServer and broker in one process, on loopback. docs/installing.md shows how other containers reach them.
+# NameServer and broker in one process, on loopback. docs/containers.md shows how other containers reach them.
 CMD ["dev", "--data", "/var/lib/perigee/broker"]

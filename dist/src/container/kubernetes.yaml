@@ -1,4 +1,4 @@
-# Two NameServers and a Raft group of three brokers; see docs/installing.md. Set "image" to your copy, then:
+# Two NameServers and a Raft group of three brokers; see docs/containers.md. Set "image" to your copy, then:
 #
 #   kubectl create secret generic perigee --from-literal=token="$(openssl rand -hex 24)"
 #   kubectl apply -f kubernetes.yaml

@@ -50,7 +50,7 @@ public class ClientContext extends Settings<ClientContext>
     public static final Setting<Integer> MAX_MESSAGE_LENGTH = size(
         "perigee.client.max.message.length", "4m", "1k", "64m", "Longest body of a message.");
     public static final Setting<Integer> CREDIT = size(
-        "perigee.client.credit", "1m", "4k", "1g", "Bytes of a queue that may be on their way to a subscriber.");
+        "perigee.client.credit", "1m", "4k", "1g", "Bytes of a queue that may be in flight to a subscriber.");
     public static final Setting<Long> SESSION_TIMEOUT = duration(
         "perigee.client.session.timeout", "5s", "10ms", "1h", "Silence of the broker after which a session ends.");
     public static final Setting<Long> NAMESERVER_TIMEOUT = duration(
@@ -59,7 +59,7 @@ public class ClientContext extends Settings<ClientContext>
         "perigee.client.route.interval", "30s", "10ms", "24h", "Time between two queries for the brokers of a topic.");
     public static final Setting<Long> COMMIT_INTERVAL = duration(
         "perigee.client.commit.interval", "500ms", "1ms", "1h",
-        "Time between two commits of consumed offsets: after a crash, messages of that time are delivered again.");
+        "Time between two commits of a Subscriber. Classic consumers use setPersistConsumerOffsetInterval instead.");
     public static final Setting<Long> CLOSE_TIMEOUT = duration(
         "perigee.client.close.timeout", "2s", "0", "1h", "How long closing a subscriber may wait for its last commit.");
     public static final Setting<String> ADMIN_TOKEN = secret(

@@ -1,5 +1,5 @@
 /**
  * Raft as a pure state machine over byte positions. The caller injects time and randomness, moves the bytes of the log,
- * and carries out the effects. docs/raft.md explains the protocol.
+ * and carries out the effects. docs/internals/replication.md explains the protocol.
  */
 package io.perigee.raft;

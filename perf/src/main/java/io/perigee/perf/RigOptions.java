@@ -357,7 +357,7 @@ final class RigOptions
     {
         if (isRocketMq() == rocketMqLib.isEmpty())
         {
-            throw invalid("--api rocketmq and --rocketmq-lib DIR go together; see docs/performance.md");
+            throw invalid("--api rocketmq and --rocketmq-lib DIR go together; see docs/reference/perf.md");
         }
         if (!isRocketMq())
         {
@@ -373,7 +373,8 @@ final class RigOptions
         final String[] jars = new File(rocketMqLib).list((directory, name) -> name.startsWith("rocketmq-broker-5"));
         if (null == jars || 0 == jars.length)
         {
-            throw invalid("--rocketmq-lib " + rocketMqLib + " has no rocketmq-broker-5*.jar; see docs/performance.md");
+            throw invalid(
+                "--rocketmq-lib " + rocketMqLib + " has no rocketmq-broker-5*.jar; see docs/reference/perf.md");
         }
     }
 

@@ -143,13 +143,13 @@ class PerfCommandTest
         for (final CommandLine command : commandLine.getSubcommands().values())
         {
             final boolean isGate = Set.of("gate", "calibrate").contains(command.getCommandName());
-            final String file = isGate ? "perf-gate.md" : "performance.md";
-            final String page = Files.readString(Path.of("..", "docs", file));
-            final String section = page.substring(page.indexOf("\n## Options\n") + 1).split("\n## ")[0];
+            final String title = isGate ? "Options of the gate" : "Options";
+            final String page = Files.readString(Path.of("..", "docs", "reference", "perf.md"));
+            final String section = page.substring(page.indexOf("\n## " + title + "\n") + 1).split("\n## ")[0];
             command.getCommandSpec().options().stream()
                 .filter((option) -> !option.usageHelp() && !option.versionHelp())
                 .filter((option) -> !section.contains("`" + option.longestName()))
-                .forEach((option) -> missing.add(file + " lacks " + option.longestName()));
+                .forEach((option) -> missing.add(title + " lacks " + option.longestName()));
         }
         assertEquals(Set.of(), missing);
     }

@@ -60,7 +60,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         "list such as 2-3.");
     public static final Setting<Long> WARM_UP = duration(
         "perigee.broker.warm.up", "10s", "0", "600s",
-        "Longest time that the verb broker runs scratch messages before it reports ready; 0 for none, as in dev.");
+        "Longest time that 'perigee broker' runs scratch messages before it reports ready; 0 for none, as in dev.");
     public static final Setting<String> CREDENTIALS = optionalPath(
         "perigee.security.credentials", "The server's file from 'access issue'. It is reread when it changes.");
     public static final Setting<String> SECURITY_MODE = text(

@@ -39,7 +39,7 @@ class SettingsTest
             tables.append("\n## ").append(title).append("\n\n| setting | default | meaning |\n|---|---|---|\n");
             settings.forEach((setting) -> tables.append(row(setting)));
         });
-        tables.append("\n## Names of version 0.1\n\n| prefix | still work | ignored with a warning |\n|---|---|---|\n");
+        tables.append("\n## Former names\n\n| prefix | still work | ignored with a warning |\n|---|---|---|\n");
         FormerSettings.names().stream().map((name) -> name.substring(0, name.indexOf('.', "perigee.".length()) + 1))
             .distinct().forEach((prefix) -> tables.append(
             "| `" + prefix + "` | " + formerNames(prefix, false) + " | " + formerNames(prefix, true) + " |\n"));

@@ -67,9 +67,9 @@ public class BrokerContext extends Settings<BrokerContext>
 {
     public static final Setting<String> NAME = text("perigee.broker.name", "b0", "Name of the broker in routes.");
     public static final Setting<FlushMode> FLUSH_MODE = choice("perigee.broker.flush.mode", FlushMode.SYNC,
-        "When a message counts as stored: sync (forced to the disk) or async (written to the page cache).");
+        "When a message counts as stored: sync (after its fsync) or async (written to the page cache).");
     public static final Setting<Long> FLUSH_INTERVAL = duration(
-        "perigee.broker.flush.interval", "20ms", "1us", "24h", "Time between two forces in async flush.");
+        "perigee.broker.flush.interval", "20ms", "1us", "24h", "Time between two fsyncs in async flush.");
     public static final Setting<ThreadingMode> THREADING = choice("perigee.broker.threading", ThreadingMode.SHARED,
         "Which agents share a thread: shared (few threads, for up to four cores) or dedicated (one each).");
     public static final Setting<IdleStrategyKind> IDLE_STRATEGY = choice(
@@ -158,14 +158,14 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> SLAVE_ABSENCE = duration("perigee.broker.slave.absence", "1h", "1s", "8760h",
         "How long an absent slave or mirror keeps the log from using records that it does not support.");
     public static final Setting<Integer> MAX_RECORD_VERSION = count("perigee.broker.max.record.version", 0, 0, 1000,
-        "Highest version of the records that the log may be raised to, 0 for any. With 1, Perigee 0.2 can open it.");
+        "Highest version of the records that the log may be raised to, 0 for any. A limit keeps a downgrade possible.");
 
     public static final Setting<String> MEMBERS = list("perigee.raft.members", "",
         "Members of the broker's Raft group as ID=HOST:PORT, separated by commas. Once there is a log, that decides.");
     public static final Setting<Integer> MEMBER_ID = count(
         "perigee.raft.id", 0, 0, 999_999, "Id of this broker among the members; 0 without a Raft group.");
     public static final Setting<AckLevel> LEVEL = choice("perigee.raft.level", AckLevel.DURABLE,
-        "When a group acknowledges: durable (a majority has forced), replicated (a majority has received) or leader.");
+        "When a group acknowledges: durable (a majority has synced), replicated (a majority has received) or leader.");
     public static final Setting<Long> ELECTION_TIMEOUT = duration("perigee.raft.election.timeout", "250ms", "20ms",
         "3s", "Silence of the leader after which an election starts, plus up to half of it at random.");
 

@@ -79,7 +79,7 @@ class GatewayCommandSystemTest
                 final HttpAnswer metrics = get("/metrics");
                 assertEquals(1, metrics.value("perigee_gateway_connections"));
                 assertEquals(1, metrics.value("perigee_gateway_consumers{broker=\"b0\",group=\"risk\"}"));
-                final String page = Files.readString(Path.of("..", "docs", "monitoring.md"));
+                final String page = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
                 metrics.text().lines().filter((line) -> line.startsWith("# TYPE "))
                     .forEach((line) -> assertTrue(page.contains(line.split(" ")[2]), line));
             }

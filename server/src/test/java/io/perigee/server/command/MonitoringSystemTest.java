@@ -217,7 +217,8 @@ class MonitoringSystemTest
     {
         final Set<String> served = names("(?m)(?<=^# TYPE )\\w+", metrics);
         final String name = "(perigee|process)_(?!gateway)\\w+?(?=(_bucket|_count|_sum)?\\b)";
-        assertEquals(served, names(name, Files.readString(Path.of("..", "docs", "monitoring.md"))));
+        assertEquals(served, names(name, Files.readString(Path.of("..", "docs", "reference", "metrics.md"))));
+        assertTrue(served.containsAll(names(name, Files.readString(Path.of("..", "docs", "monitoring.md")))));
         final Set<String> drawn = names(name, Files.readString(Path.of("..", "dist", "grafana", "perigee.json")));
         assertTrue(drawn.size() > 10 && served.containsAll(drawn), drawn.toString());
     }

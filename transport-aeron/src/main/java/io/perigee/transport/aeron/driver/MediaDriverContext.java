@@ -34,7 +34,7 @@ public non-sealed class MediaDriverContext extends Settings<MediaDriverContext> 
 
     public static final Setting<Integer> WINDOW_LENGTH = size(
         "perigee.driver.window.length", "0", "0", "64m",
-        "Bytes that may be on their way to a UDP socket, from 64k to its granted buffer; 0 for half of that buffer.");
+        "Bytes that may be in flight to a UDP socket, from 64k to its granted buffer; 0 for half of that buffer.");
 
     /** Whether an embedded driver has no thread, and runs in the calls of a client's links. */
     public static final Setting<Boolean> IS_INVOKED = internal(false);
