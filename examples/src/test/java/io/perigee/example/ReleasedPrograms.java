@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /**
- * The programs of a directory in {@code src/test/resources/released}, compiled against today's classes. They take the
+ * Programs of the manual or of {@code src/test/resources/released}, compiled against today's classes. They take the
  * place of today's examples, which have the same names.
  */
 final class ReleasedPrograms extends URLClassLoader
@@ -31,8 +31,7 @@ final class ReleasedPrograms extends URLClassLoader
 
     static ReleasedPrograms compile(final String name, final String nameServer, final Path directory) throws Exception
     {
-        final List<String> arguments = new ArrayList<>(List.of(
-            "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", directory.toString()));
+        final List<Path> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(Path.of(ReleasedPrograms.class.getResource("/released/" + name).toURI())))
         {
             for (final Path file : files.filter(Files::isRegularFile).toList())
@@ -40,9 +39,17 @@ final class ReleasedPrograms extends URLClassLoader
                 final String source =
                     Files.readString(file).replace(FIXED_NAMESERVER, "setNamesrvAddr(\"" + nameServer + "\")");
                 final Path copy = directory.resolve(file.getFileName().toString().replace(".txt", ""));
-                arguments.add(Files.writeString(copy, source).toString());
+                sources.add(Files.writeString(copy, source));
             }
         }
+        return compile(sources, directory);
+    }
+
+    static ReleasedPrograms compile(final List<Path> sources, final Path directory) throws IOException
+    {
+        final List<String> arguments = new ArrayList<>(List.of(
+            "-proc:none", "-nowarn", "-cp", System.getProperty("java.class.path"), "-d", directory.toString()));
+        sources.forEach((source) -> arguments.add(source.toString()));
         final ByteArrayOutputStream errors = new ByteArrayOutputStream();
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new)),
             () -> errors.toString(StandardCharsets.UTF_8));

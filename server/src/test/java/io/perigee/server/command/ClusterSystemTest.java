@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Iterator;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -27,6 +30,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class ClusterSystemTest
 {
+    private static final Pattern COMMAND_AND_OUTPUT = Pattern.compile("(?m)^\\$ perigee (.*)\n([^$`]*)");
+    private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\\S+");
+
     @TempDir
     private Path directory;
     private Path launcher;
@@ -121,6 +127,50 @@ class ClusterSystemTest
         final Path log = Path.of(cluster(), "g1.log");
         Await.until(() -> Files.readString(log).contains("serving broker b2"));
         assertFalse(Files.readString(log).contains("may move the port"));
+    }
+
+    @Test
+    @Tag("long")
+    void shouldRunTheTutorial() throws Exception
+    {
+        final Matcher step = COMMAND_AND_OUTPUT.matcher(Files.readString(Path.of("..", "docs", "tutorial.md")));
+        String nameServer = null;
+        while (step.find())
+        {
+            final String command = step.group(1);
+            final List<String> printed;
+            if (command.startsWith("cluster start"))
+            {
+                printed = start(arguments(command.substring("cluster start".length())));
+                nameServer = printed.get(5).split("=")[1];
+            }
+            else
+            {
+                final String target =
+                    command.matches("cluster (kill|stop).*") ? " --dir '" + cluster() + "'" : " -n " + nameServer;
+                printed = run(ExitCode.OK, arguments(command + target)).lines();
+            }
+            assertPrintedInOrder(step.group(2), printed);
+        }
+    }
+
+    private static String[] arguments(final String line)
+    {
+        return ARGUMENT.matcher(line).results().map((word) -> word.group().replace("'", "")).toArray(String[]::new);
+    }
+
+    /** A page may leave lines out, and has three dots for any text. */
+    private static void assertPrintedInOrder(final String shown, final List<String> printed)
+    {
+        final Iterator<String> rest = printed.iterator();
+        for (final String line : shown.lines().toList())
+        {
+            do
+            {
+                assertTrue(rest.hasNext(), () -> "no '" + line + "' in " + printed);
+            }
+            while (!rest.next().matches(Pattern.quote(line).replace("...", "\\E.*\\Q")));
+        }
     }
 
     /** Names and states of the four servers. */

@@ -1,0 +1,111 @@
+package io.perigee.example;
+
+import io.perigee.client.Admin;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
+import io.perigee.testkit.EmbeddedBroker;
+import io.perigee.testkit.PerigeeTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * Compiles each block of Java in the documentation, and runs those that are whole programs.
+ */
+@Tag("system")
+@Timeout(120)
+class PageProgramsSystemTest
+{
+    private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
+    private static final Pattern PROGRAM = Pattern.compile("(?m)^public class (\\w+)");
+    private static final int OUTPUTS_PER_RUN = 20;
+
+    @TempDir
+    private Path directory;
+
+    @PerigeeTest(topics = {"demo", "ticks", "doubled"})
+    void shouldCompileAndRun(final EmbeddedBroker broker) throws Exception
+    {
+        try (ReleasedPrograms programs = ReleasedPrograms.compile(writeSources(broker.nameServer()), directory);
+            PerigeeClient client = PerigeeClient.connect(new ClientContext().nameServers(broker.nameServer())))
+        {
+            final List<String> hello = programs.run("Hello");
+            assertTrue(hello.containsAll(List.of("SEND_OK", "received hello")), hello::toString);
+            assertEquals(List.of("all answered: true"), programs.run("SendTicks"));
+            assertEquals(List.of("last tick: 9999"), programs.run("ReadTicks"));
+
+            runDoubler(programs, client);
+            programs.run("SendTicks");
+            runDoubler(programs, client);
+        }
+    }
+
+    /** Each run must continue after the outputs of the previous one. */
+    private static void runDoubler(final ReleasedPrograms programs, final PerigeeClient client) throws Exception
+    {
+        final FutureTask<List<String>> service = new FutureTask<>(() -> programs.run("Doubler"));
+        final Thread thread = new Thread(service);
+        try (Admin admin = client.admin();
+            Subscriber outputs = client.addSubscriber(new Subscription().topic("doubled")))
+        {
+            long missing = admin.queueOffsets("doubled", 0).maxOffset() + OUTPUTS_PER_RUN;
+            thread.start();
+            while (missing > 0 && !service.isDone() && !Thread.currentThread().isInterrupted())
+            {
+                missing -= outputs.poll(
+                    (output) -> assertEquals(output.queueOffset(), output.buffer().getLong(output.bodyOffset())), 1);
+                Thread.yield();
+            }
+        }
+        finally
+        {
+            thread.interrupt();
+        }
+        service.get();
+    }
+
+    private List<Path> writeSources(final String nameServer) throws IOException
+    {
+        final List<Path> sources = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(Path.of("..", "docs")))
+        {
+            for (final Path page : files.filter((file) -> file.toString().endsWith(".md")).toList())
+            {
+                final Matcher block = BLOCK.matcher(Files.readString(page).replace("127.0.0.1:9876", nameServer));
+                while (block.find())
+                {
+                    final String name = page.getFileName().toString().replaceAll("\\W", "_") + sources.size();
+                    sources.add(writeSource(name, block.group(1)));
+                }
+            }
+        }
+        return sources;
+    }
+
+    private Path writeSource(final String fragmentName, final String code) throws IOException
+    {
+        final Matcher program = PROGRAM.matcher(code);
+        if (program.find())
+        {
+            return Files.writeString(directory.resolve(program.group(1) + ".java"), code);
+        }
+        final String member = code.startsWith("@") ? code : "void run() throws Exception {\n" + code + "}";
+        final String template = Files.readString(Path.of("src/test/resources/page-fragment.txt"));
+        return Files.writeString(directory.resolve(fragmentName + ".java"), template.formatted(fragmentName, member));
+    }
+}
