@@ -242,6 +242,9 @@ class ArchitectureTest
         check(noClasses().that().resideInAnyPackage(brokerPackages("checkpoint", "ack"))
             .should().dependOnClassesThat(features)
             .because("they handle all tables and all requests alike"));
+        check(noClasses().that().resideInAnyPackage(brokerPackages("sequencer"))
+            .should().dependOnClassesThat().resideInAnyPackage(brokerPackages("timer", "transaction", "retry", "delay"))
+            .because("a feature supplies the kinds of its sends"));
     }
 
     @Test

@@ -154,6 +154,8 @@ final class ProductionCode
             "index.TimerFile",
             "log.CommitLog",
             "log.DamageListener",
+            "log.LogRepairs",
+            "log.RepairingReader",
             "log.DataDirectoryCheck",
             "log.LogAppender",
             "log.LogFlusher",

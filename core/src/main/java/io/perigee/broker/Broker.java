@@ -447,20 +447,16 @@ public final class Broker implements AutoCloseable
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final LogSequencer sequencer = new LogSequencer(
             ctx, stages[0], ring, writer,
-            new MessageAppender(
-                writer, topics, tables.producers, features.timers, features.transactions, tables.lastValues,
-                slab, largePayloads),
+            new MessageAppender(writer, topics, tables.producers, tables.lastValues, slab, largePayloads),
             uncommitted, new GroupCommit(flushGate), features.all);
         role = BrokerRole.of(ctx, commitLog, sequencer, flushGate, tables.members);
         monitor = new BrokerMonitor(ctx, role, tables, features.timers, commitLog, space);
-        final Duty ingress = new Ingress(ctx, requestAcceptor, ring, new SendAdapter(ctx, slab, largePayloads),
-            features.newRequests(role, sequencer));
+        final Duty ingress = new Ingress(ctx, requestAcceptor, ring,
+            new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer));
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());
         dispatcher =
             new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, lastValues, recovery.startPosition());
-        final DamagedRecordReporter damaged = new DamagedRecordReporter(
-            ctx.counters().corruptRecords(), null == role.repairs() ? (position) -> {} : role.repairs());
-        consumeQueues.repairs(role.repairs());
+        final DamagedRecordReporter damaged = new DamagedRecordReporter(ctx.counters().corruptRecords(), role.repairs);
         final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
             ctx, deliveryAcceptor, tables.groups, commitLog, consumeQueues, dispatcher, damaged, shipper);
@@ -482,10 +478,10 @@ public final class Broker implements AutoCloseable
             new EventLoop.Timers(features.timers::isDueWithin, features.timers::deliveredBytes),
             List.of(ingress, role.sequencer()), List.of(dispatcher, delivery, ack));
         final Duty searcher = new Searcher(ctx, features.searches, keyIndex,
-            checkpointer::followedPosition, commitLog.newReader(), topics, startPosition);
-        role.start(threads, flusher, housekeeping, checkpointer, searcher, features.delayedLoader,
-            features.timerLoader, features.transactions.loader(), features.transactions.reporter(), audit);
-        threads.startBackground(delivery.prefetcher(), shipper.loader());
+            checkpointer::followedPosition, commitLog, topics, startPosition);
+        role.start(threads, flusher, housekeeping, checkpointer, searcher,
+            features.timerLoader, features.transactions.reporter(), audit);
+        threads.startBackground(delivery.prefetcher(), shipper.loader(), features.loader);
         threads.startBackground(preparer);
         threads.startEvaluator(evaluator);
         allocations.watch(threads.byName());

@@ -5,6 +5,7 @@ import io.perigee.broker.member.VoteFile;
 import io.perigee.broker.replication.LogRepair;
 import io.perigee.broker.replication.NameCheck;
 import io.perigee.broker.replication.SlaveSetup;
+import io.perigee.broker.replication.SourceLookup;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.DataDirectoryCheck;
 import io.perigee.journal.log.LogIdentity;
@@ -167,8 +168,8 @@ public final class BrokerLauncher implements AutoCloseable
                 JournalContext.ACCEPT_LOSS_FROM + "=" + ex.position());
             beginLoss();
             damage = ex;
-            repair = new LogRepair(
-                ctx, identity.logId(), ex.position(), ex.position() + identity.segmentLength(), true);
+            repair = new LogRepair(ctx, SourceLookup.of(ctx),
+                identity.logId(), ex.position(), ex.position() + identity.segmentLength(), true);
         }
     }
 

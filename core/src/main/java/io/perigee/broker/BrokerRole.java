@@ -9,6 +9,7 @@ import io.perigee.broker.member.RaftReplica;
 import io.perigee.broker.member.RaftSequencer;
 import io.perigee.broker.replication.DamageRepairs;
 import io.perigee.broker.replication.LogShipper;
+import io.perigee.broker.replication.RepairSources;
 import io.perigee.broker.replication.SlaveQuorum;
 import io.perigee.broker.sequencer.LogSequencer;
 import io.perigee.broker.sequencer.MasterSequencer;
@@ -22,16 +23,17 @@ import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.collections.ArrayUtil;
 
-import java.util.function.LongConsumer;
-
 /** What differs between a master, a slave and a member of a Raft group. This is where the role is chosen. */
 abstract class BrokerRole implements AutoCloseable
 {
     final BrokerContext ctx;
+    final DamageRepairs repairs;
 
-    BrokerRole(final BrokerContext ctx)
+    BrokerRole(final BrokerContext ctx, final CommitLog log, final RepairSources sources)
     {
         this.ctx = ctx;
+        repairs = new DamageRepairs(ctx, log, sources);
+        log.repairs(repairs);
     }
 
     /** Waits for the disk. */
@@ -47,7 +49,7 @@ abstract class BrokerRole implements AutoCloseable
             return new Member(ctx, log, sequencer, flushGate, members);
         }
 
-        return ctx.replica().isSlave() ? new Slave(ctx, log, sequencer) : new Master(ctx, sequencer, flushGate);
+        return ctx.replica().isSlave() ? new Slave(ctx, log, sequencer) : new Master(ctx, log, sequencer, flushGate);
     }
 
     /** The single writer of the log. */
@@ -60,12 +62,6 @@ abstract class BrokerRole implements AutoCloseable
     abstract void start(BrokerThreads threads, Duty flusher, Duty... housekeeping);
 
     abstract void endTerm();
-
-    /** Gets the positions of damaged records; null if no other replica can repair them. */
-    LongConsumer repairs()
-    {
-        return null;
-    }
 
     /** Null without a Raft group. */
     RaftReplica raft()
@@ -118,9 +114,9 @@ abstract class BrokerRole implements AutoCloseable
     {
         private final MasterSequencer sequencer;
 
-        Master(final BrokerContext ctx, final LogSequencer shared, final FlushGate flushGate)
+        Master(final BrokerContext ctx, final CommitLog log, final LogSequencer shared, final FlushGate flushGate)
         {
-            super(ctx);
+            super(ctx, log, RepairSources.ofMaster(ctx));
             sequencer = new MasterSequencer(ctx, shared, flushGate);
         }
 
@@ -133,14 +129,14 @@ abstract class BrokerRole implements AutoCloseable
         @Override
         LogShipper newShipper(final CommitLog log)
         {
-            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx, log.lastTerm()), (position) -> {}, null);
+            return new LogShipper(ctx, log, SlaveQuorum.ofMaster(ctx, log.lastTerm()), null);
         }
 
         @Override
         void start(final BrokerThreads threads, final Duty flusher, final Duty... housekeeping)
         {
             threads.startFlusher(flusher);
-            threads.startBackground(housekeeping);
+            threads.startBackground(ArrayUtil.add(housekeeping, repairs));
         }
 
         @Override
@@ -158,15 +154,13 @@ abstract class BrokerRole implements AutoCloseable
 
     private static final class Slave extends BrokerRole
     {
-        private final DamageRepairs repairs;
         private final SlaveConductor conductor;
         private final SlaveSequencer sequencer;
 
         Slave(final BrokerContext ctx, final CommitLog log, final LogSequencer shared)
         {
-            super(ctx);
+            super(ctx, log, RepairSources.ofSlave(ctx));
             final LogFetcher fetcher = new LogFetcher(ctx, log, shared.writer());
-            repairs = new DamageRepairs(ctx, log);
             conductor = new SlaveConductor(ctx, log, fetcher, repairs);
             sequencer = new SlaveSequencer(ctx, shared, fetcher);
         }
@@ -180,7 +174,7 @@ abstract class BrokerRole implements AutoCloseable
         @Override
         LogShipper newShipper(final CommitLog log)
         {
-            return new LogShipper(ctx, log, SlaveQuorum.ofSlave(ctx), (position) -> {}, null);
+            return new LogShipper(ctx, log, SlaveQuorum.ofSlave(ctx), null);
         }
 
         @Override
@@ -198,12 +192,6 @@ abstract class BrokerRole implements AutoCloseable
         }
 
         @Override
-        LongConsumer repairs()
-        {
-            return repairs::onDamage;
-        }
-
-        @Override
         boolean canLead()
         {
             return false;
@@ -212,7 +200,6 @@ abstract class BrokerRole implements AutoCloseable
 
     private static final class Member extends BrokerRole
     {
-        private final DamageRepairs repairs;
         private final RaftReplica raft;
         private final RaftSequencer sequencer;
 
@@ -223,8 +210,7 @@ abstract class BrokerRole implements AutoCloseable
             final FlushGate flushGate,
             final MembersTable members)
         {
-            super(ctx);
-            repairs = new DamageRepairs(ctx, log);
+            super(ctx, log, RepairSources.ofMember(ctx));
             raft = new RaftReplica(ctx, log, shared.writer(), flushGate, repairs, members.body());
             sequencer = new RaftSequencer(ctx, raft, shared);
         }
@@ -238,7 +224,7 @@ abstract class BrokerRole implements AutoCloseable
         @Override
         LogShipper newShipper(final CommitLog log)
         {
-            return new LogShipper(ctx, log, SlaveQuorum.ofMember(ctx), (position) -> {}, raft.shipper());
+            return new LogShipper(ctx, log, SlaveQuorum.ofMember(ctx), raft.shipper());
         }
 
         @Override
@@ -253,12 +239,6 @@ abstract class BrokerRole implements AutoCloseable
         void endTerm()
         {
             sequencer.leave();
-        }
-
-        @Override
-        LongConsumer repairs()
-        {
-            return repairs::onDamage;
         }
 
         @Override

@@ -3,15 +3,17 @@ package io.perigee.broker;
 import io.perigee.broker.access.AccessQueryRequest;
 import io.perigee.broker.access.PolicyApplyRequest;
 import io.perigee.broker.access.PolicyReadRequest;
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
-import io.perigee.broker.delay.DelayedMessageLoader;
+import io.perigee.broker.delay.DelayCoordinator;
 import io.perigee.broker.group.GroupCoordinator;
 import io.perigee.broker.lastvalue.LastValuesRequest;
 import io.perigee.broker.member.MemberRequest;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.retry.RetryCoordinator;
 import io.perigee.broker.search.SearchRequestPool;
 import io.perigee.broker.sequencer.LogSequencer;
@@ -29,7 +31,7 @@ import java.util.List;
 final class Features
 {
     final SearchRequestPool searches;
-    final DelayedMessageLoader delayedLoader;
+    final RecordLoader loader;
     final TimerLoader timerLoader;
     final TimerCoordinator timers;
     final TransactionCoordinator transactions;
@@ -55,16 +57,22 @@ final class Features
         this.uncommitted = uncommitted;
         tables.lastValues.commitPosition(ctx.positions().commit()::get);
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
-        delayedLoader = new DelayedMessageLoader(log.newReader(), ctx.errorHandler());
+        loader = new RecordLoader(ctx, log);
         timerLoader = new TimerLoader(ctx, log, tables.timers);
-        timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader);
+        timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups =
             new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());
         final TopicCoordinator topics = new TopicCoordinator(ctx, writer, tables.topics, uncommitted, groups);
         final RetryCoordinator retries =
-            new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, delayedLoader, log.newReader());
-        transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics);
-        all = List.of(groups, topics, retries, searches, timers, transactions);
+            new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, loader);
+        transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
+        final DelayCoordinator delays = new DelayCoordinator(ctx, writer, tables.topics, tables.delayed, loader);
+        all = List.of(groups, topics, retries, delays, searches, timers, transactions);
+    }
+
+    SendKind.All sendKinds()
+    {
+        return new SendKind.All(timers.delayedSends(), timers.recalls(), transactions.halves());
     }
 
     RequestTable newRequests(final BrokerRole role, final LogSequencer sequencer)

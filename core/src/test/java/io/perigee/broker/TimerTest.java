@@ -13,6 +13,7 @@ import io.perigee.protocol.SendAckDecoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -136,12 +137,7 @@ class TimerTest extends RetryFixture
             .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results().next();
         member.sendDelayed(0, "", Delay.RECALL, ack.queueOffset(), ack.position());
         storedPosition();
-        for (int i = 0; i < 1_000; i++)
-        {
-            member.send(TOPIC, 1, "x".repeat(1_000));
-            storedPosition();
-            fixture.cycle(TimeUnit.MILLISECONDS.toNanos(2));
-        }
+        sendPlain(1_000);
         passMs(100);
         assertTrue(fixture.counter(BrokerCounters.TYPE_SEGMENTS_REMOVED) >= 12);
         assertEquals(1, fixture.broker().monitor().delayedMessages());
@@ -154,22 +150,43 @@ class TimerTest extends RetryFixture
         assertEquals(List.of("kept"), bodies());
     }
 
-    @Test
-    void shouldDeliverAMessageThatAnUncheckedRecallHasMissed()
+    /** The message leaves the tail window, or is also moved. */
+    @ParameterizedTest
+    @ValueSource(ints = {80, 600})
+    void shouldCompareARecallWithAnOldMessage(final int laterCount)
     {
-        member.sendDelayed(TOPIC, "kept", Delay.AFTER, HOUR_MS, 0);
-        final SendAckDecoder.ResultsDecoder ack = new SendAckDecoder()
-            .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results().next();
+        delay("kept", HOUR_MS);
+        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, HOUR_MS, 0);
+        final SendAckDecoder.ResultsDecoder ack = ack();
         final long dueTime = ack.queueOffset();
         final long position = ack.position();
-        // The message leaves the tail window.
-        delayMany(1_000);
+        sendPlain(laterCount);
 
-        member.sendDelayed(0, "", Delay.RECALL, dueTime, position - 8);
-        storedPosition();
+        assertEquals(ErrorCode.RECALL_INVALID, recall(dueTime, position - 8));
+        assertEquals(ErrorCode.RECALL_INVALID, recall(dueTime + 1, position));
+        assertEquals(ErrorCode.OK, recall(dueTime, position));
         fixture.stop();
+        startAfterAnHour(laterCount + 1);
+        assertEquals(List.of("kept"), bodies());
+    }
 
-        startAfterAnHour(1_001);
+    @Test
+    void shouldLeaveTheReadOfANearTimerOutsideTheWindowToAnotherAgent()
+    {
+        delay("near", 1_000);
+        for (int i = 0; i < 100; i++)
+        {
+            member.send(TOPIC, 1, "x".repeat(1_000));
+            // All agents up to the flusher.
+            IntStream.range(0, 60).forEach((step) -> fixture.step(step % 6));
+        }
+        final long end = fixture.positions().append().get();
+        assertTrue(fixture.broker().log().windowPosition() > 1_000);
+
+        fixture.stepFor(1, TimeUnit.SECONDS.toNanos(2));
+        assertEquals(end, fixture.positions().append().get());
+        passMs(10);
+        assertEquals(List.of("near"), bodies());
     }
 
     @Test
@@ -219,6 +236,28 @@ class TimerTest extends RetryFixture
         {
             delay("many", HOUR_MS - i % 100);
         }
+    }
+
+    private void sendPlain(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            member.send(TOPIC, 1, "x".repeat(1_000));
+            storedPosition();
+            fixture.cycle(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+    }
+
+    private ErrorCode recall(final long dueTime, final long position)
+    {
+        member.sendDelayed(0, "", Delay.RECALL, dueTime, position);
+        return ErrorCode.of(ack().status());
+    }
+
+    private SendAckDecoder.ResultsDecoder ack()
+    {
+        return new SendAckDecoder()
+            .wrapAndApplyHeader(member.frame(SendAckDecoder.TEMPLATE_ID), 0, member.replyHeader()).results().next();
     }
 
     private void startAfterAnHour(final int expectedCount)

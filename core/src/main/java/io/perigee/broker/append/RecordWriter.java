@@ -209,6 +209,55 @@ public final class RecordWriter
         return isFull ? STORAGE_FULL : record;
     }
 
+    /** The same for the record of a deferred message, with its header. Returns where its keys begin instead. */
+    public int claim(final RecordFields fields, final int keysLength, final int propertiesLength, final int bodyLength)
+    {
+        final int record = claim(RecordLayout.EXTENSION_LENGTH + keysLength + propertiesLength + bodyLength);
+        if (record < 0)
+        {
+            return record;
+        }
+
+        appender.header().type(fields.type)
+            .termAndTopic(term, fields.topicId)
+            .queueOffset(fields.queueOffset)
+            .storeTimestampAndQueue(lastStoreTimestampMs, fields.queueId)
+            .tagHashAndUserFlag(fields.tagHash, fields.userFlag)
+            .bornDelayAndLengths(fields.bornDelayMs, keysLength, propertiesLength)
+            .extension(fields.producerId, fields.producerSequence, fields.producerEpoch, fields.reconsumeCount,
+            fields.bornTimestampMs);
+        return record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
+    }
+
+    /**
+     * Append the message that was read last again, under another header, within {@link #hasRoomForWaiting}.
+     *
+     * @return end of the record, {@link #NOT_READY} or {@link #STORAGE_FULL}.
+     */
+    public long appendCopy(final LoadedMessage source, final RecordFields fields)
+    {
+        final int keys = !hasRoomForWaiting(fields.recordLength()) ? STORAGE_FULL :
+            claim(fields, fields.keysLength, fields.propertiesLength + fields.addedLength, fields.bodyLength);
+        if (keys < 0)
+        {
+            return keys;
+        }
+
+        final int keptLength = fields.keysLength + fields.propertiesLength;
+        appender.buffer().putBytes(keys, source.view().buffer(), source.view().keysOffset(), keptLength);
+        if (fields.addedLength > 0)
+        {
+            appender.buffer().putBytes(keys + keptLength, fields.added, 0, fields.addedLength);
+        }
+        if (fields.bodyLength > 0 && !source.copyBody(appender.buffer(), keys + keptLength + fields.addedLength))
+        {
+            appender.abandon();
+            return NOT_READY;
+        }
+
+        return publishMetadata();
+    }
+
     public long appendPosition()
     {
         return appender.appendPosition();

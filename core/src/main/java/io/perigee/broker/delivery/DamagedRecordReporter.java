@@ -1,12 +1,11 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.state.DeferredReporter;
+import io.perigee.journal.log.LogRepairs;
 import io.perigee.journal.storage.JournalException;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.status.AtomicCounter;
-
-import java.util.function.LongConsumer;
 
 /**
  * Reports stored records that have changed since they were written. Delivery finds those that a client wants, the scrub
@@ -20,12 +19,12 @@ public final class DamagedRecordReporter
     private final DeferredReporter<Damage> unreported;
     private final LongHashSet reported = new LongHashSet();
     private final AtomicCounter counter;
-    private final LongConsumer repairs;
+    private final LogRepairs repairs;
 
     /**
      * @param repairs gets the position each time that a record is found damaged.
      */
-    public DamagedRecordReporter(final AtomicCounter counter, final LongConsumer repairs)
+    public DamagedRecordReporter(final AtomicCounter counter, final LogRepairs repairs)
     {
         this.repairs = repairs;
         this.counter = counter;
@@ -38,10 +37,12 @@ public final class DamagedRecordReporter
      * @param position of the record.
      * @param fileName of the file that holds it.
      * @param defect   what is wrong, as the end of a sentence.
+     * @return whether a replica may repair it.
      */
-    void add(final long position, final String fileName, final String defect)
+    boolean add(final long position, final String fileName, final String defect)
     {
         unreported.add(new Damage(position, fileName, defect));
+        return repairs.request(position);
     }
 
     /**
@@ -66,12 +67,12 @@ public final class DamagedRecordReporter
     public void found(final long position, final String fileName, final String defect, final ErrorHandler errorHandler)
     {
         counter.increment();
+        repairs.request(position);
         handle(new Damage(position, fileName, defect), errorHandler);
     }
 
     private void handle(final Damage damage, final ErrorHandler errorHandler)
     {
-        repairs.accept(damage.position);
         if (reported.size() < MAX_REPORTED && reported.add(damage.position))
         {
             errorHandler.onError(new JournalException(JournalException.Kind.INVALID,

@@ -18,7 +18,7 @@ final class VerifiedRecordReader
     /** The message has left the log. */
     static final int REMOVED = 0;
     static final int DAMAGED = -1;
-    /** Housekeeping has to open or repair a part of the queue first. */
+    /** A part of the queue has to be opened or rebuilt first, or the record to be repaired. */
     static final int UNREADABLE = -2;
 
     private final HotTail hotTail;
@@ -71,11 +71,9 @@ final class VerifiedRecordReader
 
         if (LogReader.DAMAGED == length || !isAt(queue, queueOffset))
         {
-            if (null != damaged)
-            {
-                damaged.add(position, reader.fileName(position), messages.defect());
-            }
-            return DAMAGED;
+            final boolean isRepairable =
+                null != damaged && damaged.add(position, reader.fileName(position), messages.defect());
+            return isRepairable && !messages.isRecordValid() ? UNREADABLE : DAMAGED;
         }
         return entry.length() == length ? VALID : DAMAGED;
     }

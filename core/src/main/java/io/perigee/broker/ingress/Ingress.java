@@ -249,6 +249,10 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
     private ErrorCode readRequest(
         final BrokerEvent event, final int templateId, final DirectBuffer buffer, final int offset)
     {
+        if (event.session.load.isOpen())
+        {
+            return null;
+        }
         if (AuthorizeDecoder.TEMPLATE_ID == templateId)
         {
             authorization.onToken(
@@ -265,7 +269,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         request.sequence = event.requestSequence;
         request.kind = request.decode(buffer, offset, header);
         final boolean isAdministrative = request.kind.right().isAdministrative();
-        if (isAdministrative && !audit.hasRoomForChange())
+        if (isAdministrative && !audit.hasRoomForChange() || !request.isLoaded())
         {
             return null;
         }

@@ -7,12 +7,14 @@ import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayload;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.session.User;
 import io.perigee.broker.transaction.TransactionTable;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.HalfSend;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.ProducerSequence;
 import io.perigee.protocol.SendBatchDecoder;
@@ -44,6 +46,7 @@ public final class SendAdapter
     private final SendBatchDecoder batchDecoder = new SendBatchDecoder();
     private final PayloadSlab slab;
     private final RunAdapter runs;
+    private final SendKind.All kinds;
     private final AtomicCounter slabFull;
     private final LargePayloadPool largePayloads;
     private final ArrayList<ClientSession> unfinished;
@@ -54,8 +57,10 @@ public final class SendAdapter
     private final long assemblyTimeoutNs;
     private boolean isBufferWanted;
 
-    public SendAdapter(final BrokerContext ctx, final PayloadSlab slab, final LargePayloadPool largePayloads)
+    public SendAdapter(
+        final BrokerContext ctx, final PayloadSlab slab, final LargePayloadPool largePayloads, final SendKind.All kinds)
     {
+        this.kinds = kinds;
         this.slab = slab;
         this.runs = new RunAdapter(ctx, slab);
         this.slabFull = ctx.counters().slabFull();
@@ -101,6 +106,11 @@ public final class SendAdapter
         if (SendDecoder.TEMPLATE_ID == templateId)
         {
             readFields(event, sendDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder));
+            if (HalfSend.isMarked(event.queueId))
+            {
+                event.queueId = HalfSend.queueId(event.queueId);
+                defer(event, kinds.half());
+            }
             return readFirst(
                 event, buffer, offset, sendDecoder.limit() + DATA_LENGTH_FIELD, sendDecoder.payloadLength(), nowNs);
         }
@@ -165,9 +175,11 @@ public final class SendAdapter
         delayedDecoder.wrapAndApplyHeader(buffer, offset, headerDecoder);
         readFields(event, sendDecoder.wrap(
             buffer, delayedDecoder.offset(), SendDecoder.BLOCK_LENGTH, SendDecoder.SCHEMA_VERSION));
-        event.kind = EventKind.SEND_DELAYED;
         event.delayKind = delayedDecoder.delayKind();
         event.delay = delayedDecoder.delay();
+        // The frame of a recall has the position in the place of the tag hash.
+        event.namedPosition = event.tagHash;
+        defer(event, Delay.RECALL == event.delayKind ? kinds.recall() : kinds.delayed());
 
         final boolean isValid = switch (event.delayKind)
         {
@@ -176,8 +188,14 @@ public final class SendAdapter
             case Delay.RECALL -> 0 == event.payloadLength;
             default -> false;
         };
-        return !isValid ? ErrorCode.REQUEST_INVALID : readFirst(
+        return !isValid ? ErrorCode.REQUEST_INVALID : !event.sendKind.isLoaded(event) ? null : readFirst(
             event, buffer, offset, delayedDecoder.limit() + DATA_LENGTH_FIELD, delayedDecoder.payloadLength(), nowNs);
+    }
+
+    private void defer(final BrokerEvent event, final SendKind kind)
+    {
+        event.kind = EventKind.SEND_DEFERRED;
+        event.sendKind = kind;
     }
 
     /** Read a message or batch that comes in one frame, or the first part of a longer one. */

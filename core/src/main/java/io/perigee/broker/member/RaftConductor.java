@@ -90,7 +90,7 @@ final class RaftConductor implements Duty
     @Override
     public int perform(final long nowNs)
     {
-        int workCount = reportNext() + repairs.doWork(nowNs);
+        int workCount = reportNext() + repairs.perform(nowNs);
         for (final Peer peer : peers)
         {
             if (!connected.contains(peer))
@@ -121,7 +121,7 @@ final class RaftConductor implements Duty
     public void onClose()
     {
         connected.forEach(Peer::close);
-        repairs.close();
+        repairs.onClose();
     }
 
     @Override

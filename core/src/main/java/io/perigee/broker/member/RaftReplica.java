@@ -81,7 +81,7 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         final boolean isPaced = ThreadingMode.DEDICATED != ctx.get(BrokerContext.THREADING) &&
             IdleStrategyKind.SPIN != ctx.get(BrokerContext.IDLE_STRATEGY);
         shipper = new LogShipper(
-            ctx, commitLog, new FollowerQuorum(this, commitLog, positions.append(), isPaced), repairs::onDamage, null);
+            ctx, commitLog, new FollowerQuorum(this, commitLog, positions.append(), isPaced), null);
         fetcher = new LeaderFetcher(ctx, this, commitLog, writer, records);
         acceptor = ctx.transport().listen(Lane.PEER);
         receiver = new PeerReceiver(ctx, acceptor, this, logId);

@@ -2,64 +2,245 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogRepairs;
+import io.perigee.pipeline.Duty;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
-/** Repairs the damage that readers find in a running replica, one stretch at a time. Waits for the disk. */
-public final class DamageRepairs implements AutoCloseable
-{
-    private static final int MAX_DAMAGES = 64;
-    private static final int MAX_TIMEOUTS = 15;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.TreeMap;
 
-    private final ManyToOneConcurrentArrayQueue<Long> damages = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
+/**
+ * Repairs the damage that readers find in a running broker, one stretch at a time. It tries the other replicas in turn.
+ * A record is lost once all of them have answered without it; an absent replica keeps the repair open. Runs on a thread
+ * that may wait.
+ */
+public final class DamageRepairs implements LogRepairs, Duty
+{
+    /** With more damage at once, the readers request the rest again. */
+    private static final int MAX_DAMAGES = 1024;
+    /** In slave timeouts: the longest attempt, and the pause before a lost record is tried again. */
+    private static final int MAX_TIMEOUTS = 15;
+    /** A replica whose log ends before the record in so many rounds cannot copy it either. */
+    private static final int BEHIND_ROUNDS = 3;
+
+    private final ManyToOneConcurrentArrayQueue<Long> requests = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
+    /** Also those that are decided, until they may be tried again. */
+    private final TreeMap<Long, Damage> damages = new TreeMap<>();
     private final BrokerContext ctx;
     private final CommitLog log;
-    private LogRepair repair;
-    private long repairPosition = -1;
-    private long nextRepairNs;
+    private final RepairSources sources;
+    private final long timeoutNs;
+    private volatile long[] lostPositions = {};
+    private volatile long repairCount;
+    private volatile long resultCount;
 
-    public DamageRepairs(final BrokerContext ctx, final CommitLog log)
+    /** Of the current round over the replicas; null between two. */
+    private Damage damage;
+    private Iterator<SourceLookup> untried;
+    private boolean isAnyBehind;
+    /** A replica that has not answered in this round; null if all have. */
+    private String absent;
+    private LogRepair repair;
+    private long repairStartNs;
+
+    public DamageRepairs(final BrokerContext ctx, final CommitLog log, final RepairSources sources)
     {
         this.ctx = ctx;
         this.log = log;
-    }
-
-    /** Have the record at a position repaired. Any agent; with too many at once, the next reader reports it again. */
-    public void onDamage(final long position)
-    {
-        damages.offer(position);
+        this.sources = sources;
+        timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
     }
 
     @Override
-    public void close()
+    public boolean request(final long position)
+    {
+        if (sources.isEmpty())
+        {
+            return false;
+        }
+        requests.offer(position);
+        return !isLost(position);
+    }
+
+    @Override
+    public long repairCount()
+    {
+        return repairCount;
+    }
+
+    @Override
+    public long resultCount()
+    {
+        return resultCount;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        for (int i = requests.size(); i > 0; i--)
+        {
+            note(requests.poll(), nowNs);
+        }
+        if (null == damage)
+        {
+            return damages.isEmpty() ? 0 : beginRound(nowNs);
+        }
+
+        final int workCount = repair.doWork(nowNs);
+        if (repair.isDone() || nowNs - repairStartNs >= MAX_TIMEOUTS * timeoutNs)
+        {
+            endAttempt(nowNs);
+        }
+        return workCount;
+    }
+
+    @Override
+    public void onClose()
     {
         CloseHelper.close(repair);
     }
 
-    public int doWork(final long nowNs)
+    @Override
+    public String roleName()
     {
-        if (null == repair)
+        return "repairs";
+    }
+
+    private void note(final Long position, final long nowNs)
+    {
+        if (null != position && (damages.size() < MAX_DAMAGES || damages.containsKey(position)))
         {
-            final Long position = damages.poll();
-            // Readers report the same damage again and again.
-            if (null == position || repairPosition == position && nowNs - nextRepairNs < 0)
-            {
-                return null == position ? 0 : 1;
-            }
-            repairPosition = position;
-            nextRepairNs = nowNs;
-            repair = new LogRepair(ctx, log.logId(), position,
-                Math.min(ctx.positions().commit().get(), ctx.positions().durable().get()), false);
+            damages.computeIfAbsent(position, (key) -> new Damage(key, nowNs)).isRequested = true;
+        }
+    }
+
+    private int beginRound(final long nowNs)
+    {
+        final Map<Long, Damage> removed = damages.headMap(log.minPosition());
+        resultCount += removed.size();
+        removed.clear();
+        damages.values().removeIf((known) -> !known.isRequested && nowNs - known.dueNs >= 0);
+        damage = damages.values().stream().filter((known) -> nowNs - known.dueNs >= 0)
+            .min((one, other) -> Long.signum(one.dueNs - other.dueNs)).orElse(null);
+        if (null == damage)
+        {
+            return 0;
         }
 
-        final int workCount = repair.doWork(nowNs);
-        // No replica may have the records, and other damage waits.
-        if (repair.isDone() || nowNs - nextRepairNs >= MAX_TIMEOUTS * ctx.get(BrokerContext.SLAVE_TIMEOUT))
+        untried = sources.lookups().iterator();
+        isAnyBehind = false;
+        absent = null;
+        tryNext(nowNs);
+        return 1;
+    }
+
+    private void tryNext(final long nowNs)
+    {
+        if (untried.hasNext())
         {
-            repair.close();
-            repair = null;
-            nextRepairNs = nowNs + ctx.get(BrokerContext.SLAVE_TIMEOUT);
+            repairStartNs = nowNs;
+            repair = new LogRepair(ctx, untried.next(), log.logId(), damage.position,
+                Math.min(ctx.positions().commit().get(), ctx.positions().durable().get()), false);
         }
-        return workCount;
+        else
+        {
+            endRound(nowNs);
+        }
+    }
+
+    private void endAttempt(final long nowNs)
+    {
+        final LogRepair ended = repair;
+        repair = null;
+        ended.close();
+        if (ended.hasRepaired() || LogRepair.Result.VALID == ended.result())
+        {
+            onValid(ended, nowNs);
+        }
+        else
+        {
+            isAnyBehind |= LogRepair.Result.BEHIND == ended.result();
+            absent = LogRepair.Result.UNKNOWN == ended.result() ? ended.source() : absent;
+            tryNext(nowNs);
+        }
+    }
+
+    /** A record that needed no repair may have been restored by the operator, so it counts as repaired too. */
+    private void onValid(final LogRepair ended, final long nowNs)
+    {
+        final long start = damage.position;
+        final long end = Math.max(ended.position(), start + 1);
+        damages.subMap(start + 1, end).clear();
+        lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
+        damage.isRequested = false;
+        damage.dueNs = nowNs + timeoutNs;
+        damage = null;
+        repairCount++;
+        resultCount++;
+    }
+
+    private void endRound(final long nowNs)
+    {
+        // Without a leader, a member does not serve all the records that it has.
+        damage.answeredRounds = null != absent || ctx.positions().term().isFollowing() ? 0 : damage.answeredRounds + 1;
+        final boolean wasLost = isLost(damage.position);
+        final boolean isLost = wasLost || null == absent && (!isAnyBehind || damage.answeredRounds >= BEHIND_ROUNDS);
+        if (isLost && !wasLost)
+        {
+            final int dropped = lostPositions.length < MAX_DAMAGES ? 0 : 1;
+            final long[] lost = Arrays.copyOfRange(lostPositions, dropped, lostPositions.length + 1);
+            lost[lost.length - 1] = damage.position;
+            lostPositions = lost;
+            resultCount++;
+            report("no other replica has it: readers skip it, unless its segment is restored from a backup");
+        }
+        else if (!isLost && null != absent && !damage.isReported)
+        {
+            damage.isReported = true;
+            report("its readers wait for " + absent + ", which may have it: " + sources.fix());
+        }
+        damage.isRequested = !isLost;
+        damage.dueNs = nowNs + (isLost ? MAX_TIMEOUTS : 1) * timeoutNs;
+        damage = null;
+    }
+
+    private void report(final String state)
+    {
+        ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state + " (" +
+            ErrorCode.CORRUPT.label() + ")");
+    }
+
+    private boolean isLost(final long position)
+    {
+        for (final long lost : lostPositions)
+        {
+            if (position == lost)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static final class Damage
+    {
+        final long position;
+        /** Of the next round. */
+        long dueNs;
+        boolean isRequested;
+        boolean isReported;
+        /** Consecutive rounds in which all replicas have answered. */
+        int answeredRounds;
+
+        Damage(final long position, final long dueNs)
+        {
+            this.position = position;
+            this.dueNs = dueNs;
+        }
     }
 }

@@ -6,7 +6,7 @@ import io.perigee.protocol.ErrorCode;
 /** The difference between shipping to slaves and to the followers of a Raft leader. */
 public interface FetchRule
 {
-    /** Whether any fetch is admitted. */
+    /** Whether other fetches than repairs are admitted. */
     default boolean ships()
     {
         return true;

@@ -32,7 +32,7 @@ final class KnownSlaves
 {
     /** Id of replicas that may exist and may be of the first version: those of version 0.2 that name none, too. */
     static final int UNNAMED = 0;
-    /** Id of a member of the Raft group, whose version the group keeps. */
+    /** Id of a member of the Raft group, whose version the group keeps, and of a master that repairs its log. */
     static final int MEMBER = -1;
     static final long NO_TERM = -1;
 
@@ -55,6 +55,7 @@ final class KnownSlaves
     /** In which this master is known to have had no slave. */
     private long loneTerm = NO_TERM;
     private boolean isChanged;
+    private boolean awaitsUnnamed;
     private long nextWriteNs;
     private long nextReportNs;
     private int reportedVersion;
@@ -87,6 +88,7 @@ final class KnownSlaves
         isMaster = NO_TERM != lastTerm;
         ctx.replica().wasAlone = isMaster && slaves.isEmpty() && (0 == lastTerm || loneTerm == lastTerm);
         completeNs = nowNs + (ctx.replica().wasAlone ? 0 : VersionGate.connectTimeNs(ctx));
+        publishIds(nowNs);
     }
 
     /** Take note of the open fetches, the oldest first. Waits for the disk after a change. */
@@ -110,6 +112,10 @@ final class KnownSlaves
         }
         forgetAbsent(nowNs);
         noteLoneTerm(nowNs);
+        if (isChanged || awaitsUnnamed && nowNs - completeNs >= 0)
+        {
+            publishIds(nowNs);
+        }
         lowest = Math.min(lowest, lowestVersion());
         if (lowest != versions.ofSlaves())
         {
@@ -166,6 +172,14 @@ final class KnownSlaves
                 isChanged = true;
             }
         }
+    }
+
+    /** After a promotion the other slaves get time to connect, before a damaged record counts as lost. */
+    private void publishIds(final long nowNs)
+    {
+        awaitsUnnamed = nowNs - completeNs < 0 && null != find(UNNAMED);
+        ctx.replica().slaveIds = slaves.stream().filter((slave) -> UNNAMED != slave.id || awaitsUnnamed)
+            .map((slave) -> UNNAMED == slave.id ? -1 : slave.id).toList();
     }
 
     /** The number of a term that is not committed may be used again. */

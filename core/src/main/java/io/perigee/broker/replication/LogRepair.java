@@ -4,13 +4,27 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.replica.RecordStream;
 import io.perigee.journal.replica.SegmentRepair;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.Lane;
 import org.agrona.CloseHelper;
 
 /**
- * Copies the records of one stretch of damage from the master again, in a session of its own. Waits for the disk.
+ * Copies the records of one stretch of damage from another replica, in a session of its own. Waits for the disk.
  */
 public final class LogRepair implements AutoCloseable
 {
+    /** The outcome for the first record, unless that was repaired. */
+    enum Result
+    {
+        /** The source has not answered. */
+        UNKNOWN,
+        /** The stored record is not damaged. */
+        VALID,
+        /** The log of the source ends before the record. */
+        BEHIND,
+        /** The source has the record damaged, has removed it, or has another log. */
+        MISSING
+    }
+
     private final BrokerContext ctx;
     private final Fetch fetch;
     private final SegmentRepair segments;
@@ -20,21 +34,24 @@ public final class LogRepair implements AutoCloseable
     private final long limitPosition;
     private long position;
     private boolean isDone;
+    private Result result = Result.UNKNOWN;
 
     /**
      * @param position      of the first damaged record.
      * @param limitPosition after which nothing may be written.
      * @param isAtLaunch    whether the broker does not run yet; a member deletes its log if that repair fails.
+     *                      Any other repair ends with its first session.
      */
     public LogRepair(
         final BrokerContext ctx,
+        final SourceLookup source,
         final long logId,
         final long position,
         final long limitPosition,
         final boolean isAtLaunch)
     {
         this.ctx = ctx;
-        this.fetch = new Fetch(ctx);
+        this.fetch = new Fetch(ctx, source, Lane.DELIVERY);
         this.segments = new SegmentRepair(ctx.journal());
         this.logId = logId;
         this.startPosition = position;
@@ -57,12 +74,15 @@ public final class LogRepair implements AutoCloseable
         {
             fetch.requestLog(logId, position, 0, 0, 0);
         }
-        // A follower may only be behind: the other members are tried, too.
-        isDone = (session.isMaster() || !session.hasAlternatives()) && switch (session.endCode())
+        result = switch (session.endCode())
         {
-            case LOG_CHANGED, LOG_BRANCHED, LOG_DIVERGED, OFFSET_TOO_SMALL, CORRUPT, NOT_AUTHORIZED -> true;
-            default -> false;
+            case LOG_CHANGED, LOG_BRANCHED, OFFSET_TOO_SMALL, CORRUPT -> Result.MISSING;
+            case LOG_DIVERGED -> Result.BEHIND;
+            default -> Result.UNKNOWN;
         };
+        // A follower may only be behind: at a launch the other members are tried, too.
+        isDone = !isAtLaunch ? ErrorCode.OK != session.endCode() : (session.isMaster() || !session.hasAlternatives()) &&
+            (Result.UNKNOWN != result || ErrorCode.NOT_AUTHORIZED == session.endCode());
         return workCount;
     }
 
@@ -88,6 +108,23 @@ public final class LogRepair implements AutoCloseable
         }
     }
 
+    Result result()
+    {
+        return result;
+    }
+
+    /** End of the records that were repaired. */
+    long position()
+    {
+        return position;
+    }
+
+    /** The other replica, as the object of a sentence. */
+    String source()
+    {
+        return fetch.session().toString();
+    }
+
     private int repair()
     {
         final RecordStream records = fetch.records();
@@ -95,11 +132,16 @@ public final class LogRepair implements AutoCloseable
         while (!isDone && records.hasNext())
         {
             isDone = records.endPosition() > limitPosition || !segments.repair(records);
+            result = records.endPosition() > limitPosition ? result : Result.VALID;
             records.advance();
             position = isDone ? position : records.position();
             count++;
         }
-        isDone |= fetch.isAccepted() && position >= fetch.masterPosition();
+        if (!isDone && fetch.isAccepted() && position >= fetch.masterPosition())
+        {
+            isDone = true;
+            result = position == startPosition ? Result.BEHIND : result;
+        }
         fetch.acknowledge(0);
         if (isDone && isAtLaunch && !hasRepaired() && !fetch.session().isMaster())
         {

@@ -29,7 +29,6 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.status.AtomicCounter;
 
 import java.nio.ByteBuffer;
-import java.util.function.LongConsumer;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -60,7 +59,6 @@ public final class LogShipper
     private final ReplicaState replica;
     private final FetchRule quorum;
     private final BrokerPositions positions;
-    private final LongConsumer repairs;
     /** The shipper whose replicas take readers. */
     private final LogShipper suggested;
     private final FetchLoader loader;
@@ -72,22 +70,19 @@ public final class LogShipper
     private final long readLag;
     private volatile FetchSession[] fetches = {};
 
-    /**
-     * @param repairs     gets the positions of records that a replica has found damaged.
+    /*
      * @param toFollowers the shipper whose replicas take readers; null for this one.
      */
     public LogShipper(
         final BrokerContext ctx,
         final CommitLog log,
         final FetchRule rule,
-        final LongConsumer repairs,
         final LogShipper toFollowers)
     {
         this.log = log;
         this.reader = log.newReader();
         this.replica = ctx.replica();
         this.quorum = rule;
-        this.repairs = repairs;
         this.suggested = null == toFollowers ? this : toFollowers;
         this.positions = ctx.positions();
         this.loader = new FetchLoader(ctx, log, rule, () -> fetches);
@@ -219,7 +214,7 @@ public final class LogShipper
         }
         if (frame.damagedPosition() >= 0)
         {
-            repairs.accept(frame.damagedPosition());
+            log.repairs().request(frame.damagedPosition());
         }
         return open(fetch, frame.formatVersion());
     }
@@ -227,7 +222,8 @@ public final class LogShipper
     private ErrorCode open(final FetchSession fetch, final int formatVersion)
     {
         fetch.formatVersion = Math.max(RecordFormat.FIRST_VERSION, formatVersion);
-        final ErrorCode status = !quorum.ships() ? ErrorCode.NOT_MASTER :
+        final boolean isRepair = null != fetch.start && KnownSlaves.MEMBER == fetch.replicaId;
+        final ErrorCode status = !quorum.ships() && !isRepair ? ErrorCode.NOT_MASTER :
             !fetch.session.isPeer() && !authorization.isGranted(fetch.session) ? ErrorCode.NOT_AUTHORIZED :
             null != find(fetch.session) ? ErrorCode.REQUEST_INVALID :
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;

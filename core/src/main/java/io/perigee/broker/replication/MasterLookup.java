@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Queries one NameServer after the other for the address of the master. Without an answer the last address stays.
+ * Queries one NameServer after the other for the address of the master, or of one of its slaves. Without an answer the
+ * last address stays.
  */
 final class MasterLookup implements SourceLookup
 {
@@ -24,6 +25,8 @@ final class MasterLookup implements SourceLookup
     private final MasterAccess access;
     private final String brokerName;
     private final long timeoutNs;
+    /** 0 for the master. */
+    private final int brokerId;
     /** Null between two look-ups. */
     private NameServerQuery<Map.Entry<String, BrokerAddress>> query;
     private BrokerAddress address;
@@ -31,12 +34,18 @@ final class MasterLookup implements SourceLookup
 
     MasterLookup(final BrokerContext ctx)
     {
+        this(ctx, 0);
+    }
+
+    MasterLookup(final BrokerContext ctx, final int brokerId)
+    {
+        this.brokerId = brokerId;
         access = ctx.masterAccess();
         brokerName = ctx.get(BrokerContext.NAME);
         timeoutNs = ctx.get(BrokerContext.KEEP_ALIVE_INTERVAL);
         // A restarted NameServer lacks a live master until its next heartbeat.
         final Matcher stored = ADDRESS.matcher(ctx.roleFile().stored().master());
-        address = !stored.matches() ? null : new BrokerAddress(
+        address = 0 != brokerId || !stored.matches() ? null : new BrokerAddress(
             0, 0, "", stored.group(1), Integer.parseInt(stored.group(2)), Integer.parseInt(stored.group(3)));
     }
 
@@ -48,8 +57,9 @@ final class MasterLookup implements SourceLookup
             final InetSocketAddress nameServer = access.nameServers().get(nextServer);
             nextServer = (nextServer + 1) % access.nameServers().size();
             query = new NameServerQuery<>(access.datagrams(), List.of(nameServer), () -> nowNs, timeoutNs, timeoutNs,
-                RouteScope.NAMED_MASTER, (broker, name, found) -> Map.entry(name, found));
-            query.begin(brokerName, nowNs);
+                0 == brokerId ? RouteScope.NAMED_MASTER : RouteScope.REPLICAS,
+                (broker, name, found) -> Map.entry(0 == brokerId || brokerId == broker.brokerId() ? name : "", found));
+            query.begin(0 == brokerId ? brokerName : "", nowNs);
         }
         query.poll(nowNs);
         if (query.isPending())
@@ -66,19 +76,19 @@ final class MasterLookup implements SourceLookup
     @Override
     public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
     {
-        return hasName && 0 == handshake.brokerId() ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
+        return hasName && brokerId == handshake.brokerId() ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
     }
 
     @Override
     public boolean hasAlternatives()
     {
-        return false;
+        return 0 != brokerId;
     }
 
     @Override
     public String noun()
     {
-        return "master";
+        return 0 == brokerId ? "master" : brokerId > 0 ? "slave " + brokerId : "slaves";
     }
 
     @Override

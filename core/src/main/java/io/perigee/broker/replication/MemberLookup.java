@@ -3,6 +3,7 @@ package io.perigee.broker.replication;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.raft.Member;
+import io.perigee.raft.Members;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.session.SessionHandshake;
 
@@ -30,6 +31,14 @@ public final class MemberLookup implements SourceLookup
             .filter((text) -> text.contains("="))
             .flatMap((text) -> Stream.of(text.split(",")).map(Member::parse))
             .filter((member) -> ctx.replica().brokerId() != member.id()).distinct().toList());
+    }
+
+    /** A lookup for each other member of the group as it is now. */
+    static Stream<SourceLookup> ofEachOther(final BrokerContext ctx)
+    {
+        final String members = ctx.replica().members;
+        return Members.parse(members.isEmpty() ? ctx.get(BrokerContext.MEMBERS) : members)
+            .others(ctx.replica().brokerId()).stream().map((member) -> new MemberLookup(List.of(member)));
     }
 
     @Override

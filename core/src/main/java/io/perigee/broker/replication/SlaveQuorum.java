@@ -117,6 +117,10 @@ public final class SlaveQuorum implements FetchRule
     @Override
     public void update(final FetchSession[] fetches, final long durablePosition, final long nowNs)
     {
+        if (!ships)
+        {
+            return;
+        }
         if (requiredSlaves != replica.requiredSlaves)
         {
             requiredSlaves = replica.requiredSlaves;

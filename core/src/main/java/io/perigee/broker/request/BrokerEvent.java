@@ -27,9 +27,14 @@ public final class BrokerEvent
     public int topicId;
     public int queueId;
     public int userFlag;
+    /** Of the kind SEND_DEFERRED. */
+    public SendKind sendKind;
     /** Of a delayed send: as in {@link io.perigee.protocol.Delay}. */
     public int delayKind;
     public long delay;
+    /** Of a recall: the position that it names, and what its kind has loaded for that. */
+    public long namedPosition;
+    public long loadedPosition;
     /** Whether the latency of the message is measured, and when it was received then. */
     public boolean isSampled;
     public long receivedNs;
@@ -89,7 +94,7 @@ public final class BrokerEvent
     public boolean isSend()
     {
         return EventKind.SEND == kind || EventKind.SEND_RUN == kind || EventKind.SEND_BATCH == kind ||
-            EventKind.SEND_DELAYED == kind;
+            EventKind.SEND_DEFERRED == kind;
     }
 
     /** Replace the client's producer id by that of its principal. Ingress, when the event is complete. */
@@ -119,6 +124,7 @@ public final class BrokerEvent
         topicId = other.topicId;
         queueId = other.queueId;
         userFlag = other.userFlag;
+        sendKind = other.sendKind;
         delayKind = other.delayKind;
         delay = other.delay;
     }

@@ -1,5 +1,6 @@
 package io.perigee.broker.request;
 
+import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.session.Session;
 import io.perigee.broker.session.Throttle;
 import io.perigee.protocol.ErrorCode;
@@ -48,6 +49,8 @@ public final class ClientSession extends Session
     public LargePayload largePayload;
     /** Ingress: paces the sends of a user; otherwise null. */
     public Throttle throttle;
+    /** Ingress: loads the record that the next frame names. */
+    public final RecordLoad load = new RecordLoad();
     /** Ingress: the last producer id of the client, and the id that is stored for it. */
     private long producerId;
     private long ownedProducerId;

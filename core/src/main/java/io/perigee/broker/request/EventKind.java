@@ -13,8 +13,8 @@ public enum EventKind
     SEND_RUN,
     /** Store several messages of one queue. */
     SEND_BATCH,
-    /** Store one message that waits for its time, or the recall of one. */
-    SEND_DELAYED,
+    /** Store one message of a {@link SendKind}. */
+    SEND_DEFERRED,
     /** Serve a {@link Request}. */
     REQUEST
 }

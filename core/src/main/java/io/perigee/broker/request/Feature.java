@@ -3,7 +3,9 @@ package io.perigee.broker.request;
 /** A feature's part of the sequencer: it adds its requests, and keeps what they share. */
 public interface Feature
 {
-    void addRequests(RequestTable requests);
+    default void addRequests(final RequestTable requests)
+    {
+    }
 
     /** The broker begins to lead. Called until all features return true. */
     default boolean beginTerm(final long nowNs)
@@ -29,7 +31,14 @@ public interface Feature
     /** A feature that also appends without a request, while the broker leads. */
     interface Timed extends Feature
     {
-        void onStart(long nowNs);
+        default void onStart(final long nowNs)
+        {
+        }
+
+        /** Called in every duty cycle of a follower, which may lead at any time. */
+        default void standBy()
+        {
+        }
 
         /** Called in every duty cycle. */
         boolean isDue(long nowNs);

@@ -48,6 +48,12 @@ public abstract class Request
     /** Read the fields of a frame with valid lengths. A reused request also forgets its last answer. */
     public abstract RequestKind decode(DirectBuffer buffer, int offset, MessageHeaderDecoder header);
 
+    /** Ingress: false while the frame must wait, because a record that it names is being loaded. */
+    public boolean isLoaded()
+    {
+        return true;
+    }
+
     /** Decide, and append the records; false to be called again in the next cycle, before all later requests. */
     public abstract boolean serve(Server server, long nowNs);
 

@@ -1,10 +1,10 @@
 package io.perigee.broker.retry;
 
+import io.perigee.broker.append.RecordFields;
 import io.perigee.journal.Names;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.OffsetMessageId;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -28,10 +28,20 @@ final class RetryOrigin
         this.brokerName = brokerName;
     }
 
-    /** Holds the last origin, from offset 0. */
-    DirectBuffer buffer()
+    /**
+     * Set the fields for the retry of the message at a position.
+     *
+     * @param length of the part of the last origin that replaces that of the message; 0 to keep that.
+     */
+    void retry(final RecordFields fields, final RecordView message, final long position, final int length)
     {
-        return buffer;
+        fields.copyOf(message).reconsumeCount++;
+        fields.producerSequence = position;
+        if (length > 0)
+        {
+            fields.addProperties(buffer, length, message.originLength());
+            fields.producerEpoch = length;
+        }
     }
 
     /** Length of the first part of the last origin, which names the topic. */

@@ -1,5 +1,6 @@
 package io.perigee.broker.retry;
 
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
@@ -27,6 +28,8 @@ final class SendBackRequest extends Request
     int maxReconsumeCount;
     /** Whether the topic of its copy was created for it. */
     boolean isTopicNew;
+    /** Whether the message is damaged, and another replica may have it. */
+    boolean isRepairing;
 
     SendBackRequest(final RetryCoordinator retries)
     {
@@ -58,6 +61,14 @@ final class SendBackRequest extends Request
     public String groupName()
     {
         return retries.groupTable().nameOf(groupId);
+    }
+
+    @Override
+    public boolean isLoaded()
+    {
+        final int result = retries.loader().loadNamed(session.load, position);
+        isRepairing = RecordLoader.REPAIRING == result;
+        return RecordLoader.LOADING != result;
     }
 
     @Override

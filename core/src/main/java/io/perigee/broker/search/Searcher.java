@@ -9,8 +9,10 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.index.KeyIndex;
 import io.perigee.journal.index.KeyLookup;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.MessageReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.MessageCursor;
@@ -54,6 +56,7 @@ public final class Searcher implements Duty
     private final LongSupplier offeredPosition;
     private final LogReader log;
     private final MessageReader reader;
+    private final RepairingReader repairing;
     private final TopicTable topics;
     private final long startPosition;
     private final Position dispatch;
@@ -80,7 +83,7 @@ public final class Searcher implements Duty
         final SearchRequestPool requests,
         final KeyIndex index,
         final LongSupplier offeredPosition,
-        final LogReader reader,
+        final CommitLog commitLog,
         final TopicTable topics,
         final long startPosition)
     {
@@ -89,8 +92,9 @@ public final class Searcher implements Duty
         this.index = index;
         this.offeredPosition = offeredPosition;
         this.lookup = index.newLookup();
-        this.log = reader;
-        this.reader = new MessageReader(reader);
+        this.log = commitLog.newReader();
+        this.reader = new MessageReader(log);
+        this.repairing = new RepairingReader(commitLog, log);
         this.topics = topics;
         this.dispatch = ctx.positions().dispatch();
         this.plainMessages = ctx.positions().plainMessages();
@@ -230,7 +234,7 @@ public final class Searcher implements Duty
         return switch (search.kind)
         {
             case SearchRequest.KIND_KEY, SearchRequest.KIND_UNIQUE_ID -> isFoundByKey(nowNs);
-            case SearchRequest.KIND_POSITION -> isFoundByPosition();
+            case SearchRequest.KIND_POSITION -> isFoundByPosition(nowNs);
             case SearchRequest.KIND_TIME, SearchRequest.KIND_BACKLOG -> isFoundIn(queue(), nowNs);
             default -> answer(ErrorCode.REQUEST_INVALID);
         };
@@ -298,8 +302,13 @@ public final class Searcher implements Duty
         return answer(ErrorCode.OK);
     }
 
-    private boolean isFoundByPosition()
+    private boolean isFoundByPosition(final long nowNs)
     {
+        if (search.position >= 0 && search.position < targetPosition &&
+            RepairingReader.REPAIRING == repairing.readAround(search.position))
+        {
+            return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
+        }
         if (search.position >= targetPosition || reader.verifiedAt(search.position) <= 0 ||
             !reader.message().isAtMessage() || null == topics.byId(reader.message().topicId()))
         {
@@ -404,7 +413,8 @@ public final class Searcher implements Duty
             beginIn(queue, queueOffset + 1);
             return false;
         }
-        if (ConsumeQueue.NOT_READY == readResult)
+        if (ConsumeQueue.NOT_READY == readResult || ConsumeQueue.FOUND == readResult && !entry.isLost() &&
+            RepairingReader.LOST != repairing.read(entry.recordPosition()) && !reader.isRecordValid())
         {
             return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
         }

@@ -12,8 +12,6 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
-import io.perigee.broker.timer.TimerCoordinator;
-import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
@@ -47,8 +45,6 @@ public final class LogSequencer
     private final ObstacleMonitor obstacles;
     private final Feature[] features;
     private final Feature.Timed[] timed;
-    private final TimerCoordinator timers;
-    private final TransactionCoordinator transactions;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final LatencyTracer tracer;
@@ -81,8 +77,6 @@ public final class LogSequencer
         this.groupCommit = groupCommit;
         this.features = features.toArray(Feature[]::new);
         timed = features.stream().filter(Feature.Timed.class::isInstance).toArray(Feature.Timed[]::new);
-        timers = messages.timers();
-        transactions = messages.transactions();
         loop = new RequestLoop(ctx, stage, ring, writer, messages, groupCommit);
         obstacles = new ObstacleMonitor(ctx, stage, writer, messages.topics());
         positions = ctx.positions();
@@ -150,7 +144,10 @@ public final class LogSequencer
     /** Keep a follower ready to lead. */
     public void standBy()
     {
-        timers.follow();
+        for (final Feature.Timed feature : timed)
+        {
+            feature.standBy();
+        }
     }
 
     /**
@@ -205,7 +202,6 @@ public final class LogSequencer
             {
                 workCount += feature.perform(nowNs);
             }
-            workCount += timers.perform(nowNs) + transactions.perform(nowNs);
         }
         publish();
 
@@ -306,6 +302,6 @@ public final class LogSequencer
             }
         }
 
-        return timers.isDue(nowNs) || transactions.isDue(nowNs);
+        return false;
     }
 }

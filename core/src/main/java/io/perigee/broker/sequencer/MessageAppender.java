@@ -1,5 +1,6 @@
 package io.perigee.broker.sequencer;
 
+import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.lastvalue.LastValueKeys;
 import io.perigee.broker.lastvalue.TopicKeys;
@@ -8,13 +9,11 @@ import io.perigee.broker.producer.ProducerTable;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.EventKind;
 import io.perigee.broker.request.LargePayloadPool;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.session.User;
-import io.perigee.broker.timer.TimerCoordinator;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.broker.transaction.HalfMessages;
-import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.log.LogAppender;
 import io.perigee.journal.record.RecordHeaderEncoder;
 import io.perigee.journal.record.RecordLayout;
@@ -22,9 +21,7 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.storage.StoragePages;
 import io.perigee.pipeline.PayloadSlab;
 import io.perigee.protocol.BatchEntry;
-import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.HalfSend;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
@@ -56,8 +53,6 @@ public final class MessageAppender
     private final LogAppender log;
     private final TopicTable topics;
     private final ProducerTable producers;
-    private final TimerCoordinator timers;
-    private final TransactionCoordinator transactions;
     private final LastValueKeys lastValues;
     private final PayloadSlab slab;
     private final LargePayloadPool largePayloads;
@@ -70,8 +65,8 @@ public final class MessageAppender
     private long tagHash;
 
     private TopicQueue target;
-    /** Of the delayed send at hand. */
-    private long dueMs;
+    /** Of the deferred send at hand. */
+    private final RecordFields fields = new RecordFields();
     /** Null if the topic of the target keeps no last values. */
     private TopicKeys targetKeys;
     private int batchRecordsLeft;
@@ -90,8 +85,6 @@ public final class MessageAppender
         final RecordWriter writer,
         final TopicTable topics,
         final ProducerTable producers,
-        final TimerCoordinator timers,
-        final TransactionCoordinator transactions,
         final LastValueKeys lastValues,
         final PayloadSlab slab,
         final LargePayloadPool largePayloads)
@@ -100,8 +93,6 @@ public final class MessageAppender
         this.log = writer.appender();
         this.topics = topics;
         this.producers = producers;
-        this.timers = timers;
-        this.transactions = transactions;
         this.lastValues = lastValues;
         this.slab = slab;
         this.largePayloads = largePayloads;
@@ -117,21 +108,14 @@ public final class MessageAppender
     /**
      * Append the messages of an event, or as many as this cycle allows.
      *
-     * @param event of kind SEND, SEND_BATCH or SEND_DELAYED.
+     * @param event of kind SEND, SEND_BATCH or SEND_DEFERRED.
      * @return {@link #DONE}, {@link #UNFINISHED} or {@link #NOT_READY}.
      */
     int append(final BrokerEvent event)
     {
-        if (EventKind.SEND_DELAYED == event.kind)
+        if (EventKind.SEND_DEFERRED == event.kind)
         {
-            return appendDelayed(event);
-        }
-        if (isHalf(event))
-        {
-            final int result = appendHalf(event);
-            // The answer has the queue without the mark.
-            event.queueId = DONE == result ? queueId(event) : event.queueId;
-            return result;
+            return appendDeferred(event);
         }
 
         // What has begun continues, even if the topic is deleted in the meantime. What is stored already is not refused
@@ -166,16 +150,6 @@ public final class MessageAppender
         return producers;
     }
 
-    TimerCoordinator timers()
-    {
-        return timers;
-    }
-
-    TransactionCoordinator transactions()
-    {
-        return transactions;
-    }
-
     LastValueKeys lastValues()
     {
         return lastValues;
@@ -203,7 +177,7 @@ public final class MessageAppender
             return false;
         }
 
-        target = null == topic ? null : topic.queue(queueId(event));
+        target = null == topic ? null : topic.queue(event.queueId);
         targetKeys = lastValues.topic(event.topicId);
         event.status = (null == topic ? ErrorCode.TOPIC_NOT_FOUND :
             null == target ? ErrorCode.QUEUE_NOT_FOUND :
@@ -290,94 +264,13 @@ public final class MessageAppender
         return DONE;
     }
 
-    /** Append a delayed message or a recall as a timer, whose due time stands in the place of the queue offset. */
-    private int appendDelayed(final BrokerEvent event)
+    private int appendDeferred(final BrokerEvent event)
     {
-        final boolean isRecall = Delay.RECALL == event.delayKind;
         event.isSampled = false;
-        final int admitted = isUnfinished() ? UNFINISHED : admitDelayed(event, isRecall);
-        if (UNFINISHED != admitted)
-        {
-            return admitted;
-        }
-
+        final int admitted = isUnfinished() ? DONE : admit(event, event.sendKind);
         readFields(event);
-        // The record of a recall has the position of its message in the tag hash and the user flag.
-        userFlag = isRecall ? (int)(tagHash >>> Integer.SIZE) : userFlag;
-        final int result = appendRecord(event, dueMs, 0, source(event), sourceOffset(event));
-        if (result < DONE)
-        {
-            return result;
-        }
-
-        if (DONE == result)
-        {
-            remember(event);
-            timers.charge(event.session.user, isRecall, dueMs);
-            if (isRecall)
-            {
-                timers.onRecall(dueMs, event.tagHash, event.position);
-            }
-            else
-            {
-                timers.onTimer(dueMs, event.position);
-            }
-        }
-        finish(event);
-
-        return DONE;
-    }
-
-    /** Returns {@link #UNFINISHED} if the timer is to be appended. */
-    private int admitDelayed(final BrokerEvent event, final boolean isRecall)
-    {
-        if (!(0 != event.producerId && isDecided(event)) && (isRecall || findTarget(event) && takesDeferred(event)))
-        {
-            final int admitted = timers.admit();
-            if (NOT_READY == admitted)
-            {
-                return NOT_READY;
-            }
-
-            event.status = (0 == admitted ? timers.status(event) :
-                RecordWriter.TOO_OLD == admitted ? ErrorCode.DELAY_UNSUPPORTED : ErrorCode.STORAGE_FULL).status();
-            if (ErrorCode.OK.status() == event.status)
-            {
-                dueMs = timers.dueMs(event);
-                return UNFINISHED;
-            }
-        }
-        finish(event);
-
-        return DONE;
-    }
-
-    /** Append a half message, with the id of its transaction in the place of the queue offset. */
-    private int appendHalf(final BrokerEvent event)
-    {
-        final HalfMessages halves = transactions.halves();
-        final UnsafeBuffer source = source(event);
-        final int sourceOffset = sourceOffset(event);
-        event.isSampled = false;
-        if (!isUnfinished())
-        {
-            final boolean isNew =
-                !(0 != event.producerId && isDecided(event)) && findTarget(event) && takesDeferred(event);
-            final ErrorCode status = isNew ? halves.admit(event, source, sourceOffset) : ErrorCode.of(event.status);
-            if (null == status)
-            {
-                return NOT_READY;
-            }
-            if (!isNew || ErrorCode.OK != status)
-            {
-                event.status = status.status();
-                finish(event);
-                return DONE;
-            }
-        }
-
-        readFields(event);
-        final int result = appendRecord(event, halves.id(), 0, source, sourceOffset);
+        final int result = DONE != admitted ? admitted :
+            appendRecord(event, fields.queueOffset, 0, source(event), sourceOffset(event));
         if (result < DONE)
         {
             return result;
@@ -385,10 +278,37 @@ public final class MessageAppender
         if (DONE == result)
         {
             remember(event);
-            halves.onAppended(event);
+            event.sendKind.onAppended(event);
         }
         finish(event);
 
+        return DONE;
+    }
+
+    /** Returns {@link #DONE} with the fields of the record, {@link #REFUSED} or {@link #NOT_READY}. */
+    private int admit(final BrokerEvent event, final SendKind kind)
+    {
+        targetKeys = null;
+        if (0 != event.producerId && isDecided(event) ||
+            kind.hasQueue() && !(findTarget(event) && takesDeferred(event)))
+        {
+            return REFUSED;
+        }
+        final ErrorCode status = kind.admit(event, source(event), sourceOffset(event));
+        if (ErrorCode.OK != status)
+        {
+            return null == status ? NOT_READY : refuse(event, status);
+        }
+
+        fields.inQueue(event.topicId, event.queueId, 0);
+        fields.tagHash = event.tagHash;
+        fields.userFlag = event.userFlag;
+        fields.bornDelayMs = writer.storeTimestampMs() - event.bornTimestampMs;
+        fields.bornTimestampMs = event.bornTimestampMs;
+        fields.producerId = event.producerId;
+        fields.producerSequence = event.producerSequence;
+        fields.producerEpoch = event.producerEpoch;
+        kind.header(event, fields);
         return DONE;
     }
 
@@ -409,16 +329,6 @@ public final class MessageAppender
     private int sourceOffset(final BrokerEvent event)
     {
         return null == event.largePayload ? slab.offset(event.slabPosition) : 0;
-    }
-
-    private static boolean isHalf(final BrokerEvent event)
-    {
-        return HalfSend.isMarked(event.queueId) && EventKind.SEND == event.kind;
-    }
-
-    private static int queueId(final BrokerEvent event)
-    {
-        return isHalf(event) ? HalfSend.queueId(event.queueId) : event.queueId;
     }
 
     /**
@@ -509,7 +419,8 @@ public final class MessageAppender
         }
 
         final long position = log.position();
-        event.endPosition = EventKind.SEND_DELAYED == event.kind ? writer.publishMetadata() : writer.publish();
+        event.endPosition = EventKind.SEND_DEFERRED == event.kind && event.sendKind.isAppliedAtCommit() ?
+            writer.publishMetadata() : writer.publish();
         if (null != targetKeys)
         {
             lastValues.onAppended(log.buffer(), openPayload - extensionLength - RecordLayout.HEADER_LENGTH, position);
@@ -533,10 +444,15 @@ public final class MessageAppender
     /** Claim a record and write its header; where its keys begin, or why there is none. */
     private int claim(final BrokerEvent event, final long queueOffset, final int index)
     {
+        if (EventKind.SEND_DEFERRED == event.kind)
+        {
+            extensionLength = RecordLayout.EXTENSION_LENGTH;
+            return writer.claim(fields, keysLength, propertiesLength, bodyLength);
+        }
+
         final long storeTimestampMs = writer.storeTimestampMs();
-        final boolean isTimer = EventKind.SEND_DELAYED == event.kind;
-        final long bornDelayMs = isTimer ? timers.delayMs(dueMs) : storeTimestampMs - event.bornTimestampMs;
-        final boolean isExtended = isTimer || RecordHeaderEncoder.needsExtension(
+        final long bornDelayMs = storeTimestampMs - event.bornTimestampMs;
+        final boolean isExtended = RecordHeaderEncoder.needsExtension(
             event.producerId, event.producerSequence, event.producerEpoch, 0, bornDelayMs);
         extensionLength = isExtended ? RecordLayout.EXTENSION_LENGTH : 0;
         final int record = writer.claim(extensionLength + payloadLength());
@@ -545,10 +461,10 @@ public final class MessageAppender
             return record;
         }
 
-        log.header().type(isTimer ? RecordType.TIMER : isHalf(event) ? RecordType.HALF : RecordType.MESSAGE)
-            .termAndTopic(writer.term(), isTimer && Delay.RECALL == event.delayKind ? 0 : event.topicId)
+        log.header().type(RecordType.MESSAGE)
+            .termAndTopic(writer.term(), event.topicId)
             .queueOffset(queueOffset)
-            .storeTimestampAndQueue(storeTimestampMs, queueId(event))
+            .storeTimestampAndQueue(storeTimestampMs, event.queueId)
             .tagHashAndUserFlag(tagHash, userFlag)
             .bornDelayAndLengths(bornDelayMs, keysLength, propertiesLength);
         if (isExtended)

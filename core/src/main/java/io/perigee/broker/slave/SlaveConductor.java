@@ -67,7 +67,7 @@ public final class SlaveConductor implements Duty
     @Override
     public void onClose()
     {
-        CloseHelper.closeAll(fetch, repairs);
+        CloseHelper.closeAll(fetch, repairs::onClose);
     }
 
     @Override
@@ -127,7 +127,7 @@ public final class SlaveConductor implements Duty
             storeMaster();
             fetch.report("following " + fetch.session());
         }
-        return isFollowing ? repairs.doWork(nowNs) : 0;
+        return isFollowing ? repairs.perform(nowNs) : 0;
     }
 
     private void storeMaster()

@@ -2,6 +2,8 @@ package io.perigee.broker.state;
 
 import io.perigee.protocol.ReplicaRole;
 
+import java.util.List;
+
 /**
  * What the agents of a master or slave share about replication. Each field names its writer.
  */
@@ -29,6 +31,8 @@ public final class ReplicaState
     public volatile boolean isPromoted;
     /** Whether this master is known to have had no slave or mirror in its last run. */
     public volatile boolean wasAlone;
+    /** Slaves and mirrors that may have the log, also absent ones; -1 for unknown ones. The fetch loader. */
+    public volatile List<Integer> slaveIds = List.of();
 
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";

@@ -1,10 +1,14 @@
 package io.perigee.broker.timer;
 
+import io.perigee.broker.append.LoadedMessage;
+import io.perigee.broker.append.RecordFields;
+import io.perigee.broker.append.RecordLoad;
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Feature;
-import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.session.User;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.topic.Topic;
@@ -12,25 +16,22 @@ import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
-import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.collections.IntHashSet;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Decides when a new timer is due, and delivers the timers that are. Part of the sequencer, which calls it directly,
- * and not as one of the timed features.
- */
-public final class TimerCoordinator implements Feature
+import static io.perigee.broker.timer.TimerRecords.ANY_TOPIC;
+
+/** Takes new timers, and delivers those that are due. Part of the sequencer. */
+public final class TimerCoordinator implements Feature.Timed
 {
     private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(250);
     /** Bytes that are appended in one duty cycle; the last record may exceed them. */
     private static final int LENGTH_PER_CYCLE = 256 * 1024;
     private static final int TIMERS_PER_CYCLE = 128;
     private static final long REHEARSAL_INTERVAL_MS = 500;
-    private static final int ANY_TOPIC = 0;
 
     private final TimerTable table;
     private final TopicTable topics;
@@ -41,11 +42,13 @@ public final class TimerCoordinator implements Feature
     private final TimerWriter records;
     private final TimerQueue queue;
     private final TimerMover mover;
+    private final SendKind recalls;
+    private final RecordLoad load = new RecordLoad(() -> "a delayed message or its recall");
     private final TimerKey key = new TimerKey();
     /** The message of the recalls that have left the queue, and that the cursor has not passed. */
     private final TimerKey recalled = new TimerKey();
     private long recallCount;
-    /** The topics that those recalls are limited to, or {@link #ANY_TOPIC}. */
+    /** The topics that those recalls are limited to, or {@link TimerRecords#ANY_TOPIC}. */
     private final IntHashSet recalledTopics = new IntHashSet();
     private boolean hasBegun;
     private boolean hasTimers;
@@ -58,7 +61,8 @@ public final class TimerCoordinator implements Feature
         final RecordWriter writer,
         final TopicTable topics,
         final TimerTable table,
-        final TimerLoader loader)
+        final TimerLoader loader,
+        final RecordLoader recordLoader)
     {
         this.table = table;
         this.topics = topics;
@@ -66,14 +70,21 @@ public final class TimerCoordinator implements Feature
         positions = ctx.positions();
         levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
         clock = new TimerClock(ctx);
-        records = new TimerWriter(writer, log.newReader(), clock);
-        queue = new TimerQueue(loader.maxQueueSize(), loader.load);
+        records = new TimerWriter(writer, recordLoader.newMessage(), clock);
+        queue = new TimerQueue(loader, log);
+        recalls = new Recalls(this, clock, topics, writer,
+            new RecallLoader(ctx, log, recordLoader, loader.lookup), recordLoader.newMessage());
         mover = new TimerMover(table, topics, writer, records, queue, loader.move, log.retention()::wantedPosition);
     }
 
-    @Override
-    public void addRequests(final RequestTable requests)
+    public SendKind delayedSends()
     {
+        return new DelayedSends(this, clock);
+    }
+
+    public SendKind recalls()
+    {
+        return recalls;
     }
 
     @Override
@@ -105,50 +116,40 @@ public final class TimerCoordinator implements Feature
         return admitted < 0 ? admitted : (int)Math.min(0, advance());
     }
 
-    /** Why a delayed send or a recall is refused, after {@link #admit()}; OK if it is not. */
-    public ErrorCode status(final BrokerEvent send)
+    /** The same with the result of {@link SendKind#admit}. */
+    ErrorCode admitSend()
     {
-        if (Delay.RECALL != send.delayKind)
+        return switch (admit())
         {
-            return requestedMs(send) > Delay.MAX_MS ? ErrorCode.DELAY_TOO_LONG : quotaStatus(send);
-        }
-
-        if (send.tagHash > 0 && !limitRecall(send))
-        {
-            send.session.onRefusal("recall", topics.nameOf(send.topicId), null, ErrorCode.ACCESS_DENIED);
-            return ErrorCode.ACCESS_DENIED;
-        }
-
-        if (send.tagHash <= 0 || send.tagHash >= writer.appendPosition() ||
-            send.delay > clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS ||
-            !records.mayHaveTimer(send.tagHash, send.delay, send.bornTimestampMs >= 0 ? ANY_TOPIC : send.topicId))
-        {
-            return ErrorCode.RECALL_INVALID;
-        }
-        return send.delay <= clock.timeMs() ? ErrorCode.RECALL_TOO_LATE : quotaStatus(send);
-    }
-
-    /** The due time of a delayed send, or of the message of a recall, after {@link #admit()}. */
-    public long dueMs(final BrokerEvent send)
-    {
-        return switch (send.delayKind)
-        {
-            case Delay.RECALL -> send.delay;
-            case Delay.AT -> clock.timeMs() + requestedMs(send);
-            default -> dueAfter(requestedMs(send));
+            case 0 -> ErrorCode.OK;
+            case RecordWriter.NOT_READY -> null;
+            case RecordWriter.TOO_OLD -> ErrorCode.DELAY_UNSUPPORTED;
+            default -> ErrorCode.STORAGE_FULL;
         };
     }
 
-    /** The due time for a delay, after {@link #admit()}. A part of the current millisecond has passed. */
-    public long dueAfter(final long delayMs)
+    /**
+     * Append the copy of a message as a new timer, after {@link #admit()}.
+     *
+     * @param user whose quota it counts for; null for none.
+     * @return as of {@link RecordWriter#appendCopy}.
+     */
+    public long appendCopy(final LoadedMessage source, final RecordFields fields, final long delayMs, final User user)
     {
-        return clock.timeMs() + delayMs + Long.signum(delayMs);
+        final long dueMs = dueAfter(delayMs);
+        final long end = writer.appendCopy(source, TimerRecords.timer(fields, dueMs, clock.timeMs()));
+        if (end > 0)
+        {
+            onTimer(user, dueMs, end - fields.recordLength());
+        }
+
+        return end;
     }
 
-    /** The delay in the record of a timer. */
-    public long delayMs(final long dueMs)
+    /** The due time for a delay, after {@link #admit()}. A part of the current millisecond has passed. */
+    long dueAfter(final long delayMs)
     {
-        return dueMs - clock.timeMs();
+        return clock.timeMs() + delayMs + Long.signum(delayMs);
     }
 
     /** The delay of a level, counted from 1. Higher levels than the last one have its delay. */
@@ -175,7 +176,7 @@ public final class TimerCoordinator implements Feature
     }
 
     /** Count an appended timer for that quota. */
-    public void charge(final User user, final boolean isRecall, final long dueMs)
+    private void charge(final User user, final boolean isRecall, final long dueMs)
     {
         if (null != user)
         {
@@ -183,15 +184,17 @@ public final class TimerCoordinator implements Feature
         }
     }
 
-    public void onTimer(final long dueMs, final long position)
+    void onTimer(final User user, final long dueMs, final long position)
     {
+        charge(user, false, dueMs);
         hasTimers = true;
         queue.add(key.set(dueMs, position, position));
     }
 
     /** @param order position of the first record of the message. */
-    public void onRecall(final long dueMs, final long order, final long position)
+    void onRecall(final User user, final long dueMs, final long order, final long position)
     {
+        charge(user, true, dueMs);
         hasTimers = true;
         queue.add(key.set(dueMs, order, ~position));
     }
@@ -200,7 +203,8 @@ public final class TimerCoordinator implements Feature
      * Called in every duty cycle of a follower. While the leader delivers, it loads the next timers too, so that their
      * records are in memory and the code is compiled if it is elected.
      */
-    public void follow()
+    @Override
+    public void standBy()
     {
         if (table.cursor.dueMs - rehearsedMs >= REHEARSAL_INTERVAL_MS && !table.isEmpty())
         {
@@ -209,7 +213,7 @@ public final class TimerCoordinator implements Feature
         }
     }
 
-    /** Called in every duty cycle of a leader. */
+    @Override
     public boolean isDue(final long nowNs)
     {
         return (hasTimers || !table.isEmpty()) && nowNs - nextNs >= 0;
@@ -246,7 +250,7 @@ public final class TimerCoordinator implements Feature
         return Long.MAX_VALUE == timeMs ? timeMs : clock.monotonicMs(timeMs);
     }
 
-    /** Do a bounded amount of the work that is due, if any, and return how much. */
+    @Override
     public int perform(final long nowNs)
     {
         table.usage.appendChanged(writer);
@@ -302,41 +306,15 @@ public final class TimerCoordinator implements Feature
         return isRecall ? ~user.id() : user.id();
     }
 
-    private ErrorCode quotaStatus(final BrokerEvent send)
+    ErrorCode quotaStatus(final BrokerEvent send, final boolean isRecall)
     {
-        if (isWithinQuota(send.session.user, Delay.RECALL == send.delayKind))
+        if (isWithinQuota(send.session.user, isRecall))
         {
             return ErrorCode.OK;
         }
 
         send.session.onRefusal("send-delayed", topics.nameOf(send.topicId), null, ErrorCode.QUOTA_EXCEEDED);
         return ErrorCode.QUOTA_EXCEEDED;
-    }
-
-    /**
-     * Limit a user's recall to the topic that it names. The message may be on the disk, so its topic is compared when
-     * it is due. Returns false if the user may not write to the topic.
-     */
-    private boolean limitRecall(final BrokerEvent recall)
-    {
-        final User user = recall.session.user;
-        final String topic = topics.nameOf(recall.topicId);
-        // A trusted gateway asks for the limit with a negative born time.
-        if (null != user || recall.bornTimestampMs < 0)
-        {
-            recall.bornTimestampMs = -Math.max(0, recall.topicId);
-        }
-        return null == user || null != topic && user.rights().mayWrite(recall.topicId, topic);
-    }
-
-    private long requestedMs(final BrokerEvent send)
-    {
-        return switch (send.delayKind)
-        {
-            case Delay.LEVEL -> levelMs(send.delay);
-            case Delay.AT -> Math.max(0, send.delay - clock.wallMs());
-            default -> send.delay;
-        };
     }
 
     /** Deliver or drop the first timer; returns false if it is not due, or the log has no room. */
@@ -360,6 +338,13 @@ public final class TimerCoordinator implements Feature
 
     private boolean isEnded(final TimerKey first)
     {
+        final int result = records.read(load, first.position(), queue.isPrefetched(first));
+        if (RecordLoader.LOADED != result && RecordLoader.LOST != result)
+        {
+            return false;
+        }
+
+        final RecordView timer = RecordLoader.LOADED == result ? records.timer() : null;
         if (first.isRecall())
         {
             if (0 == recallCount)
@@ -367,14 +352,12 @@ public final class TimerCoordinator implements Feature
                 recalledTopics.clear();
             }
 
-            final RecordView recall = records.read(first.position());
-            recalledTopics.add(null == recall ? ANY_TOPIC : (int)Math.max(ANY_TOPIC, -recall.bornTimestampMs()));
+            recalledTopics.add(null == timer ? ANY_TOPIC : TimerRecords.recalledTopicId(timer));
             recalled.setAfter(first.dueMs, first.order);
             recallCount++;
             return true;
         }
 
-        final RecordView timer = records.read(first.position());
         if (null == timer ||
             recallCount > 0 && (recalledTopics.contains(ANY_TOPIC) || recalledTopics.contains(timer.topicId())))
         {

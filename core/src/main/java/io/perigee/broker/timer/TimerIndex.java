@@ -37,6 +37,8 @@ final class TimerIndex
     private long indexedPosition;
     private TimerSpan[] sweptSpans;
     private long sweptMinPosition;
+    private long seenRepairCount;
+    private boolean awaitsRepair;
 
     TimerIndex(
         final TimerTable table,
@@ -57,6 +59,7 @@ final class TimerIndex
     /** Do a step towards a position that is committed; returns false if it has all timers before that. */
     boolean follow(final long commitPosition, final long limitPosition)
     {
+        awaitsRepair = false;
         unchecked = null == unchecked ? new ArrayDeque<>(files.list()) : unchecked;
         if (!unchecked.isEmpty())
         {
@@ -64,6 +67,12 @@ final class TimerIndex
             return true;
         }
 
+        final long repairCount = log.repairs().repairCount();
+        if (repairCount != seenRepairCount)
+        {
+            seenRepairCount = repairCount;
+            runs.values().stream().filter((run) -> run.hasGap).toList().forEach(this::rewind);
+        }
         final TimerSpan[] spans = table.spans();
         if (spans != sweptSpans || log.minPosition() != sweptMinPosition)
         {
@@ -111,12 +120,24 @@ final class TimerIndex
         {
             errorHandler.onError(new JournalException(JournalException.Kind.INVALID, files.path(run.startPosition) +
                 " was damaged and is rebuilt from the log, nothing is lost: check the device"));
-            remove(run);
-            closeRun();
-            indexedPosition = Math.min(indexedPosition, run.startPosition);
+            rewind(run);
             return false;
         }
         return true;
+    }
+
+    /** Whether the last step of {@link #follow} has ended at a damaged record. */
+    boolean awaitsRepair()
+    {
+        return awaitsRepair;
+    }
+
+    /** Read the part of the log of a run again. */
+    private void rewind(final TimerRun run)
+    {
+        remove(run);
+        closeRun();
+        indexedPosition = Math.min(indexedPosition, run.startPosition);
     }
 
     private boolean follow(final TimerSpan span, final long limitPosition)
@@ -156,10 +177,15 @@ final class TimerIndex
             open.keys.add(scanner.key);
         }
 
+        awaitsRepair = scanner.awaitsRepair();
+        open.hasGap |= scanner.hasSkipped();
         indexedPosition = scanner.cursor();
         open.endPosition = indexedPosition;
-        open.lastPosition = scanner.lastPosition();
-        open.lastCrc = scanner.lastCrc();
+        if (scanner.lastPosition() >= position && scanner.lastPosition() < indexedPosition)
+        {
+            open.lastPosition = scanner.lastPosition();
+            open.lastCrc = scanner.lastCrc();
+        }
         if (open.keys.isFull())
         {
             closeRun();
@@ -168,7 +194,11 @@ final class TimerIndex
 
     private void closeRun()
     {
-        if (null != open)
+        if (null != open && open.startPosition == open.endPosition)
+        {
+            remove(open);
+        }
+        else if (null != open)
         {
             unwritten.add(open);
             open = null;

@@ -8,6 +8,7 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import io.perigee.transport.Transitions;
+import org.agrona.collections.LongArrayList;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -48,6 +49,9 @@ public final class TimerLoader implements Duty
 
     final TimerLoad load;
     final TimerMove move = new TimerMove();
+    final TimerPrefetch prefetch = new TimerPrefetch();
+    /** Of ingress: asks for the records of one message. */
+    final TimerLoad lookup = new TimerLoad(MIN_QUEUE_SIZE);
 
     private final TimerTable table;
     private final TimerScanner scanner;
@@ -59,6 +63,8 @@ public final class TimerLoader implements Duty
     private State state = State.FOLLOWING;
     /** Start of the last run that was searched, or the number of records that were read. */
     private long progress;
+    /** The load or the lookup, outside the state FOLLOWING. */
+    private TimerLoad served;
     private long fullUntilNs;
     private long searchStartNs;
     private long lastStepNs;
@@ -92,7 +98,7 @@ public final class TimerLoader implements Duty
             return 0;
         }
 
-        final int workCount = scanForMove() + switch (state)
+        final int workCount = scanForMove() + prefetchQueued() + switch (state)
         {
             case FOLLOWING -> follow(nowNs);
             case SEARCHING, PREFETCHING -> continueLoad(nowNs);
@@ -115,22 +121,49 @@ public final class TimerLoader implements Duty
     private int follow(final long nowNs)
     {
         final long commitPosition = positions.commit().get();
-        if (load.isOpen())
+        // The two requests take turns.
+        served = lookup.isOpen() && (load == served || !load.isOpen()) ? lookup : load;
+        if (served.isOpen())
         {
-            if (!load.isAwaited())
+            if (!served.isAwaited())
             {
-                load.answer();
+                served.answer();
             }
-            else if (commitPosition >= load.endPosition)
+            else if (commitPosition >= served.endPosition)
             {
                 // Later timers do not delay the answer.
                 searchStartNs = nowNs;
                 lastStepNs = nowNs;
-                return write(nowNs) + (index.follow(commitPosition, load.endPosition) ? 1 :
+                return write(nowNs) + (index.follow(commitPosition, served.endPosition) ? stepCount() :
                     transition(State.SEARCHING));
             }
         }
-        return write(nowNs) + (index.follow(commitPosition, commitPosition) ? 1 : 0);
+        return write(nowNs) + (index.follow(commitPosition, commitPosition) ? stepCount() : 0);
+    }
+
+    private int stepCount()
+    {
+        return index.awaitsRepair() ? 0 : 1;
+    }
+
+    private int prefetchQueued()
+    {
+        if (!prefetch.isOpen())
+        {
+            return 0;
+        }
+
+        final LongArrayList unread = prefetch.positions;
+        int length = 0;
+        while (!unread.isEmpty() && length < LENGTH_PER_CYCLE)
+        {
+            length += Math.max(RecordLayout.HEADER_LENGTH, scanner.read(unread.popLong()));
+        }
+        if (unread.isEmpty())
+        {
+            prefetch.answer();
+        }
+        return 1;
     }
 
     private int write(final long nowNs)
@@ -152,13 +185,13 @@ public final class TimerLoader implements Duty
 
     private int continueLoad(final long nowNs)
     {
-        if (!load.isAwaited())
+        if (!served.isAwaited())
         {
-            load.answer();
+            served.answer();
             return transition(State.FOLLOWING);
         }
 
-        final boolean isPaced = !load.isUrgent && nowNs - searchStartNs < MAX_PACED_NS;
+        final boolean isPaced = !served.isUrgent && nowNs - searchStartNs < MAX_PACED_NS;
         if (isPaced && nowNs - lastStepNs < PAUSE_NS)
         {
             return 0;
@@ -178,9 +211,9 @@ public final class TimerLoader implements Duty
             {
                 return transition(State.PREFETCHING);
             }
-            if (!index.search(run, load))
+            if (!index.search(run, served))
             {
-                load.restart();
+                served.restart();
                 return transition(State.FOLLOWING);
             }
             progress = run.startPosition + 1;
@@ -191,17 +224,17 @@ public final class TimerLoader implements Duty
     private int prefetch(final int maxLength)
     {
         int length = 0;
-        while (progress < load.keys.size() && length < maxLength)
+        while (progress < served.keys.size() && length < maxLength)
         {
-            length += Math.max(RecordLayout.HEADER_LENGTH, scanner.read(load.keys.get((int)progress, key).position()));
-            progress++;
+            served.keys.get((int)progress++, key);
+            length += Math.max(RecordLayout.HEADER_LENGTH, scanner.read(key.position()));
         }
 
-        if (progress < load.keys.size())
+        if (progress < served.keys.size())
         {
             return 1;
         }
-        load.answer();
+        served.answer();
         return transition(State.FOLLOWING);
     }
 
@@ -228,6 +261,10 @@ public final class TimerLoader implements Duty
                 move.count += move.cursor.isBefore(scanner.key) ? 1 : 0;
             }
             move.position = scanner.cursor();
+            if (0 == move.count && scanner.awaitsRepair())
+            {
+                return 0;
+            }
         }
 
         if (move.count > 0 || move.position >= move.endPosition)

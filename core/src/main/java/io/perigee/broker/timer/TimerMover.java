@@ -1,5 +1,7 @@
 package io.perigee.broker.timer;
 
+import io.perigee.broker.append.RecordLoad;
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordView;
@@ -26,6 +28,7 @@ final class TimerMover
     private final TimerMove move;
     private final LongSupplier wantedPosition;
     private final TimerKey key = new TimerKey();
+    private final RecordLoad load = new RecordLoad(() -> "a delayed message");
     private int doneCount;
 
     /** @param wantedPosition up to which retention would delete the log now. */
@@ -95,8 +98,14 @@ final class TimerMover
 
     private boolean isCopied(final long position)
     {
-        final RecordView timer = records.read(position);
-        if (null == timer || !records.cursor.isBefore(TimerRecords.key(timer, position, key)) ||
+        final int result = records.read(load, position, true);
+        if (RecordLoader.LOADED != result)
+        {
+            return RecordLoader.LOST == result;
+        }
+
+        final RecordView timer = records.timer();
+        if (!records.cursor.isBefore(TimerRecords.key(timer, position, key)) ||
             !key.isRecall() && null == topics.byId(timer.topicId()))
         {
             return true;

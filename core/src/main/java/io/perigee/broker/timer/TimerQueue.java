@@ -1,5 +1,8 @@
 package io.perigee.broker.timer;
 
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.CommitLog;
+
 /**
  * The timers of the next seconds, in their order. The index supplies those that were appended before a window of time
  * was opened, and later ones are added directly. So no timer waits for the index, unless the queue overflows. Part of
@@ -12,19 +15,32 @@ final class TimerQueue
 {
     /** Length of a window. The next one opens after half of it, which covers a slow force on the loader's thread. */
     static final long WINDOW_MS = 4_000;
+    private static final int PREFETCHES_PER_SEGMENT = 16;
 
     private final TimerHeap heap;
     private final TimerLoad load;
+    private final TimerPrefetch prefetch;
+    private final CommitLog log;
+    private final int prefetchLength;
     private final int refillSize;
     private final TimerKey complete = new TimerKey();
     private final TimerKey first = new TimerKey();
     private final TimerKey key = new TimerKey();
     /** End of the log when the window was opened. */
     private long openedPosition;
+    /** The records of its timers before this position are in memory; and the same after the open prefetch. */
+    private long prefetchedPosition;
+    private long requestedPosition;
+    /** The open load reads the records before this position from their segments. */
+    private long loadLimit;
 
-    TimerQueue(final int maxSize, final TimerLoad load)
+    TimerQueue(final TimerLoader loader, final CommitLog log)
     {
-        this.load = load;
+        final int maxSize = loader.maxQueueSize();
+        this.log = log;
+        load = loader.load;
+        prefetch = loader.prefetch;
+        prefetchLength = log.context().get(JournalContext.SEGMENT_LENGTH) / PREFETCHES_PER_SEGMENT;
         heap = new TimerHeap(maxSize);
         refillSize = maxSize / 2;
         clear();
@@ -41,6 +57,8 @@ final class TimerQueue
     void begin(final TimerKey cursor, final boolean hasTimers)
     {
         load.end();
+        prefetchedPosition = log.prefetchLimit();
+        requestedPosition = prefetchedPosition;
         complete.set(heap.limit.set(cursor));
         heap.laterDueMs = hasTimers ? cursor.dueMs : Long.MAX_VALUE;
     }
@@ -103,6 +121,7 @@ final class TimerQueue
         {
             takeAnswer();
         }
+        prefetch();
 
         if (!isLoading() && timeMs < openingMs())
         {
@@ -118,13 +137,55 @@ final class TimerQueue
                 heap.limit.setBefore(timeMs + WINDOW_MS);
                 heap.laterDueMs = Long.MAX_VALUE;
             }
+            loadLimit = log.prefetchLimit();
             load.submit(complete, heap.limit, openedPosition, complete.dueMs - timeMs < WINDOW_MS / 4);
+        }
+    }
+
+    /** Whether the record of one of its timers is in memory outside the tail window. */
+    boolean isPrefetched(final TimerKey timer)
+    {
+        return timer.position() < prefetchedPosition;
+    }
+
+    /** Under load a record leaves the tail window within a second, which may be before its timer is due. */
+    private void prefetch()
+    {
+        if (prefetch.isAnswered())
+        {
+            prefetch.end();
+            prefetchedPosition = requestedPosition;
+        }
+        final long limit = log.prefetchLimit();
+        if (!prefetch.isFree() || limit - prefetchedPosition < prefetchLength)
+        {
+            return;
+        }
+
+        for (int i = 0; i < heap.size(); i++)
+        {
+            final long position = heap.get(i, key).position();
+            if (position >= prefetchedPosition && position < limit)
+            {
+                prefetch.positions.addLong(position);
+            }
+        }
+        requestedPosition = limit;
+        if (prefetch.positions.isEmpty())
+        {
+            prefetchedPosition = limit;
+        }
+        else
+        {
+            prefetch.submit();
         }
     }
 
     private void takeAnswer()
     {
         final TimerHeap keys = load.keys;
+        prefetchedPosition = Math.min(prefetchedPosition, loadLimit);
+        requestedPosition = Math.min(requestedPosition, loadLimit);
         for (int i = 0; i < keys.size(); i++)
         {
             heap.add(keys.get(i, key));

@@ -1,5 +1,6 @@
 package io.perigee.broker.timer;
 
+import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -27,6 +28,8 @@ public final class TimerRecords
 {
     /** Topic id of a recall. */
     static final int RECALLS = 0;
+    /** Of a recall that is not limited to a topic. */
+    static final int ANY_TOPIC = 0;
 
     static final int CURSOR_DUE = 0;
     static final int CURSOR_ORDER = 1;
@@ -62,6 +65,63 @@ public final class TimerRecords
         }
         return target.set(
             timer.queueOffset(), RecordType.TIMER == timer.type() ? position : timer.producerSequence(), position);
+    }
+
+    static RecordFields timer(final RecordFields fields, final long dueMs, final long timeMs)
+    {
+        fields.type = RecordType.TIMER;
+        fields.queueOffset = dueMs;
+        fields.bornDelayMs = dueMs - timeMs;
+        return fields;
+    }
+
+    /** Make a timer the recall of the message with an order, if that has a topic or for {@link #ANY_TOPIC}. */
+    static void recall(final RecordFields timer, final long order, final int topicId)
+    {
+        timer.topicId = RECALLS;
+        timer.tagHash = order;
+        timer.userFlag = (int)(order >>> Integer.SIZE);
+        timer.bornTimestampMs = ANY_TOPIC == topicId ? Math.max(0, timer.bornTimestampMs) : -topicId;
+    }
+
+    /** The only topic whose message a recall may end, or {@link #ANY_TOPIC}. */
+    static int recalledTopicId(final RecordView recall)
+    {
+        return (int)Math.max(ANY_TOPIC, -recall.bornTimestampMs());
+    }
+
+    /** Make the copy of a timer replace the record that ends at a position. */
+    static RecordFields copy(final RecordFields fields, final long order, final long sourceEndPosition)
+    {
+        fields.type = RecordType.TIMER_COPY;
+        fields.producerId = sourceEndPosition - fields.recordLength();
+        fields.producerSequence = order;
+        return fields;
+    }
+
+    static long sourceEndPosition(final RecordView copy)
+    {
+        return copy.producerId() + copy.length();
+    }
+
+    /** Make a message the delivery of a timer, which moves the cursor to its key. */
+    static RecordFields delivery(final RecordFields message, final TimerKey key, final TimerKey cursor)
+    {
+        message.bornDelayMs = key.dueMs - cursor.dueMs;
+        message.producerId = DelayedMessages.PRODUCER_ID;
+        message.producerSequence = ~key.order;
+        return message;
+    }
+
+    static long deliveredOrder(final RecordView delivery)
+    {
+        return ~delivery.producerSequence();
+    }
+
+    /** Position of the message that a retry is a copy of. */
+    static long failedPosition(final RecordView retry)
+    {
+        return retry.producerSequence();
     }
 
     /** The time in the place of the born delay. */

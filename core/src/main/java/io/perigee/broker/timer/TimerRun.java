@@ -10,6 +10,8 @@ final class TimerRun
 {
     final long startPosition;
     long endPosition;
+    /** Whether lost records were left out. Such a run is rebuilt after a repair, and after a start. */
+    boolean hasGap;
     /** Start and CRC of its last record, which tie the file to the log. */
     long lastPosition;
     int lastCrc;
@@ -35,6 +37,15 @@ final class TimerRun
         startPosition = header.startPosition();
         endPosition = header.endPosition();
         lastPosition = header.lastPosition();
-        lastCrc = header.lastCrc();
+        lastCrc = ~header.lastCrc();
+    }
+
+    /**
+     * Only the complement of the CRC ties a file to the log. So a start rejects the files of runs with gaps, and all of
+     * version 0.3, which may have gaps too.
+     */
+    TimerFile.Header newHeader()
+    {
+        return new TimerFile.Header(startPosition, endPosition, lastPosition, hasGap ? lastCrc : ~lastCrc, keys.size());
     }
 }

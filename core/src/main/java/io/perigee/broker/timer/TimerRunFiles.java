@@ -48,8 +48,7 @@ final class TimerRunFiles
     /** Write the keys of a run, which stay in its memory. */
     void write(final TimerRun run)
     {
-        final TimerFile.Header header =
-            new TimerFile.Header(run.startPosition, run.endPosition, run.lastPosition, run.lastCrc, run.keys.size());
+        final TimerFile.Header header = run.newHeader();
         run.keys.sort();
         run.header = header;
         storageIo.createDirectories(directory, false);

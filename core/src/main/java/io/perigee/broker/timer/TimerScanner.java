@@ -3,13 +3,13 @@ package io.perigee.broker.timer;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogScanner;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
-import io.perigee.journal.storage.JournalException;
 import org.agrona.ErrorHandler;
 
 /**
- * Finds the timers in a part of a segment. It reports damaged records, and continues after them. Part of the
+ * Finds the timers in a part of a segment. It stops at damage, unless no replica has the record. Part of the
  * {@link TimerLoader}.
  */
 final class TimerScanner
@@ -22,6 +22,7 @@ final class TimerScanner
 
     private final CommitLog log;
     private final LogReader reader;
+    private final RepairingReader repairing;
     private final ErrorHandler errorHandler;
     private final RecordView record = new RecordView();
     private long cursor;
@@ -29,17 +30,22 @@ final class TimerScanner
     private long stepEndPosition;
     private long lastPosition;
     private int lastCrc;
+    private boolean awaitsRepair;
+    private boolean hasSkipped;
 
     TimerScanner(final CommitLog log, final ErrorHandler errorHandler)
     {
         this.log = log;
         this.reader = log.newReader();
+        this.repairing = new RepairingReader(log, reader);
         this.errorHandler = errorHandler;
     }
 
     /** Start a step between two borders of committed records. */
     void begin(final long position, final long newEndPosition)
     {
+        awaitsRepair = false;
+        hasSkipped = false;
         cursor = position;
         endPosition = newEndPosition;
         stepEndPosition = Math.min(endPosition, position + STEP_LENGTH);
@@ -63,11 +69,14 @@ final class TimerScanner
                     return true;
                 }
             }
+            else if (RepairingReader.REPAIRING == length)
+            {
+                awaitsRepair = true;
+                return false;
+            }
             else
             {
-                final long found = LogReader.DAMAGED != length ? LogScanner.NOT_FOUND :
-                    log.newScanner().search(position + RecordLayout.ALIGNMENT, endPosition);
-                cursor = LogScanner.NOT_FOUND == found ? endPosition : found;
+                cursor = RepairingReader.LOST == length ? skip(position) : endPosition;
             }
         }
         return false;
@@ -90,17 +99,22 @@ final class TimerScanner
         return lastCrc;
     }
 
-    /** Read a record into memory; the result is that of {@link LogReader#verifiedAt}. */
+    /** Whether this step has ended at a damaged record. */
+    boolean awaitsRepair()
+    {
+        return awaitsRepair;
+    }
+
+    /** Whether this step has left out lost records. */
+    boolean hasSkipped()
+    {
+        return hasSkipped;
+    }
+
+    /** Read a record into memory; the result is that of {@link RepairingReader#read}. */
     int read(final long position)
     {
-        final int length = reader.verifiedAt(position);
-        if (LogReader.DAMAGED == length)
-        {
-            errorHandler.onError(new JournalException(JournalException.Kind.INVALID,
-                "a delayed message may be lost: the record at position " + position + " in " +
-                reader.fileName(position) + " " + reader.defect()));
-        }
-        return length;
+        return repairing.read(position);
     }
 
     /** Whether the log has a record with this CRC, which then stands for all records before it. */
@@ -112,5 +126,13 @@ final class TimerScanner
     void release()
     {
         reader.release();
+    }
+
+    private long skip(final long position)
+    {
+        hasSkipped = true;
+        errorHandler.onError(repairing.loss("a delayed message may be lost", position));
+        final long found = log.newScanner().search(position + RecordLayout.ALIGNMENT, endPosition);
+        return LogScanner.NOT_FOUND == found ? endPosition : found;
     }
 }

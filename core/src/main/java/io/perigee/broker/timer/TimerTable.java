@@ -162,7 +162,7 @@ public final class TimerTable implements ReplicatedTable
     {
         if (TimerRecords.isDelivery(record))
         {
-            cursor.setAfter(cursor.dueMs + TimerRecords.delayMs(record), ~record.producerSequence());
+            cursor.setAfter(cursor.dueMs + TimerRecords.delayMs(record), TimerRecords.deliveredOrder(record));
             timeMs = Math.max(timeMs, cursor.dueMs);
             add(record.topicId(), -1, -record.length());
             deliveredBytes += record.length();
@@ -182,7 +182,7 @@ public final class TimerTable implements ReplicatedTable
         enter(position, position + record.length());
         if (record.reconsumeCount() > 0)
         {
-            retries.add(record.producerSequence(), record.topicId(), key.dueMs, key.order);
+            retries.add(TimerRecords.failedPosition(record), record.topicId(), key.dueMs, key.order);
         }
     }
 
@@ -190,7 +190,7 @@ public final class TimerTable implements ReplicatedTable
     {
         TimerRecords.key(record, position, key);
         enter(position, position + record.length());
-        movedPosition = record.producerId() + record.length();
+        movedPosition = TimerRecords.sourceEndPosition(record);
     }
 
     private void applyMark(final RecordView mark)

@@ -1,11 +1,10 @@
 package io.perigee.broker.timer;
 
+import io.perigee.broker.append.LoadedMessage;
+import io.perigee.broker.append.RecordFields;
+import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.append.RecordWriter;
-import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.topic.TopicQueue;
-import io.perigee.journal.log.LogAppender;
-import io.perigee.journal.log.LogReader;
-import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
@@ -23,19 +22,16 @@ final class TimerWriter
     long movedPosition;
 
     private final RecordWriter writer;
-    private final LogAppender log;
-    private final LogReader logReader;
-    private final MessageReader reader;
+    private final LoadedMessage stored;
+    private final RecordFields fields = new RecordFields();
     private final TimerClock clock;
     private final UnsafeBuffer mark = new UnsafeBuffer(new byte[TimerRecords.MARK_LENGTH]);
     private long clockOffsetMs;
 
-    TimerWriter(final RecordWriter writer, final LogReader reader, final TimerClock clock)
+    TimerWriter(final RecordWriter writer, final LoadedMessage stored, final TimerClock clock)
     {
         this.writer = writer;
-        this.log = writer.appender();
-        this.logReader = reader;
-        this.reader = new MessageReader(reader);
+        this.stored = stored;
         this.clock = clock;
     }
 
@@ -46,33 +42,21 @@ final class TimerWriter
         clockOffsetMs = table.clockOffsetMs;
     }
 
-    /** Read the timer at a position, for the next delivery or copy; null if it is damaged. */
-    RecordView read(final long position)
+    /** Read a timer for the next delivery or copy, as {@link LoadedMessage#read} does. */
+    int read(final RecordLoad load, final long position, final boolean isPrefetched)
     {
-        return reader.verifiedAt(position, 0) > 0 ? reader.message().view() : null;
+        return stored.read(load, position, isPrefetched);
     }
 
-    /**
-     * Whether the message of a recall may be at a position before the end of the log. Outside the tail window the
-     * result is true, because a read could wait for the disk.
-     *
-     * @param topicId that the message must have; 0 for any.
-     */
-    boolean mayHaveTimer(final long position, final long dueMs, final int topicId)
+    /** That of the last successful read. */
+    RecordView timer()
     {
-        if (!logReader.isInWindow(position))
-        {
-            return true;
-        }
-
-        final RecordView timer = 0 == position % RecordLayout.ALIGNMENT ? read(position) : null;
-        return null != timer && RecordType.TIMER == timer.type() && TimerRecords.RECALLS != timer.topicId() &&
-            dueMs == timer.queueOffset() && (0 == topicId || topicId == timer.topicId());
+        return stored.view();
     }
 
     void release()
     {
-        reader.release();
+        stored.release();
     }
 
     /** Store the offset of the clock if it has changed. All results are those of the {@link RecordWriter}. */
@@ -104,8 +88,8 @@ final class TimerWriter
     {
         final long marked = key.dueMs - cursor.dueMs > Integer.MAX_VALUE ?
             mark(key.dueMs, -1, movedPosition, 0, 0, 0) : 0;
-        final long end = marked < 0 ? marked : append(RecordType.MESSAGE, queue.queueId(), queue.nextAppendOffset,
-            key.dueMs - cursor.dueMs, DelayedMessages.PRODUCER_ID, ~key.order);
+        fields.copyOf(timer()).inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
+        final long end = marked < 0 ? marked : writer.appendCopy(stored, TimerRecords.delivery(fields, key, cursor));
         if (end > 0)
         {
             queue.nextAppendOffset++;
@@ -117,47 +101,11 @@ final class TimerWriter
     /** Append a copy of the timer that was read last, which replaces it. */
     long copy(final TimerKey key)
     {
-        final RecordView timer = reader.message().view();
-        final long sourceEndPosition = key.position() + timer.length();
-        final long end = append(RecordType.TIMER_COPY, timer.queueId(), key.dueMs, 0, key.position(), key.order);
+        final long sourceEndPosition = key.position() + timer().length();
+        fields.copyOf(timer());
+        final long end = writer.appendCopy(stored, TimerRecords.copy(fields, key.order, sourceEndPosition));
         movedPosition = end > 0 ? sourceEndPosition : movedPosition;
         return end;
-    }
-
-    private long append(
-        final int type,
-        final int queueId,
-        final long queueOffset,
-        final long delayMs,
-        final long producerId,
-        final long sequence)
-    {
-        final RecordView timer = reader.message().view();
-        final int attributesLength = timer.keysLength() + timer.propertiesLength();
-        final int bodyLength = timer.bodyLength();
-        final int record = writer.hasRoomForWaiting(timer.length()) ?
-            writer.claim(RecordLayout.EXTENSION_LENGTH + attributesLength + bodyLength) : RecordWriter.STORAGE_FULL;
-        if (record < 0)
-        {
-            return record;
-        }
-
-        log.header().type(type)
-            .termAndTopic(writer.term(), timer.topicId())
-            .queueOffset(queueOffset)
-            .storeTimestampAndQueue(writer.storeTimestampMs(), queueId)
-            .tagHashAndUserFlag(timer.tagHash(), timer.userFlag())
-            .bornDelayAndLengths(delayMs, timer.keysLength(), timer.propertiesLength())
-            .extension(producerId, sequence, timer.originLength(), timer.reconsumeCount(), timer.bornTimestampMs());
-
-        final int payload = record + RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH;
-        log.buffer().putBytes(payload, timer.buffer(), timer.keysOffset(), attributesLength);
-        if (bodyLength > 0 && !reader.copyBody(log.buffer(), payload + attributesLength))
-        {
-            log.abandon();
-            return RecordWriter.NOT_READY;
-        }
-        return writer.publishMetadata();
     }
 
     private long mark(

@@ -1,7 +1,9 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.BrokerEvent;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
@@ -10,7 +12,7 @@ import io.perigee.protocol.access.Right;
 import org.agrona.DirectBuffer;
 
 /** Opens a transaction for each half message that the sequencer appends. */
-public final class HalfMessages
+final class HalfMessages implements SendKind
 {
     private static final long GOLDEN_RATIO = 0x9E37_79B9_7F4A_7C15L;
 
@@ -40,12 +42,7 @@ public final class HalfMessages
         this.maxOpen = maxOpen;
     }
 
-    /**
-     * Decide on a half message, before its record is claimed.
-     *
-     * @param offset of its payload in the buffer.
-     * @return OK, why it is refused, or null to ask again in the next cycle.
-     */
+    @Override
     public ErrorCode admit(final BrokerEvent send, final DirectBuffer buffer, final int offset)
     {
         properties = HalfProperties.read(buffer, offset + send.keysLength, send.propertiesLength);
@@ -82,13 +79,19 @@ public final class HalfMessages
         return ErrorCode.OK;
     }
 
-    /** Of the transaction of the message that was admitted last. */
-    public long id()
+    @Override
+    public void header(final BrokerEvent send, final RecordFields fields)
     {
-        return id;
+        TransactionRecords.half(fields, id);
     }
 
-    /** The record of that message is appended. */
+    @Override
+    public boolean isAppliedAtCommit()
+    {
+        return false;
+    }
+
+    @Override
     public void onAppended(final BrokerEvent send)
     {
         if (null == topics.byId(send.topicId))
@@ -97,7 +100,7 @@ public final class HalfMessages
             return;
         }
         final Transaction open = new Transaction(id, properties.group(), send.topicId,
-            HalfSend.queueId(send.queueId), writer.storeTimestampMs(), properties.immunitySeconds());
+            send.queueId, writer.storeTimestampMs(), properties.immunitySeconds());
         table.add(open, send.position, send.recordLength);
         schedule.start(open, open.startMs, schedule.nowMs());
     }

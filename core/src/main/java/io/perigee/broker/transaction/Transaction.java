@@ -1,5 +1,6 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordLoad;
 import io.perigee.protocol.TransactionOutcome;
 
 /** An open transaction. Belongs to the owner of its table. */
@@ -34,9 +35,8 @@ final class Transaction
     long endPosition;
     /** Whether a copy of the half message is appended and not committed yet. */
     boolean isMoving;
-    boolean isLoading;
-    /** Until when the record at its position counts as in memory, by the monotonic clock. */
-    long loadedUntilMs = Long.MIN_VALUE;
+    /** Null until the half message is read. */
+    private RecordLoad load;
 
     Transaction(
         final long id,
@@ -57,6 +57,12 @@ final class Transaction
     boolean isEnding()
     {
         return TransactionOutcome.NONE != outcome;
+    }
+
+    RecordLoad load()
+    {
+        load = null == load ? new RecordLoad(() -> "the message of " + this) : load;
+        return load;
     }
 
     @Override

@@ -1,9 +1,11 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
+import io.perigee.broker.request.SendKind;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -19,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * Has the parts that the requests of transactions share. By itself it gives up transactions after their last check, and
  * moves old half messages to the end of the log. Part of the sequencer.
  */
-public final class TransactionCoordinator implements Feature
+public final class TransactionCoordinator implements Feature.Timed
 {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Transactions that one duty cycle gives up at most, and the same for moves. */
@@ -37,7 +39,6 @@ public final class TransactionCoordinator implements Feature
     final CheckSchedule schedule;
     final TransactionWriter records;
     private final TopicCoordinator topicCoordinator;
-    private final HalfMessageLoader loader;
     private final TransactionCounters counters;
     private final HalfMessages halves;
     private final long segmentLength;
@@ -49,31 +50,25 @@ public final class TransactionCoordinator implements Feature
         final RecordWriter writer,
         final TransactionTable table,
         final TopicTable topics,
-        final TopicCoordinator topicCoordinator)
+        final TopicCoordinator topicCoordinator,
+        final RecordLoader loader)
     {
         this.writer = writer;
         this.table = table;
         this.topics = topics;
         this.topicCoordinator = topicCoordinator;
-        loader = new HalfMessageLoader(log.newReader(), ctx.errorHandler());
         counters = new TransactionCounters(ctx);
         schedule = new CheckSchedule(ctx, table, counters);
-        records = new TransactionWriter(writer, table, topics, loader, log.newReader(), counters,
+        records = new TransactionWriter(writer, table, topics, loader.newMessage(), counters,
             ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
         halves = new HalfMessages(
             writer, table, topics, schedule, log.logId(), ctx.get(BrokerContext.MAX_TRANSACTIONS));
         segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
     }
 
-    public HalfMessages halves()
+    public SendKind halves()
     {
         return halves;
-    }
-
-    /** For a thread that may wait. */
-    public Duty loader()
-    {
-        return loader;
     }
 
     /** For a thread that may wait. */
@@ -99,12 +94,13 @@ public final class TransactionCoordinator implements Feature
         return true;
     }
 
-    /** As for a timed feature, but called directly: a third class would make that call megamorphic. */
+    @Override
     public boolean isDue(final long nowNs)
     {
         return nowNs - nextNs >= 0 && table.count() > 0;
     }
 
+    @Override
     public int perform(final long nowNs)
     {
         if (!isDue(nowNs) || !writer.hasWindow())
@@ -114,7 +110,7 @@ public final class TransactionCoordinator implements Feature
 
         final long nowMs = schedule.nowMs();
         final long limitPosition = writer.appendPosition() + COPY_LENGTH;
-        final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition, nowMs);
+        final int count = giveUpUnanswered(limitPosition, nowMs) + moveOldest(limitPosition);
         nextNs = count > 0 ? nowNs : nowNs + INTERVAL_NS;
 
         return count;
@@ -129,7 +125,7 @@ public final class TransactionCoordinator implements Feature
         int count = 0;
         for (final Transaction open : unanswered)
         {
-            if (null != queue && writer.appendPosition() < limitPosition && records.giveUp(open, queue, nowMs) > 0)
+            if (null != queue && writer.appendPosition() < limitPosition && records.giveUp(open, queue) > 0)
             {
                 count++;
             }
@@ -138,7 +134,7 @@ public final class TransactionCoordinator implements Feature
         return count;
     }
 
-    private int moveOldest(final long limitPosition, final long nowMs)
+    private int moveOldest(final long limitPosition)
     {
         final long keptPosition = writer.appendPosition() - Math.max(KEPT_COPIES * table.lengthBytes(),
             writer.isStorageLimited() ? segmentLength : KEPT_SEGMENTS * segmentLength);
@@ -151,7 +147,7 @@ public final class TransactionCoordinator implements Feature
         for (final Transaction open : table.all().stream().limit(STEP_COUNT).toList())
         {
             if (open.position < keptPosition && !open.isMoving && !open.isEnding() &&
-                writer.appendPosition() < limitPosition && records.move(open, nowMs) > 0)
+                writer.appendPosition() < limitPosition && records.move(open) > 0)
             {
                 count++;
             }

@@ -1,5 +1,6 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
@@ -71,8 +72,8 @@ final class TransactionEndRequest extends TransactionRequest
 
         final long nowMs = transactions.schedule.nowMs();
         final long result = TransactionOutcome.COMMITTED == wanted ?
-            transactions.records.commit(open, nowMs) : transactions.records.rollBack(open);
-        if (RecordWriter.STORAGE_FULL == result)
+            transactions.records.commit(open) : transactions.records.rollBack(open);
+        if (RecordWriter.STORAGE_FULL == result || RecordLoader.REPAIRING == result)
         {
             transactions.schedule.onRefusedEnd(open, nowMs);
         }

@@ -111,7 +111,7 @@ final class TransactionQueryRequest extends Request
             schedule.onCheck(due, session.id, nowMs);
             schedule.implied.onCheck(session.id, due.id);
             // The producer reads the message next.
-            transactions.records.isInMemory(due, nowMs);
+            transactions.records.prefetch(due);
             // With an immunity time of 0 the half message may not be committed yet.
             endPosition = Math.max(endPosition, due.position + due.lengthBytes);
         }

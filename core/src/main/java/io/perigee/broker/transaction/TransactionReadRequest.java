@@ -49,8 +49,7 @@ final class TransactionReadRequest extends TransactionRequest
         }
 
         part = new byte[Math.min(HalfSend.PART_LENGTH, open.lengthBytes - partOffset)];
-        final long result =
-            transactions.records.read(open, partOffset, new UnsafeBuffer(part), transactions.schedule.nowMs());
+        final long result = transactions.records.read(open, partOffset, new UnsafeBuffer(part));
 
         return 0 == result || finishAppend(open, result);
     }

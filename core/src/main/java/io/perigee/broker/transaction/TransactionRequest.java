@@ -1,5 +1,6 @@
 package io.perigee.broker.transaction;
 
+import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.request.Request;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderEncoder;
@@ -70,6 +71,7 @@ abstract class TransactionRequest extends Request
     final boolean finishAppend(final Transaction open, final long result)
     {
         return result > 0 ? finishEnded(open) :
-            TransactionWriter.LOADING == result ? finish(ErrorCode.TRANSACTION_LOADING) : refuseAppend(result);
+            RecordLoader.LOADING == result || RecordLoader.REPAIRING == result ?
+            finish(ErrorCode.TRANSACTION_LOADING) : refuseAppend(result);
     }
 }

@@ -95,13 +95,9 @@ public final class TransactionTable implements ReplicatedTable
         {
             applyHalf(record, position);
         }
-        else if (RecordType.TRANSACTION_END == type)
+        else if (TransactionRecords.isEnd(record))
         {
-            end(record.queueOffset(), TransactionOutcome.of(record.userFlag()));
-        }
-        else if (isDelivery(record))
-        {
-            end(record.producerSequence(), TransactionOutcome.of(record.producerEpoch()));
+            end(TransactionRecords.id(record), TransactionRecords.outcome(record));
         }
         else if (RecordType.TOPIC_DELETE == type)
         {
@@ -113,9 +109,7 @@ public final class TransactionTable implements ReplicatedTable
     public void revert(final RecordView record, final long position)
     {
         final boolean isHalf = RecordType.HALF == record.type();
-        final boolean hasId = isHalf || RecordType.TRANSACTION_END == record.type();
-        final Transaction open =
-            hasId ? get(record.queueOffset()) : isDelivery(record) ? get(record.producerSequence()) : null;
+        final Transaction open = isHalf || TransactionRecords.isEnd(record) ? get(TransactionRecords.id(record)) : null;
         if (null == open)
         {
             return;
@@ -229,18 +223,18 @@ public final class TransactionTable implements ReplicatedTable
 
     private void applyHalf(final RecordView record, final long position)
     {
-        Transaction open = get(record.queueOffset());
+        final long id = TransactionRecords.id(record);
+        Transaction open = get(id);
         if (null != open)
         {
             remove(open);
             open.isMoving = false;
-            open.loadedUntilMs = Long.MIN_VALUE;
         }
         else if (null != topics.byId(record.topicId()))
         {
             final HalfProperties properties =
                 HalfProperties.read(record.buffer(), record.propertiesOffset(), record.propertiesLength());
-            open = new Transaction(record.queueOffset(), properties.group(), record.topicId(), record.queueId(),
+            open = new Transaction(id, properties.group(), record.topicId(), record.queueId(),
                 record.storeTimestampMs(), properties.immunitySeconds());
         }
         if (null != open)
@@ -285,10 +279,5 @@ public final class TransactionTable implements ReplicatedTable
         lengthBytes += addedLength;
         count = byId.size();
         oldestStartMs = byPosition.isEmpty() ? 0 : byPosition.firstEntry().getValue().startMs;
-    }
-
-    private static boolean isDelivery(final RecordView record)
-    {
-        return RecordType.MESSAGE == record.type() && PRODUCER_ID == record.producerId();
     }
 }

@@ -5,6 +5,7 @@ import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogSegment;
 import io.perigee.journal.log.MessageReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.log.SegmentTable;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.record.RecordLayout;
@@ -77,6 +78,7 @@ public final class KeyIndex implements AutoCloseable
     private long damagePosition = -1;
     private long damagedStretches;
     private long discardedFiles;
+    private long seenRepairCount;
 
     /** Create for a log. Its files are opened by the first call of {@link #doWork(long, long, long)}. */
     public KeyIndex(final CommitLog log)
@@ -119,6 +121,7 @@ public final class KeyIndex implements AutoCloseable
             reader.release();
             return 1;
         }
+        removeRepaired();
         int workCount = trim();
         if (null != memory && memory.isSealed())
         {
@@ -171,7 +174,8 @@ public final class KeyIndex implements AutoCloseable
     /** A lookup for the housekeeping agent, to be used again and again. */
     public KeyLookup newLookup()
     {
-        return new KeyLookup(this, new MessageReader(log.newReader()));
+        final LogReader records = log.newReader();
+        return new KeyLookup(this, new MessageReader(records), new RepairingReader(log, records));
     }
 
     /** Close the files. The next start rebuilds the part in memory from the log. */
@@ -187,6 +191,12 @@ public final class KeyIndex implements AutoCloseable
     KeyHash keyHash()
     {
         return keyHash;
+    }
+
+    /** Whether a run lacks records that a repair may bring back. */
+    boolean awaitsRepair(final KeyIndexRun run)
+    {
+        return run.gapPosition >= 0 && log.repairs().request(run.gapPosition);
     }
 
     /** The last run that starts before a position, or null. */
@@ -268,6 +278,21 @@ public final class KeyIndex implements AutoCloseable
         return workCount;
     }
 
+    /** After a repair, the runs that have left out damage are read again. */
+    private void removeRepaired()
+    {
+        final long repairCount = log.repairs().repairCount();
+        if (repairCount != seenRepairCount)
+        {
+            seenRepairCount = repairCount;
+            for (final KeyIndexRun run : runs.stream().filter((candidate) -> candidate.gapPosition >= 0).toList())
+            {
+                remove(run);
+                indexedPosition = Math.min(indexedPosition, run.beginPosition);
+            }
+        }
+    }
+
     private void remove(final KeyIndexRun run)
     {
         runs.remove(run);
@@ -289,6 +314,7 @@ public final class KeyIndex implements AutoCloseable
         final SortedRun sorted = writer.write(memory);
         if (null != sorted)
         {
+            sorted.gapPosition = memory.gapPosition;
             runs.set(runs.indexOf(memory), sorted);
             spareEntries = memory.entries();
             memory = null;
@@ -397,7 +423,7 @@ public final class KeyIndex implements AutoCloseable
         {
             return available;
         }
-        if (position < recoveredPosition)
+        if (position < recoveredPosition || !reader.isInWindow(position))
         {
             return Math.max(0, reader.verifiedAt(position));
         }
@@ -417,6 +443,8 @@ public final class KeyIndex implements AutoCloseable
         if (position != damagePosition)
         {
             damagedStretches++;
+            log.repairs().request(position);
+            memory.gapPosition = memory.gapPosition < 0 ? position : memory.gapPosition;
         }
         final long end = Math.min(limit, position + BYTES_PER_CYCLE / RecordLayout.ALIGNMENT);
         long next = position + RecordLayout.ALIGNMENT;

@@ -63,7 +63,7 @@ public final class KeyIndexFileCheck
                 KeyIndexBlock.position(damagedBlock), KeyIndexBlock.LENGTH, "the block does not match its checksum");
         }
         // A damaged record is reported by the check of the log.
-        final boolean isOfOtherLog = run.lastRecordPosition >= 0 &&
+        final boolean isOfOtherLog = run.lastRecordPosition >= 0 && run.lastRecordPosition < run.endPosition &&
             RecordDefect.NONE == scanner.verify(run.lastRecordPosition) && scanner.crc() != run.lastRecordCrc;
         return isOfOtherLog ? new Damage(0, 0, "the file was built from another log") : null;
     }

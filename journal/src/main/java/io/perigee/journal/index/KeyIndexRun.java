@@ -16,6 +16,8 @@ abstract class KeyIndexRun
     /** Position of the last message, -1 if there is none. */
     long lastRecordPosition = -1;
     int lastRecordCrc;
+    /** Start of the first damage that was left out, -1 if there is none. */
+    long gapPosition = -1;
 
     KeyIndexRun(final long beginPosition)
     {

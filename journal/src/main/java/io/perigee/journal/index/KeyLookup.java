@@ -1,6 +1,7 @@
 package io.perigee.journal.index;
 
 import io.perigee.journal.log.MessageReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
@@ -23,6 +24,7 @@ public final class KeyLookup
 
     private final KeyIndex index;
     private final MessageReader reader;
+    private final RepairingReader repairing;
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[MessageKeys.MAX_KEY_LENGTH]);
     private final long[] positions = new long[MAX_COUNT];
     private int keyLength;
@@ -35,13 +37,15 @@ public final class KeyLookup
     private int candidates;
     private long hash;
     private long before;
+    private long indexedPosition;
     private boolean isCut;
     private boolean isDamaged;
 
-    KeyLookup(final KeyIndex index, final MessageReader reader)
+    KeyLookup(final KeyIndex index, final MessageReader reader, final RepairingReader repairing)
     {
         this.index = index;
         this.reader = reader;
+        this.repairing = repairing;
     }
 
     /**
@@ -83,6 +87,7 @@ public final class KeyLookup
         isCut = false;
         isDamaged = false;
         before = Long.MAX_VALUE;
+        indexedPosition = index.indexedPosition();
         return this;
     }
 
@@ -104,7 +109,8 @@ public final class KeyLookup
         while (cost < CANDIDATES_PER_SLICE && count < maxCount)
         {
             final KeyIndexRun run = index.runBefore(before);
-            if (null == run)
+            isDamaged |= index.indexedPosition() < indexedPosition || null != run && index.awaitsRepair(run);
+            if (null == run || isDamaged)
             {
                 return true;
             }
@@ -167,7 +173,7 @@ public final class KeyLookup
     }
 
     /**
-     * Whether the search has found a damaged file, which is being rebuilt: the result is incomplete. Search again
+     * Whether the search has found damage that is being repaired: the result is incomplete. Search again
      * later.
      */
     public boolean isDamaged()
@@ -186,6 +192,7 @@ public final class KeyLookup
     {
         if (reader.verifiedAt(before) <= 0 || !reader.message().isAtMessage())
         {
+            isDamaged |= RepairingReader.REPAIRING == repairing.readAround(before);
             return false;
         }
         final RecordView message = reader.message().view();

@@ -31,7 +31,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *   72  crc                   i32  CRC32C of [0, 72)
  *   76  zeros up to 4096
  * </pre>
- * The header is written when all blocks are durable, so a file with a valid header is complete.
+ * The header is written when all blocks are durable, so a file with a valid header is complete. A run that has left
+ * out damage has its end as the last record position, so that the next start rebuilds it.
  */
 final class SortedRun extends KeyIndexRun implements AutoCloseable
 {
@@ -71,7 +72,7 @@ final class SortedRun extends KeyIndexRun implements AutoCloseable
         header.putInt(36, KeyIndexBlock.ENTRIES, LITTLE_ENDIAN);
         header.putLong(40, run.firstStoreTimestampMs, LITTLE_ENDIAN);
         header.putLong(48, run.lastStoreTimestampMs, LITTLE_ENDIAN);
-        header.putLong(56, run.lastRecordPosition, LITTLE_ENDIAN);
+        header.putLong(56, run.gapPosition < 0 ? run.lastRecordPosition : run.endPosition, LITTLE_ENDIAN);
         header.putInt(64, run.lastRecordCrc, LITTLE_ENDIAN);
         header.putInt(CRC_OFFSET, checksum(bytes), LITTLE_ENDIAN);
         bytes.clear();

@@ -50,6 +50,7 @@ public final class CommitLog implements AutoCloseable
     private LogAppender appender;
     private LogFlusher flusher;
     private TailWindow window;
+    private LogRepairs repairs = LogRepairs.NONE;
     private long replayedFrom;
     private boolean isAbandoned;
     private boolean isClosed;
@@ -143,6 +144,18 @@ public final class CommitLog implements AutoCloseable
     public LogScrub scrub()
     {
         return scrub;
+    }
+
+    /** For every reader that meets damage. */
+    public LogRepairs repairs()
+    {
+        return repairs;
+    }
+
+    /** To be called before the agents start. */
+    public void repairs(final LogRepairs newRepairs)
+    {
+        repairs = newRepairs;
     }
 
     /** Writes the durable mark and the checkpoint, for the housekeeping agent. */

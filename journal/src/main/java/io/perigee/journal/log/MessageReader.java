@@ -101,6 +101,12 @@ public final class MessageReader
         return isRecordValid ? "is that of another message" : reader.defect();
     }
 
+    /** Whether the last record was valid, even if it lacks the message. */
+    public boolean isRecordValid()
+    {
+        return isRecordValid;
+    }
+
     /** Verify the next message against the log, which may have been damaged since. */
     public void forget()
     {

@@ -6,6 +6,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 
 /**
  * Where a message of a queue lies in the log. An owner reads one entry after the other into the same instance, which
@@ -127,6 +128,13 @@ public final class ConsumeQueueEntry
     void forget()
     {
         keptQueue = null;
+    }
+
+    /** Whether any entry before the limit of a buffer is lost. That mark is the same in both byte orders. */
+    static boolean hasLost(final ByteBuffer entries)
+    {
+        return IntStream.range(0, entries.limit() / LENGTH)
+            .anyMatch((i) -> LOST == entries.getInt(i * LENGTH + LENGTH_OFFSET));
     }
 
     void read(final DirectBuffer source, final int offset)

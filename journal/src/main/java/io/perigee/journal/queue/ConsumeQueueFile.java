@@ -11,6 +11,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.BitSet;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -47,6 +48,8 @@ public final class ConsumeQueueFile
     private final int seed;
     /** One for each block: see {@link ConsumeQueueBlockLoader}. */
     private volatile long[] checks = new long[0];
+    /** Blocks with lost entries. Their checks are not stored, so that a start after a restore rebuilds them. */
+    private final BitSet incomplete = new BitSet(0);
     /** Null while the file is not open. */
     private volatile StorageFile file;
     private boolean isLoaded;
@@ -185,6 +188,7 @@ public final class ConsumeQueueFile
     {
         file.write(position(block), content);
         check(block, check(block, content.rewind(), 0));
+        incomplete.set((int)(block - firstBlock), ConsumeQueueEntry.hasLost(content));
     }
 
     /** Entries that a block is known to have. */
@@ -204,8 +208,9 @@ public final class ConsumeQueueFile
         opened.force(0, opened.lengthBytes());
         final long[] known = checks;
         final ByteBuffer bytes = ByteBuffer.allocate(known.length * CHECK_LENGTH).order(LITTLE_ENDIAN);
-        for (final long check : known)
+        for (int slot = 0; slot < known.length; slot++)
         {
+            final long check = incomplete.get(slot) ? NO_CHECK : known[slot];
             bytes.putInt((int)(check >>> Integer.SIZE)).putInt((int)check);
         }
         try (StorageFile checksFile = storage.openOrCreate(checksPath))

@@ -10,7 +10,6 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
-import java.util.function.LongConsumer;
 
 /**
  * Rebuilds blocks of consume queues from the log: damaged and missing ones that an agent wants to read, and those after
@@ -28,8 +27,7 @@ final class ConsumeQueueRebuild
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private CommitLog log;
     private LogScanner scanner;
-    /** Gets the positions of damage, if another replica can repair it; otherwise null. */
-    private LongConsumer repairs;
+    private long seenResultCount;
     /** Start of the damage at the current position of the walk, or {@link #NO_DAMAGE}. */
     private long damagePosition;
     /** Position up to which the end of the damage was searched. */
@@ -44,21 +42,16 @@ final class ConsumeQueueRebuild
         scanner = newLog.newScanner();
     }
 
-    void repairs(final LongConsumer newRepairs)
-    {
-        repairs = newRepairs;
-    }
-
     /** Blocks that were rebuilt since the start. */
     long rebuiltBlocks()
     {
         return rebuiltBlocks;
     }
 
-    /** Changes when more entries become readable. */
+    /** Changes when more entries or records become readable. */
     long progress()
     {
-        return rebuiltBlocks + completedRuns;
+        return rebuiltBlocks + completedRuns + seenResultCount;
     }
 
     /** Rebuild the block of an entry. Does nothing if a block of the queue is being rebuilt: the reader retries. */
@@ -88,6 +81,11 @@ final class ConsumeQueueRebuild
      */
     int doWork()
     {
+        if (null != log && seenResultCount != log.repairs().resultCount())
+        {
+            seenResultCount = log.repairs().resultCount();
+            return 1;
+        }
         if (null == log || walking.isEmpty() && waiting.isEmpty())
         {
             return 0;
@@ -112,6 +110,7 @@ final class ConsumeQueueRebuild
             waiting.clear();
             scanner.seek(walking.values().stream().mapToLong((run) -> run.position).min().orElseThrow());
             damagePosition = NO_DAMAGE;
+            searchedPosition = NO_DAMAGE;
         }
         // Segments may have been removed since the last cycle.
         scanner.seek(Math.max(scanner.cursor(), log.minPosition()));
@@ -144,10 +143,9 @@ final class ConsumeQueueRebuild
         {
             scanner.seek(scanner.position());
         }
-        else if (null != repairs)
+        else if (scanner.position() != searchedPosition && log.repairs().request(scanner.position()))
         {
-            // Entries would be lost for good. The readers retry.
-            repairs.accept(scanner.position());
+            // The readers retry after the repair.
             walking.clear();
         }
         else

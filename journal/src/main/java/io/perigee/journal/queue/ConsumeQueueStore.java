@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongConsumer;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
@@ -166,12 +165,6 @@ public final class ConsumeQueueStore implements AutoCloseable
     public void log(final CommitLog log)
     {
         rebuild.log(log);
-    }
-
-    /** Have damage in the log repaired, by its position, before entries are rebuilt from there. Before agents run. */
-    public void repairs(final LongConsumer repairs)
-    {
-        rebuild.repairs(repairs);
     }
 
     /**

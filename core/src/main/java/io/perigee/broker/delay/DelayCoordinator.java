@@ -1,0 +1,163 @@
+package io.perigee.broker.delay;
+
+import io.perigee.broker.append.LoadedMessage;
+import io.perigee.broker.append.RecordFields;
+import io.perigee.broker.append.RecordLoad;
+import io.perigee.broker.append.RecordLoader;
+import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.request.Feature;
+import io.perigee.broker.topic.TopicQueue;
+import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.JournalContext;
+import io.perigee.journal.record.RecordView;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** Delivers and moves the retries that were stored while the log could not have timers. Part of the sequencer. */
+public final class DelayCoordinator implements Feature.Timed
+{
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** Bytes that are copied in one duty cycle; the last message may exceed them. */
+    private static final int COPY_LENGTH = 256 * 1024;
+    private static final int MAX_LOADS = 64;
+    private static final int KEPT_SEGMENTS = 4;
+    private static final int KEPT_COPIES = 4;
+
+    private record Taken(DelayedMessage message, RecordLoad load)
+    {
+    }
+
+    private final ArrayDeque<Taken> taken = new ArrayDeque<>();
+    private final RecordFields fields = new RecordFields();
+    private final SteadyClock steadyClock = new SteadyClock();
+    private final RecordWriter writer;
+    private final TopicTable topics;
+    private final DelayedMessages delayed;
+    private final LoadedMessage stored;
+    private final LongSupplier skippedNs;
+    private final long lastLevelMs;
+    private final long segmentLength;
+    private long nextNs;
+    private long steadyMs;
+
+    public DelayCoordinator(
+        final BrokerContext ctx,
+        final RecordWriter writer,
+        final TopicTable topics,
+        final DelayedMessages delayed,
+        final RecordLoader loader)
+    {
+        this.writer = writer;
+        this.topics = topics;
+        this.delayed = delayed;
+        stored = loader.newMessage();
+        skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
+        final List<Long> levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
+        lastLevelMs = TimeUnit.NANOSECONDS.toMillis(levelsNs.get(levelsNs.size() - 1));
+        segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
+    }
+
+    @Override
+    public void onStart(final long nowNs)
+    {
+        nextNs = nowNs;
+    }
+
+    @Override
+    public boolean isDue(final long nowNs)
+    {
+        return delayed.count() > 0 && nowNs - nextNs >= 0;
+    }
+
+    @Override
+    public int perform(final long nowNs)
+    {
+        if (!isDue(nowNs) || !writer.hasWindow())
+        {
+            return 0;
+        }
+        nextNs = nowNs + INTERVAL_NS;
+        steadyMs = steadyClock.timeMs(writer.clockMs(), nowNs + skippedNs.getAsLong());
+        takeDue();
+
+        int count = 0;
+        int length = 0;
+        while (!taken.isEmpty() && length < COPY_LENGTH && isAppended(taken.peek().message, taken.peek().load))
+        {
+            length += taken.remove().message.lengthBytes();
+            count++;
+        }
+        stored.release();
+
+        return count;
+    }
+
+    private void takeDue()
+    {
+        final long keptPosition = writer.appendPosition() - Math.max(KEPT_COPIES * delayed.lengthBytes(),
+            writer.isStorageLimited() ? segmentLength : KEPT_SEGMENTS * segmentLength);
+        DelayedMessage due;
+        while (taken.size() < MAX_LOADS && null != (due = delayed.take(steadyMs, keptPosition)))
+        {
+            taken.add(new Taken(due, new RecordLoad(() -> "a delayed message")));
+            stored.prefetch(taken.getLast().load, due.position());
+        }
+    }
+
+    /** Append a message to its queue, schedule it, or move it to the end of the log; false to try again later. */
+    private boolean isAppended(final DelayedMessage due, final RecordLoad load)
+    {
+        if (!delayed.contains(due))
+        {
+            // Its topic was deleted.
+            return true;
+        }
+        final int result = stored.read(load, due.position(), false);
+        if (RecordLoader.LOADED != result)
+        {
+            return RecordLoader.LOST == result && isDropped(due);
+        }
+
+        final long dueMs = delayed.dueMs(due);
+        if (DelayedMessages.UNSCHEDULED == dueMs && remainingMs(stored.view()) > 0)
+        {
+            delayed.schedule(due, steadyMs + remainingMs(stored.view()));
+            return true;
+        }
+        DelayedRecords.replacing(fields.copyOf(stored.view()), due.position());
+        if (dueMs > steadyMs)
+        {
+            DelayedRecords.delayed(fields, writer.storeTimestampMs() + dueMs - steadyMs);
+            return writer.appendCopy(stored, fields) > 0;
+        }
+
+        final TopicQueue queue = topics.byId(due.topicId()).queue(0);
+        fields.inQueue(due.topicId(), 0, queue.nextAppendOffset);
+        final boolean isStored = writer.appendCopy(stored, fields) > 0;
+        queue.nextAppendOffset += isStored ? 1 : 0;
+        return isStored;
+    }
+
+    /** The time until a message is due by the wall clock, at most its delay. */
+    private long remainingMs(final RecordView message)
+    {
+        final long timeMs = DelayedRecords.dueMs(message);
+        // Version 0.2 counts the delay from its clock, also while its store times stand still far ahead of that.
+        final long delayMs = timeMs < message.storeTimestampMs() ?
+            lastLevelMs : timeMs - message.storeTimestampMs();
+
+        return Math.min(timeMs - writer.clockMs(), delayMs);
+    }
+
+    /** End the delay of a lost message, by a record without a topic. */
+    private boolean isDropped(final DelayedMessage lost)
+    {
+        final RecordFields end = DelayedRecords.replacing(new RecordFields(), lost.position());
+        end.bornTimestampMs = writer.storeTimestampMs();
+        return writer.claim(DelayedRecords.delayed(end, 0), 0, 0, 0) >= 0 && writer.publishMetadata() > 0;
+    }
+}
