@@ -752,6 +752,8 @@
     <field name="fetchId" id="30" type="int64" sinceVersion="10" description="As in LogFetch"/>
     <field name="durablePosition" id="31" type="int64" sinceVersion="10" description="Of a follower"/>
     <field name="checksum" id="32" type="int64" sinceVersion="10" description="Of the fields between the sequence and this one"/>
+    <field name="wantedPosition" id="33" type="int64" sinceVersion="13" description="Up to where it would delete its log, but for records that it needs; or 0"/>
+    <field name="diskLengthBytes" id="34" type="int64" sinceVersion="13" description="Size of its file system; 0 if unknown"/>
   </sbe:message>
 
   <sbe:message name="LogRefusal" id="83" sinceVersion="9" description="The master does not serve a fetch, or not any more">

@@ -26,6 +26,7 @@ import io.perigee.broker.transaction.TransactionCoordinator;
 import io.perigee.journal.log.CommitLog;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The features of a broker: their parts of the sequencer, and their requests. */
 final class Features
@@ -67,6 +68,7 @@ final class Features
             new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, loader);
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);
         final DelayCoordinator delays = new DelayCoordinator(ctx, writer, tables.topics, tables.delayed, loader);
+        Stream.of(delays, timers, transactions).forEach(writer.waiting()::add);
         all = List.of(groups, topics, retries, delays, searches, timers, transactions);
     }
 

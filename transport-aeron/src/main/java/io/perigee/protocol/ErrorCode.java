@@ -124,6 +124,10 @@ public enum ErrorCode
     /** The delay is longer than the limit. */
     DELAY_TOO_LONG(1030, "the message is delayed by more than 40 days",
         "Use a shorter delay. For an absolute time, also check the clock of the broker."),
+    /** Delayed messages, retries and half messages have reached their limit in bytes. */
+    TOO_MUCH_WAITING(1034, "the waiting messages of the broker or of this user have reached their limit in bytes",
+        "Wait until some are due, or raise perigee.broker.max.waiting.length (by default a quarter of the smallest " +
+        "disk of all replicas) or perigee.broker.max.user.waiting.length (half of that)."),
     /** A broker or replica lacks delayed messages, or may do so. */
     DELAY_UNSUPPORTED(1031, "the broker cannot be sure that it and all its replicas support delayed messages",
         "Send again 6 s after a start or an election, or an hour after a promotion (perigee.broker.slave.absence). " +

@@ -166,6 +166,7 @@ public final class FrameGuard
         grown(12, OffsetReplyDecoder.TEMPLATE_ID, OffsetReplyDecoder.reachedLimitEncodingOffset());
         grown(12, MemberReplyDecoder.TEMPLATE_ID, MemberReplyDecoder.obstaclesEncodingOffset());
         grown(12, PeerMessageDecoder.TEMPLATE_ID, PeerMessageDecoder.limitPositionEncodingOffset());
+        grown(13, LogAckDecoder.TEMPLATE_ID, LogAckDecoder.wantedPositionEncodingOffset());
         grown(12, LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.formatVersionEncodingOffset());
         grown(12, SnapshotFetchDecoder.TEMPLATE_ID, SnapshotFetchDecoder.formatVersionEncodingOffset());
         grown(12, PullDecoder.TEMPLATE_ID, PullDecoder.takesExcerptsEncodingOffset());

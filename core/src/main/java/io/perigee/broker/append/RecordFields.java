@@ -72,6 +72,14 @@ public final class RecordFields
         propertiesLength -= replacedLength;
     }
 
+    /** Let a copy consist of its header. */
+    public void dropPayload()
+    {
+        keysLength = 0;
+        propertiesLength = 0;
+        bodyLength = 0;
+    }
+
     /** Of a copy. */
     public int recordLength()
     {

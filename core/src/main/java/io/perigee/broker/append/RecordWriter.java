@@ -35,6 +35,7 @@ public final class RecordWriter
     private final UncommittedMetadata uncommitted;
     private final RecordVersions versions;
     private final VersionGate gate;
+    private final WaitingSpace waiting;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final long preparedLength;
@@ -62,6 +63,7 @@ public final class RecordWriter
         epochClock = ctx.epochClock();
         versions = ctx.versions();
         gate = new VersionGate(ctx, this);
+        waiting = new WaitingSpace(ctx, log.retention(), this);
         lastStoreTimestampMs = log.lastStoreTimestampMs();
     }
 
@@ -69,6 +71,11 @@ public final class RecordWriter
     public VersionGate gate()
     {
         return gate;
+    }
+
+    public WaitingSpace waiting()
+    {
+        return waiting;
     }
 
     /** The log that it writes to. */
@@ -274,8 +281,7 @@ public final class RecordWriter
     }
 
     /**
-     * Append a record that is not a message. On a full disk the reserved space takes offsets, leases, terms and
-     * policies only.
+     * Append a record that is not a message. On a full disk the reserved space takes some types only.
      *
      * @param type    of the record.
      * @param topicId that it is about, or 0.
@@ -290,10 +296,7 @@ public final class RecordWriter
             return 0;
         }
 
-        final boolean mayUseReserve = RecordType.OFFSETS == type || RecordType.LEASES == type ||
-            RecordType.TERM == type || RecordType.MEMBERS == type || RecordType.TIMER_MARK == type ||
-            RecordType.POLICY == type;
-        if (!mayUseReserve && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
+        if (!mayUseReserve(type) && appender.appendPosition() + RecordLayout.recordLength(length) > messageLimit())
         {
             return STORAGE_FULL;
         }
@@ -347,6 +350,18 @@ public final class RecordWriter
         }
 
         return record;
+    }
+
+    /** The records that keep consumers and elections going, and those with which an operator gets space back. */
+    private static boolean mayUseReserve(final int type)
+    {
+        return switch (type)
+        {
+            case RecordType.OFFSETS, RecordType.LEASES, RecordType.TERM, RecordType.MEMBERS -> true;
+            case RecordType.TOPIC_DELETE, RecordType.TOPIC_ALTER, RecordType.LAST_VALUES -> true;
+            case RecordType.GROUP_DELETE, RecordType.BROKER_ALTER, RecordType.POLICY, RecordType.TIMER_MARK -> true;
+            default -> false;
+        };
     }
 
     private long messageLimit()

@@ -118,6 +118,12 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.max.delayed.messages", 100_000, 1, 1 << 24,
         "Retries that may wait while the log's record version is below 4; a group gets half of the places that " +
         "others leave. Each takes 500 bytes of the heap.");
+    public static final Setting<Long> MAX_WAITING_LENGTH = longSize(
+        "perigee.broker.max.waiting.length", "0", "0", "1000000g",
+        "Bytes of all delayed messages, retries and half messages; 0 for a quarter of the smallest replica's disk.");
+    public static final Setting<Long> MAX_USER_WAITING_LENGTH = longSize(
+        "perigee.broker.max.user.waiting.length", "0", "0", "1000000g",
+        "Bytes of the waiting messages of one user; 0 for half of the broker's limit.");
     public static final Setting<List<Long>> DELAY_LEVELS = durations(
         "perigee.broker.delay.levels",
         "1s 5s 10s 30s 60s 120s 180s 240s 300s 360s 420s 480s 540s 600s 1200s 1800s 1h 2h", "1ms", "24h",

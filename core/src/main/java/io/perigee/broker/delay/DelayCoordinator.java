@@ -5,11 +5,12 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.WaitingSpace;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Feature;
+import io.perigee.broker.session.User;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
-import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordView;
 
 import java.util.ArrayDeque;
@@ -18,14 +19,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Delivers and moves the retries that were stored while the log could not have timers. Part of the sequencer. */
-public final class DelayCoordinator implements Feature.Timed
+public final class DelayCoordinator implements Feature.Timed, WaitingSpace.Holder
 {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** Bytes that are copied in one duty cycle; the last message may exceed them. */
     private static final int COPY_LENGTH = 256 * 1024;
     private static final int MAX_LOADS = 64;
-    private static final int KEPT_SEGMENTS = 4;
-    private static final int KEPT_COPIES = 4;
 
     private record Taken(DelayedMessage message, RecordLoad load)
     {
@@ -40,7 +39,6 @@ public final class DelayCoordinator implements Feature.Timed
     private final LoadedMessage stored;
     private final LongSupplier skippedNs;
     private final long lastLevelMs;
-    private final long segmentLength;
     private long nextNs;
     private long steadyMs;
 
@@ -58,7 +56,6 @@ public final class DelayCoordinator implements Feature.Timed
         skippedNs = ctx.get(BrokerContext.SKIPPED_TIME);
         final List<Long> levelsNs = ctx.get(BrokerContext.DELAY_LEVELS);
         lastLevelMs = TimeUnit.NANOSECONDS.toMillis(levelsNs.get(levelsNs.size() - 1));
-        segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
     }
 
     @Override
@@ -96,10 +93,22 @@ public final class DelayCoordinator implements Feature.Timed
         return count;
     }
 
+    @Override
+    public long waitingLength()
+    {
+        return delayed.lengthBytes();
+    }
+
+    /** A log without timers has no policy either. */
+    @Override
+    public long waitingLength(final User user)
+    {
+        return 0;
+    }
+
     private void takeDue()
     {
-        final long keptPosition = writer.appendPosition() - Math.max(KEPT_COPIES * delayed.lengthBytes(),
-            writer.isStorageLimited() ? segmentLength : KEPT_SEGMENTS * segmentLength);
+        final long keptPosition = writer.waiting().earlyMovePosition(delayed.lengthBytes());
         DelayedMessage due;
         while (taken.size() < MAX_LOADS && null != (due = delayed.take(steadyMs, keptPosition)))
         {

@@ -179,6 +179,7 @@ public final class Ingress extends SessionReceiver<ClientSession> implements Dut
         session.maxInFlight = Math.max(1, Math.min(connect.maxInFlight(), maxInFlight));
         session.throttle = null == session.user ? null : new Throttle(session.user, quotaHits);
         session.clientId = connect.clientId();
+        session.schemaVersion = connect.actingVersion();
         session.isStandby = connect.standby() > 0;
         final BrokerEvent event = claim(session);
         event.kind = EventKind.CONNECT;

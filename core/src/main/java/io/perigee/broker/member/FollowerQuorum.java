@@ -2,6 +2,8 @@ package io.perigee.broker.member;
 
 import io.perigee.broker.replication.FetchRule;
 import io.perigee.broker.replication.FetchSession;
+import io.perigee.broker.state.ReplicaDisks;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
@@ -80,6 +82,12 @@ final class FollowerQuorum implements FetchRule
     public Position shipped()
     {
         return append;
+    }
+
+    @Override
+    public ReplicaDisks disks(final ReplicaState state)
+    {
+        return state.followerDisks;
     }
 
     @Override

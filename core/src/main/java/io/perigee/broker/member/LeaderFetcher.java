@@ -124,6 +124,7 @@ final class LeaderFetcher
         final int count = copier.copy(fetch, isHeld ? Long.MAX_VALUE : dispatchPosition + windowLength / 2);
         log.onPositions(records.next(positions.append().get()), records.next(positions.durable().get()));
         log.commit(fetch.visiblePosition());
+        fetch.onRetention(commitLog.retention());
         // One report for each force: received records do not count at this level.
         fetch.acknowledge(isDurable ? log.durablePosition() : log.endPosition(), log.durablePosition());
         lagBytes.setRelease(Math.max(0, fetch.masterPosition() - log.endPosition()));

@@ -2,6 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.log.LogRetention;
 import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.replica.RecordStream;
 import io.perigee.protocol.ErrorCode;
@@ -31,6 +32,8 @@ import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
 public final class Fetch implements AutoCloseable
 {
     private static final int MAX_CREDIT_LENGTH = 8 * 1024 * 1024;
+    /** A LogAck of this schema version has no report of the disk, which seldom changes. */
+    private static final int SHORT_ACK_VERSION = 12;
 
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
@@ -50,6 +53,10 @@ public final class Fetch implements AutoCloseable
     /** Of the last record that arrived damaged. */
     private long damagedPosition = -1;
     private long visiblePosition;
+    private long wantedPosition;
+    private long diskLengthBytes;
+    /** Whether this fetch has not reported those two yet. */
+    private boolean isDiskReportDue;
     private ExpandableArrayBuffer parts;
     private int partsLength;
     private Origin origin;
@@ -116,6 +123,7 @@ public final class Fetch implements AutoCloseable
         acknowledgedPosition = records.position();
         limitPosition = records.position() + creditLength;
         acknowledgedDurablePosition = 0;
+        isDiskReportDue = diskLengthBytes > 0;
         request = () ->
         {
             final int length = new LogFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
@@ -163,6 +171,16 @@ public final class Fetch implements AutoCloseable
         return frames;
     }
 
+    /** Report the disk with the next acknowledgement: only the writer of the log can move waiting messages. */
+    public void onRetention(final LogRetention retention)
+    {
+        final long position = retention.wantedPosition();
+        final long lengthBytes = retention.diskUsedBytes() + retention.diskFreeBytes();
+        isDiskReportDue |= position != wantedPosition || lengthBytes != diskLengthBytes;
+        wantedPosition = position;
+        diskLengthBytes = lengthBytes;
+    }
+
     /** Report progress and give credit, after records were taken. */
     public void acknowledge(final long position)
     {
@@ -179,16 +197,24 @@ public final class Fetch implements AutoCloseable
             fail(ErrorCode.CORRUPT);
         }
         else if (session.isOpen() && (position > acknowledgedPosition ||
-            durablePosition > acknowledgedDurablePosition || limit - limitPosition >= creditLength / 4))
+            durablePosition > acknowledgedDurablePosition || limit - limitPosition >= creditLength / 4 ||
+            isAccepted && isDiskReportDue))
         {
             ackEncoder.wrapAndApplyHeader(session.request(), 0, headerEncoder).position(position).limitPosition(limit)
-                .fetchId(id).durablePosition(durablePosition);
+                .fetchId(id).durablePosition(durablePosition)
+                .wantedPosition(wantedPosition).diskLengthBytes(diskLengthBytes);
             FrameChecksum.seal(session.request(), 0, LogAckEncoder.checksumEncodingOffset());
+            if (!isDiskReportDue)
+            {
+                headerEncoder.version(SHORT_ACK_VERSION).blockLength(LogAckEncoder.wantedPositionEncodingOffset());
+                ackEncoder.limit(ackEncoder.offset() + LogAckEncoder.wantedPositionEncodingOffset());
+            }
             if (session.send(ackEncoder.limit()))
             {
                 acknowledgedPosition = Math.max(acknowledgedPosition, position);
                 acknowledgedDurablePosition = durablePosition;
                 limitPosition = limit;
+                isDiskReportDue = false;
             }
         }
     }

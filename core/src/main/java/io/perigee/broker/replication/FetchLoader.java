@@ -1,6 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.state.ReplicaDisks;
 import io.perigee.broker.state.Term;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
@@ -36,6 +37,8 @@ final class FetchLoader implements Duty
     private final Position shipped;
     private final int segmentLength;
     private final long copyRate;
+    private final ReplicaDisks disks;
+    private final long absenceNs;
 
     FetchLoader(
         final BrokerContext ctx, final CommitLog log, final FetchRule rule, final Supplier<FetchSession[]> fetches)
@@ -43,6 +46,8 @@ final class FetchLoader implements Duty
         this.fetches = fetches;
         this.log = log;
         this.rule = rule;
+        this.disks = rule.disks(ctx.replica());
+        this.absenceNs = ctx.get(BrokerContext.SLAVE_ABSENCE);
         this.shipped = rule.shipped();
         this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
@@ -75,6 +80,7 @@ final class FetchLoader implements Duty
         }
         reader.release();
         rule.onLoaded(open, nowNs);
+        noteDisks(open, nowNs);
         return workCount + upload(open);
     }
 
@@ -115,6 +121,21 @@ final class FetchLoader implements Duty
     {
         return reader.verifiedAt(start.position()) > 0 &&
             start.lastCrc() == RecordLayout.prevCrc(reader.buffer(), reader.offset());
+    }
+
+    private void noteDisks(final FetchSession[] open, final long nowNs)
+    {
+        long wantedPosition = 0;
+        disks.forgetBefore(nowNs - absenceNs);
+        for (final FetchSession fetch : open)
+        {
+            if (fetch.diskLengthBytes > 0)
+            {
+                wantedPosition = Math.max(wantedPosition, Math.min(fetch.wantedPosition, fetch.sentPosition));
+                disks.onDisk(Math.max(fetch.brokerId, fetch.replicaId), fetch.diskLengthBytes, nowNs);
+            }
+        }
+        disks.wantedPosition = wantedPosition;
     }
 
     /** Continue the uploads, and close those whose fetches have ended. */

@@ -1,5 +1,7 @@
 package io.perigee.broker.replication;
 
+import io.perigee.broker.state.ReplicaDisks;
+import io.perigee.broker.state.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
 
@@ -25,6 +27,9 @@ public interface FetchRule
     default void onLoaded(final FetchSession[] fetches, final long nowNs)
     {
     }
+
+    /** Where the reports about the disks of its replicas go. */
+    ReplicaDisks disks(ReplicaState state);
 
     /** Up to where the log is shipped. */
     Position shipped();

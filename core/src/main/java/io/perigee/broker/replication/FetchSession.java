@@ -39,6 +39,9 @@ public final class FetchSession
     public long sentVisiblePosition = -1;
     int sentSnapshotLength;
     public volatile long sentPosition;
+    /** As in the last LogAck that has them; 0 before that. */
+    volatile long wantedPosition;
+    volatile long diskLengthBytes;
 
     /** Loader: OK, or why the fetch is refused; null until it has decided. */
     volatile ErrorCode status;

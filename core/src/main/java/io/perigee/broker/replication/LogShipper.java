@@ -271,6 +271,11 @@ public final class LogShipper
         fetch.acknowledgedPosition = Math.max(fetch.acknowledgedPosition, ack.position());
         fetch.durablePosition = Math.min(ack.position(), ack.durablePosition());
         fetch.limitPosition = Math.max(fetch.limitPosition, ack.limitPosition());
+        if (ack.diskLengthBytes() > 0)
+        {
+            fetch.wantedPosition = ack.wantedPosition();
+            fetch.diskLengthBytes = ack.diskLengthBytes();
+        }
         return ErrorCode.OK;
     }
 

@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.state.BrokerCounters;
 import io.perigee.broker.state.BrokerPositions;
+import io.perigee.broker.state.ReplicaDisks;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
@@ -106,6 +107,12 @@ public final class SlaveQuorum implements FetchRule
     public Position shipped()
     {
         return shipped;
+    }
+
+    @Override
+    public ReplicaDisks disks(final ReplicaState state)
+    {
+        return state.slaveDisks;
     }
 
     @Override

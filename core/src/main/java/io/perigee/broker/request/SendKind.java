@@ -21,8 +21,8 @@ public interface SendKind
         return true;
     }
 
-    /** Whether it names a queue, which must accept sends. */
-    default boolean hasQueue()
+    /** Whether it has a message, whose queue must accept sends. Otherwise it ends a wait, also on a full disk. */
+    default boolean hasMessage()
     {
         return true;
     }

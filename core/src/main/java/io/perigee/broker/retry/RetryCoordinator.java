@@ -182,6 +182,10 @@ public final class RetryCoordinator implements Feature
         final boolean isDead = request.delayLevel < 0 || failed.view().reconsumeCount() >= request.maxReconsumeCount;
         final User user = isTimer && !isDead ? request.session.user : null;
         origin.retry(fields, failed.view(), request.position, originLength);
+        if (!isDead && !writer.waiting().hasRoom(user, fields.recordLength()))
+        {
+            return request.finish(request.session.refuseWaiting(request.kind.action(), request.topicName()));
+        }
 
         return timers.isWithinQuota(user, false) ? store(request, group, user, isTimer, isDead) :
             request.finish(ErrorCode.QUOTA_EXCEEDED);

@@ -290,7 +290,7 @@ public final class MessageAppender
     {
         targetKeys = null;
         if (0 != event.producerId && isDecided(event) ||
-            kind.hasQueue() && !(findTarget(event) && takesDeferred(event)))
+            kind.hasMessage() && !(findTarget(event) && takesDeferred(event)))
         {
             return REFUSED;
         }
@@ -298,6 +298,11 @@ public final class MessageAppender
         if (ErrorCode.OK != status)
         {
             return null == status ? NOT_READY : refuse(event, status);
+        }
+        if (kind.hasMessage() &&
+            !writer.waiting().hasRoom(event.session.user, RecordLayout.maxRecordLength(event.payloadLength)))
+        {
+            return refuse(event, event.session.refuseWaiting("send", topics.nameOf(event.topicId)));
         }
 
         fields.inQueue(event.topicId, event.queueId, 0);
@@ -529,6 +534,10 @@ public final class MessageAppender
     /** Whether there is space for all records of an event: a batch is stored or refused as a whole. */
     private int room(final BrokerEvent event)
     {
+        if (EventKind.SEND_DEFERRED == event.kind && !event.sendKind.hasMessage())
+        {
+            return writer.hasRoomForWaiting(HEADERS_LENGTH) ? 0 : RecordWriter.STORAGE_FULL;
+        }
         if (1 == event.messageCount)
         {
             return writer.room(event.payloadLength + HEADERS_LENGTH + RecordLayout.ALIGNMENT, 1);

@@ -8,6 +8,7 @@ import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
+import io.perigee.journal.log.LogRetention;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.Obstacle;
@@ -24,6 +25,7 @@ public final class LogFetcher
     private final RecordCopier copier;
     private final RecordWriter writer;
     private final LogAppender appender;
+    private final LogRetention retention;
     private final ReplicaState replica;
     private final Position append;
     private final AtomicCounter lagBytes;
@@ -36,6 +38,7 @@ public final class LogFetcher
         this.fetch = new Fetch(ctx);
         this.copier = new RecordCopier(ctx, log, writer, true, (buffer, offset, position) -> {});
         this.writer = writer;
+        this.retention = log.retention();
         this.appender = writer.appender();
         this.replica = ctx.replica();
         this.append = ctx.positions().append();
@@ -62,6 +65,7 @@ public final class LogFetcher
         }
 
         final int workCount = fetch.poll(nowNs) + copier.copy(fetch, limitPosition);
+        fetch.onRetention(retention);
         fetch.acknowledge(RecordLayout.nextPosition(append.get(), segmentLength));
         if (!fetch.session().isOpen())
         {

@@ -43,6 +43,9 @@ public final class ReplicaState
     public volatile long leaderTerm;
     /** Why sends are refused, as bits of {@link io.perigee.protocol.Obstacle}. The sequencer. */
     public volatile int obstacles;
+    public final ReplicaDisks followerDisks = new ReplicaDisks();
+    /** Those of mirrors, too. */
+    public final ReplicaDisks slaveDisks = new ReplicaDisks();
 
     /** Of a member of a Raft group, whose {@link Term} has its current role. */
     public ReplicaState(final int memberId)

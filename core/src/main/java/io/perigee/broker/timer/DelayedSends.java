@@ -42,7 +42,7 @@ final class DelayedSends implements SendKind
     @Override
     public void onAppended(final BrokerEvent send)
     {
-        timers.onTimer(send.session.user, send.queueOffset, send.position);
+        timers.onTimer(send.session.user, send.queueOffset, send.position, send.recordLength);
     }
 
     private long requestedMs(final BrokerEvent send)

@@ -17,15 +17,20 @@ final class Recalls implements SendKind
 {
     private final TimerCoordinator timers;
     private final TimerClock clock;
+    private final RecalledTimers recalled;
     private final TopicTable topics;
     private final RecordWriter writer;
     private final RecallLoader loader;
     private final LoadedMessage stored;
     private final TimerKey key = new TimerKey();
+    /** Of the message of the recall that was admitted last; 0 if it was not read. */
+    private int topicId;
+    private int lengthBytes;
 
     Recalls(
         final TimerCoordinator timers,
         final TimerClock clock,
+        final RecalledTimers recalled,
         final TopicTable topics,
         final RecordWriter writer,
         final RecallLoader loader,
@@ -33,6 +38,7 @@ final class Recalls implements SendKind
     {
         this.timers = timers;
         this.clock = clock;
+        this.recalled = recalled;
         this.topics = topics;
         this.writer = writer;
         this.loader = loader;
@@ -46,7 +52,7 @@ final class Recalls implements SendKind
     }
 
     @Override
-    public boolean hasQueue()
+    public boolean hasMessage()
     {
         return false;
     }
@@ -65,6 +71,7 @@ final class Recalls implements SendKind
             return ErrorCode.ACCESS_DENIED;
         }
 
+        topicId = 0;
         // The index lacks the timers that are over.
         final boolean isDue = dueMs(recall) <= clock.timeMs();
         final boolean isValid = recall.namedPosition > 0 && recall.namedPosition < writer.appendPosition() &&
@@ -87,6 +94,10 @@ final class Recalls implements SendKind
     public void onAppended(final BrokerEvent recall)
     {
         timers.onRecall(recall.session.user, dueMs(recall), recall.namedPosition, recall.position);
+        if (null != topics.byId(topicId))
+        {
+            recalled.add(recall.namedPosition, topicId, lengthBytes);
+        }
     }
 
     private boolean isDenied(final BrokerEvent recall)
@@ -105,6 +116,8 @@ final class Recalls implements SendKind
         }
 
         final RecordView timer = stored.view();
+        topicId = timer.topicId();
+        lengthBytes = timer.length();
         return TimerRecords.isTimer(timer.type()) && !TimerRecords.key(timer, position, key).isRecall() &&
             dueMs(recall) == key.dueMs && recall.namedPosition == key.order &&
             (TimerRecords.ANY_TOPIC == topicLimit(recall) || topicLimit(recall) == timer.topicId());

@@ -5,6 +5,7 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.WaitingSpace;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.Feature;
@@ -25,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import static io.perigee.broker.timer.TimerRecords.ANY_TOPIC;
 
 /** Takes new timers, and delivers those that are due. Part of the sequencer. */
-public final class TimerCoordinator implements Feature.Timed
+public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holder
 {
     private static final long INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(250);
     /** Bytes that are appended in one duty cycle; the last record may exceed them. */
@@ -72,9 +73,9 @@ public final class TimerCoordinator implements Feature.Timed
         clock = new TimerClock(ctx);
         records = new TimerWriter(writer, recordLoader.newMessage(), clock);
         queue = new TimerQueue(loader, log);
-        recalls = new Recalls(this, clock, topics, writer,
+        recalls = new Recalls(this, clock, table.recalled, topics, writer,
             new RecallLoader(ctx, log, recordLoader, loader.lookup), recordLoader.newMessage());
-        mover = new TimerMover(table, topics, writer, records, queue, loader.move, log.retention()::wantedPosition);
+        mover = new TimerMover(table, topics, writer, records, queue, loader.move);
     }
 
     public SendKind delayedSends()
@@ -103,6 +104,8 @@ public final class TimerCoordinator implements Feature.Timed
         queue.clear();
         mover.clear();
         table.usage.revert();
+        table.recalled.clear();
+        table.uncommittedLength = 0;
     }
 
     /**
@@ -140,7 +143,7 @@ public final class TimerCoordinator implements Feature.Timed
         final long end = writer.appendCopy(source, TimerRecords.timer(fields, dueMs, clock.timeMs()));
         if (end > 0)
         {
-            onTimer(user, dueMs, end - fields.recordLength());
+            onTimer(user, dueMs, end - fields.recordLength(), fields.recordLength());
         }
 
         return end;
@@ -175,18 +178,36 @@ public final class TimerCoordinator implements Feature.Timed
             table.usage.count(ownerId(user, isRecall), clock.timeMs()) < user.rights().quotas().waiting();
     }
 
+    @Override
+    public long waitingLength()
+    {
+        return table.lengthBytes();
+    }
+
+    /** A timer counts for its user until it is due, even after a recall or the deletion of its topic. */
+    @Override
+    public long waitingLength(final User user)
+    {
+        return Math.min(table.usage.count(lengthOwnerId(user), clock.timeMs()), table.lengthBytes());
+    }
+
     /** Count an appended timer for that quota. */
     private void charge(final User user, final boolean isRecall, final long dueMs)
     {
         if (null != user)
         {
-            table.usage.add(ownerId(user, isRecall), dueMs, clock.timeMs());
+            table.usage.add(ownerId(user, isRecall), 1, dueMs, clock.timeMs());
         }
     }
 
-    void onTimer(final User user, final long dueMs, final long position)
+    void onTimer(final User user, final long dueMs, final long position, final int recordLength)
     {
         charge(user, false, dueMs);
+        if (null != user)
+        {
+            table.usage.add(lengthOwnerId(user), recordLength, dueMs, clock.timeMs());
+        }
+        table.uncommittedLength += recordLength;
         hasTimers = true;
         queue.add(key.set(dueMs, position, position));
     }
@@ -306,6 +327,11 @@ public final class TimerCoordinator implements Feature.Timed
         return isRecall ? ~user.id() : user.id();
     }
 
+    private static long lengthOwnerId(final User user)
+    {
+        return user.id() ^ 1;
+    }
+
     ErrorCode quotaStatus(final BrokerEvent send, final boolean isRecall)
     {
         if (isWithinQuota(send.session.user, isRecall))
@@ -358,7 +384,7 @@ public final class TimerCoordinator implements Feature.Timed
             return true;
         }
 
-        if (null == timer ||
+        if (null == timer || TimerRecords.isRemnant(timer) ||
             recallCount > 0 && (recalledTopics.contains(ANY_TOPIC) || recalledTopics.contains(timer.topicId())))
         {
             return drop(first, timer);

@@ -4,9 +4,8 @@ import io.perigee.broker.append.RecordLoad;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
-
-import java.util.function.LongSupplier;
 
 /**
  * Copies the timers that still wait to the end of the log, when retention is to delete their segment. Part of the
@@ -14,32 +13,23 @@ import java.util.function.LongSupplier;
  */
 final class TimerMover
 {
-    /**
-     * The log must have grown by this multiple of all timers since a timer was written, or by half of it on a full
-     * disk. Otherwise copies would cause further copies.
-     */
-    private static final int GROWTH_FACTOR = 4;
-
     private final TimerTable table;
     private final TopicTable topics;
     private final RecordWriter writer;
     private final TimerWriter records;
     private final TimerQueue queue;
     private final TimerMove move;
-    private final LongSupplier wantedPosition;
     private final TimerKey key = new TimerKey();
     private final RecordLoad load = new RecordLoad(() -> "a delayed message");
     private int doneCount;
 
-    /** @param wantedPosition up to which retention would delete the log now. */
     TimerMover(
         final TimerTable table,
         final TopicTable topics,
         final RecordWriter writer,
         final TimerWriter records,
         final TimerQueue queue,
-        final TimerMove move,
-        final LongSupplier wantedPosition)
+        final TimerMove move)
     {
         this.table = table;
         this.topics = topics;
@@ -47,7 +37,6 @@ final class TimerMover
         this.records = records;
         this.queue = queue;
         this.move = move;
-        this.wantedPosition = wantedPosition;
     }
 
     void clear()
@@ -82,10 +71,8 @@ final class TimerMover
     private void request()
     {
         final long position = Math.max(table.oldestPosition(), records.movedPosition);
-        final long endPosition = wantedPosition.getAsLong();
-        final int factor = writer.isStorageLimited() ? GROWTH_FACTOR / 2 : GROWTH_FACTOR;
-        if (position < endPosition && writer.appendPosition() - endPosition >= factor * table.lengthBytes() &&
-            move.isFree())
+        final long endPosition = writer.waiting().movePosition(Math.max(0, table.lengthBytes()));
+        if (position < endPosition && move.isFree())
         {
             move.cursor.set(records.cursor);
             move.position = position;
@@ -111,8 +98,9 @@ final class TimerMover
             return true;
         }
 
-        final int length = timer.length();
-        final long end = records.copy(key);
+        final boolean isRecalled = !key.isRecall() && table.recalled.contains(key.order);
+        final int length = isRecalled ? RecordLayout.maxRecordLength(0) : timer.length();
+        final long end = records.copy(key, isRecalled);
         if (end > 0)
         {
             key.rank = key.isRecall() ? ~(end - length) : end - length;

@@ -20,6 +20,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *
  *   a recall     TIMER or TIMER_COPY with the topic id 0; tagHash and userFlag are the order of its message, i64;
  *                 a negative born time is the negated id of the only topic whose message it may recall
+ *   a remnant    TIMER_COPY of a recalled message, without its payload and with a reconsume count of -1;
+ *                bornDelayMs and producerId are higher by the length that it has dropped
  *   TIMER_MARK   topicId: of a message that is dropped, or 0. Body: due time i64 and order i64 of the cursor,
  *                moved position i64, time i64, offset of the clock i64, dropped recalls i64, dropped bytes i64
  * </pre>
@@ -102,6 +104,26 @@ public final class TimerRecords
     static long sourceEndPosition(final RecordView copy)
     {
         return copy.producerId() + copy.length();
+    }
+
+    /** Make the copy of a recalled message a remnant, before {@link #copy}. */
+    static void remnant(final RecordFields fields)
+    {
+        final int length = fields.recordLength();
+        fields.dropPayload();
+        fields.bornDelayMs = length - fields.recordLength();
+        fields.reconsumeCount = -1;
+    }
+
+    static boolean isRemnant(final RecordView timer)
+    {
+        return timer.reconsumeCount() < 0;
+    }
+
+    /** By how much a copy is shorter than its source. */
+    static long droppedLength(final RecordView copy)
+    {
+        return delayMs(copy);
     }
 
     /** Make a message the delivery of a timer, which moves the cursor to its key. */

@@ -38,6 +38,9 @@ public final class TimerTable implements ReplicatedTable
     /** Length of the deliveries that this table has applied. Not in a snapshot. */
     long deliveredBytes;
     final TimerUsage usage = new TimerUsage();
+    /** Of a leader: the length of its timers that are not committed yet, and its recalls. */
+    long uncommittedLength;
+    final RecalledTimers recalled = new RecalledTimers();
 
     private final TopicTable topics;
     private final long segmentLength;
@@ -101,7 +104,11 @@ public final class TimerTable implements ReplicatedTable
             case RecordType.TIMER_COPY -> applyCopy(record, position);
             case RecordType.TIMER_MARK -> applyMark(record);
             case RecordType.TIMER_USAGE -> usage.apply(record, timeMs);
-            case RecordType.TOPIC_DELETE -> forget(record.topicId());
+            case RecordType.TOPIC_DELETE ->
+            {
+                forget(record.topicId());
+                recalled.removeTopic(record.topicId());
+            }
             default ->
             {
             }
@@ -149,7 +156,7 @@ public final class TimerTable implements ReplicatedTable
     /** Length of the records that wait. */
     long lengthBytes()
     {
-        return lengthBytes + recalls * RECALL_LENGTH;
+        return lengthBytes + recalls * RECALL_LENGTH + uncommittedLength - recalled.lengthBytes();
     }
 
     /** Any thread. They cover the records before a commit position that was read earlier. */
@@ -179,6 +186,7 @@ public final class TimerTable implements ReplicatedTable
         timeMs = Math.max(timeMs, key.dueMs - TimerRecords.delayMs(record));
         recalls += key.isRecall() ? 1 : 0;
         add(record.topicId(), 1, record.length());
+        uncommittedLength = Math.max(0, uncommittedLength - (key.isRecall() ? 0 : record.length()));
         enter(position, position + record.length());
         if (record.reconsumeCount() > 0)
         {
@@ -191,6 +199,11 @@ public final class TimerTable implements ReplicatedTable
         TimerRecords.key(record, position, key);
         enter(position, position + record.length());
         movedPosition = TimerRecords.sourceEndPosition(record);
+        if (TimerRecords.isRemnant(record))
+        {
+            add(record.topicId(), 0, -TimerRecords.droppedLength(record));
+            recalled.remove(key.order);
+        }
     }
 
     private void applyMark(final RecordView mark)
@@ -202,6 +215,7 @@ public final class TimerTable implements ReplicatedTable
         recalls = Math.max(0, recalls - TimerRecords.field(mark, TimerRecords.DROPPED_RECALLS));
         add(mark.topicId(), -1, -TimerRecords.field(mark, TimerRecords.DROPPED_LENGTH));
 
+        recalled.remove(cursor.order);
         movedPosition = TimerRecords.field(mark, TimerRecords.MOVED_POSITION);
         if (0 == mark.topicId() || cursor.dueMs >= nextEndMs)
         {
@@ -266,11 +280,12 @@ public final class TimerTable implements ReplicatedTable
             final TimerSpan last = before[before.length - 1];
             spans = Stream.of(before).filter((span) -> last == span || waits(span)).toArray(TimerSpan[]::new);
         }
-        if (isEmpty && 0 != (count | recalls))
+        if (isEmpty && 0 != (count | recalls | lengthBytes))
         {
             // Timers that were lost to damage are still counted.
             IntStream.range(0, countByTopic.length).forEach(this::forget);
             recalls = 0;
+            recalled.clear();
         }
     }
 

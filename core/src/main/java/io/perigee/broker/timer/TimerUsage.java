@@ -42,12 +42,12 @@ final class TimerUsage
         return owner(ownerId, timeMs).count;
     }
 
-    /** A leader has appended a timer. */
-    void add(final long ownerId, final long dueMs, final long timeMs)
+    /** A leader has appended a timer, which counts as one or with its length. */
+    void add(final long ownerId, final int amount, final long dueMs, final long timeMs)
     {
         final long slotMs = Long.highestOneBit(Math.max(MIN_SLOT_MS, (dueMs - timeMs) / SLOTS_PER_DELAY));
         final Slot slot = owner(ownerId, timeMs).slot(dueMs | slotMs - 1);
-        slot.set(slot.count + 1);
+        slot.set(slot.count + amount);
         if (!slot.isChanged)
         {
             slot.isChanged = true;

@@ -99,10 +99,14 @@ final class TimerWriter
     }
 
     /** Append a copy of the timer that was read last, which replaces it. */
-    long copy(final TimerKey key)
+    long copy(final TimerKey key, final boolean isRecalled)
     {
         final long sourceEndPosition = key.position() + timer().length();
         fields.copyOf(timer());
+        if (isRecalled)
+        {
+            TimerRecords.remnant(fields);
+        }
         final long end = writer.appendCopy(stored, TimerRecords.copy(fields, key.order, sourceEndPosition));
         movedPosition = end > 0 ? sourceEndPosition : movedPosition;
         return end;
@@ -124,8 +128,10 @@ final class TimerWriter
         put(TimerRecords.DROPPED_RECALLS, droppedRecalls);
         put(TimerRecords.DROPPED_LENGTH, droppedLength);
 
-        final long end = !writer.hasRoomForWaiting(RecordLayout.recordLength(mark.capacity())) ?
-            RecordWriter.STORAGE_FULL :
+        // A mark that releases segments may use the whole reserve.
+        final boolean hasRoom =
+            newMovedPosition > movedPosition || writer.hasRoomForWaiting(RecordLayout.recordLength(mark.capacity()));
+        final long end = !hasRoom ? RecordWriter.STORAGE_FULL :
             writer.appendMetadata(RecordType.TIMER_MARK, droppedTopicId, mark, mark.capacity());
         if (end > 0)
         {

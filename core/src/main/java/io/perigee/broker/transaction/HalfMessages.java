@@ -101,6 +101,7 @@ final class HalfMessages implements SendKind
         }
         final Transaction open = new Transaction(id, properties.group(), send.topicId,
             send.queueId, writer.storeTimestampMs(), properties.immunitySeconds());
+        open.userId = null == send.session.user ? 0 : send.session.user.id();
         table.add(open, send.position, send.recordLength);
         schedule.start(open, open.startMs, schedule.nowMs());
     }

@@ -35,6 +35,8 @@ final class Transaction
     long endPosition;
     /** Whether a copy of the half message is appended and not committed yet. */
     boolean isMoving;
+    /** Of the user that has sent the half message to this broker; otherwise 0. */
+    long userId;
     /** Null until the half message is read. */
     private RecordLoad load;
 

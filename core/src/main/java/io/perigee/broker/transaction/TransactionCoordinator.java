@@ -2,10 +2,12 @@ package io.perigee.broker.transaction;
 
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.append.WaitingSpace;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.request.SendKind;
+import io.perigee.broker.session.User;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
@@ -21,17 +23,13 @@ import java.util.concurrent.TimeUnit;
  * Has the parts that the requests of transactions share. By itself it gives up transactions after their last check, and
  * moves old half messages to the end of the log. Part of the sequencer.
  */
-public final class TransactionCoordinator implements Feature.Timed
+public final class TransactionCoordinator implements Feature.Timed, WaitingSpace.Holder
 {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
     /** Transactions that one duty cycle gives up at most, and the same for moves. */
     private static final int STEP_COUNT = 64;
     /** Bytes that are copied in one duty cycle; the last message may exceed them. */
     private static final int COPY_LENGTH = 256 * 1024;
-    /** Segments after which a half message is moved, so that the first ones can be deleted; on a full disk one. */
-    private static final int KEPT_SEGMENTS = 4;
-    /** The same for many messages, as a multiple of their length: otherwise copies would cause further copies. */
-    private static final int KEPT_COPIES = 4;
 
     final TransactionTable table;
     final TopicTable topics;
@@ -41,7 +39,6 @@ public final class TransactionCoordinator implements Feature.Timed
     private final TopicCoordinator topicCoordinator;
     private final TransactionCounters counters;
     private final HalfMessages halves;
-    private final long segmentLength;
     private long nextNs;
 
     public TransactionCoordinator(
@@ -63,7 +60,6 @@ public final class TransactionCoordinator implements Feature.Timed
             ctx.journal().get(JournalContext.MAX_PAYLOAD_LENGTH));
         halves = new HalfMessages(
             writer, table, topics, schedule, log.logId(), ctx.get(BrokerContext.MAX_TRANSACTIONS));
-        segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
     }
 
     public SendKind halves()
@@ -116,6 +112,18 @@ public final class TransactionCoordinator implements Feature.Timed
         return count;
     }
 
+    @Override
+    public long waitingLength()
+    {
+        return table.lengthBytes();
+    }
+
+    @Override
+    public long waitingLength(final User user)
+    {
+        return table.lengthBytes(user.id());
+    }
+
     /** They stay open while the broker has no room for the topic that gets them. */
     private int giveUpUnanswered(final long limitPosition, final long nowMs)
     {
@@ -136,8 +144,7 @@ public final class TransactionCoordinator implements Feature.Timed
 
     private int moveOldest(final long limitPosition)
     {
-        final long keptPosition = writer.appendPosition() - Math.max(KEPT_COPIES * table.lengthBytes(),
-            writer.isStorageLimited() ? segmentLength : KEPT_SEGMENTS * segmentLength);
+        final long keptPosition = writer.waiting().earlyMovePosition(table.lengthBytes());
         if (table.oldestPosition() >= keptPosition)
         {
             return 0;

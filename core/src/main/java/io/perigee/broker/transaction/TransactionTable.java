@@ -9,6 +9,7 @@ import io.perigee.journal.Names;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.TransactionOutcome;
+import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.Collection;
@@ -46,6 +47,7 @@ public final class TransactionTable implements ReplicatedTable
     private final TreeMap<Long, Transaction> byPosition = new TreeMap<>();
     private final Map<String, TreeSet<Transaction>> byGroup = new HashMap<>();
     private final Map<Long, TransactionOutcome> outcomes = new LinkedHashMap<>();
+    private final Long2LongCounterMap lengthByUser = new Long2LongCounterMap(0);
     private final TopicTable topics;
     private long lengthBytes;
     private volatile int count;
@@ -202,6 +204,12 @@ public final class TransactionTable implements ReplicatedTable
         return lengthBytes;
     }
 
+    /** Of those that a user has sent to this broker since its start. */
+    long lengthBytes(final long userId)
+    {
+        return lengthByUser.get(userId);
+    }
+
     void add(final Transaction open, final long position, final int length)
     {
         open.position = position;
@@ -209,7 +217,7 @@ public final class TransactionTable implements ReplicatedTable
         byId.put(open.id, open);
         byPosition.put(position, open);
         byGroup.computeIfAbsent(open.group, (group) -> new TreeSet<>(BY_DUE_TIME)).add(open);
-        onChange(length);
+        onChange(open, length);
     }
 
     /** Set the time of the next check. */
@@ -271,12 +279,13 @@ public final class TransactionTable implements ReplicatedTable
         {
             byGroup.remove(open.group);
         }
-        onChange(-open.lengthBytes);
+        onChange(open, -open.lengthBytes);
     }
 
-    private void onChange(final int addedLength)
+    private void onChange(final Transaction open, final int addedLength)
     {
         lengthBytes += addedLength;
+        lengthByUser.addAndGet(open.userId, addedLength);
         count = byId.size();
         oldestStartMs = byPosition.isEmpty() ? 0 : byPosition.firstEntry().getValue().startMs;
     }

@@ -30,7 +30,7 @@ final class DelayedSender implements ClientProcess.Program
     static final int MAX_DELAY_MS = 9_000;
 
     private static final Set<ErrorCode> REFUSALS = Set.of(ErrorCode.DELAY_UNSUPPORTED, ErrorCode.RECALL_TOO_LATE,
-        ErrorCode.STORAGE_FULL, ErrorCode.SLAVES_BEHIND, ErrorCode.SESSION_EXPIRED);
+        ErrorCode.STORAGE_FULL, ErrorCode.SLAVES_BEHIND, ErrorCode.SESSION_EXPIRED, ErrorCode.TOO_MUCH_WAITING);
 
     private static final class Sent
     {

@@ -98,8 +98,9 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
     {
         final Subscriber subscriber = client.addSubscriber(subscription.listener(this));
         bodies.clear();
-        set.await(() -> poll(subscriber) && bodies.size() >= expected.length, "a message is missing");
-        assertEquals(List.of(expected), bodies);
+        final long endNs = set.simulation.nowNs() + 20 * SECOND_NS;
+        set.await(() -> poll(subscriber) && bodies.size() >= expected.length || set.simulation.nowNs() > endNs, "");
+        assertEquals(List.of(expected), bodies, () -> errors + " " + set.replicas);
         return subscriber;
     }
 

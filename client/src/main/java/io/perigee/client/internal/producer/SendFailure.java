@@ -39,6 +39,7 @@ final class SendFailure
         ErrorCode.NOT_MASTER,
         ErrorCode.SLAVES_BEHIND,
         ErrorCode.TOO_MANY_TRANSACTIONS,
+        ErrorCode.TOO_MUCH_WAITING,
         ErrorCode.TRANSACTIONS_UNSUPPORTED,
         ErrorCode.DELAY_UNSUPPORTED);
 
