@@ -297,7 +297,7 @@ class AccessTest extends AccessFixture
             expect(OK, BOB, (bob) -> bob.send(1, 1, new byte[1000], 0));
         }
 
-        expect(OK, ANN,
+        expect(isOwn ? OK : ErrorCode.RECALL_INVALID, ANN,
             (ann) -> ann.sendDelayed(1, "", Delay.RECALL, sent.field("queueOffset"), sent.field("position")));
         expect(OK, BOB, (bob) -> bob.sendDelayed(topicId, "later", Delay.AFTER, 2100, 0));
         restart(false);

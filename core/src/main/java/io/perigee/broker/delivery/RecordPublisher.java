@@ -4,7 +4,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.latency.LatencyTracer;
 import io.perigee.broker.replication.LogShipper;
 import io.perigee.broker.state.BrokerPositions;
-import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogReader;
@@ -46,7 +45,6 @@ final class RecordPublisher
 
     private final LogReader reader;
     private final LogShipper shipper;
-    private final ReplicaState replica;
     private final BrokerPositions positions;
     private final LatencyTracer tracer;
     private final long segmentMask;
@@ -77,7 +75,6 @@ final class RecordPublisher
     {
         this.reader = reader;
         this.shipper = shipper;
-        this.replica = ctx.replica();
         this.positions = ctx.positions();
         this.tracer = ctx.tracer();
         this.segmentMask = ctx.journal().get(JournalContext.SEGMENT_LENGTH) - 1;
@@ -356,8 +353,7 @@ final class RecordPublisher
     {
         final boolean isElsewhere = switch (ended.endStatus())
         {
-            case CORRUPT -> positions.term().isFollowing() || replica.memberCount > 1;
-            case OFFSET_TOO_SMALL, LOG_CHANGED -> positions.term().isFollowing();
+            case CORRUPT, OFFSET_TOO_SMALL, LOG_CHANGED -> positions.term().isFollowing();
             default -> false;
         };
 

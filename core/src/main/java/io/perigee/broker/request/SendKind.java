@@ -10,7 +10,13 @@ import org.agrona.DirectBuffer;
  */
 public interface SendKind
 {
-    /** The kinds that ingress chooses from. */
+    /**
+     * The kinds that ingress chooses from.
+     *
+     * @param delayed for a message that waits for its time.
+     * @param recall  for the recall of such a message.
+     * @param half    for a message that waits for the end of its transaction.
+     */
     record All(SendKind delayed, SendKind recall, SendKind half)
     {
     }
