@@ -25,6 +25,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The {@code perigee} command: parses arguments, runs the verb, reports errors, and sets the exit code.
@@ -76,7 +77,7 @@ public final class PerigeeCommand implements Runnable
         final UserErrors errors = new UserErrors(terminal, args);
         try
         {
-            final CommandLine commandLine = commandLine(terminal, errors);
+            final CommandLine commandLine = commandLine(terminal, errors, args);
             checkVerbs(commandLine, args);
             return commandLine.execute(args);
         }
@@ -113,10 +114,11 @@ public final class PerigeeCommand implements Runnable
         terminal.out().print(AutoComplete.bash("perigee", spec.commandLine()));
     }
 
-    static CommandLine commandLine(final Terminal terminal, final UserErrors errors)
+    /** If the arguments start with a verb, the others are left out: reading their annotations delays each command. */
+    static CommandLine commandLine(final Terminal terminal, final UserErrors errors, final String... args)
     {
         final CommandLine commandLine = new CommandLine(new PerigeeCommand(terminal));
-        for (final Object verb : List.of(
+        final List<Object> verbs = List.of(
             new DemoCommand(terminal), new DevCommand(terminal), new NameServerCommand(terminal),
             new BrokerCommand(terminal), new GatewayCommand(terminal),
             new PubCommand(terminal), new SubCommand(terminal),
@@ -125,12 +127,15 @@ public final class PerigeeCommand implements Runnable
             new TransactionsCommand(terminal), new AccessCommand(terminal),
             new QueryCommand(terminal), new StatCommand(terminal), new ClusterCommand(terminal),
             new ConsoleCommand(terminal), new DoctorCommand(terminal), new JournalCommand(terminal),
-            new SupportBundleCommand(terminal)))
-        {
-            commandLine.addSubcommand(verb);
-        }
-        commandLine.getSubcommands().get("journal").addSubcommand(new JournalIndexCommand(terminal));
-        commandLine.getSubcommands().get("access").addSubcommand(new AccessIssueCommand(terminal));
+            new SupportBundleCommand(terminal));
+        final List<Object> named = verbs.stream()
+            .filter((verb) -> args.length > 0 && verb.getClass().getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+        (named.isEmpty() ? verbs : named).forEach(commandLine::addSubcommand);
+        Optional.ofNullable(commandLine.getSubcommands().get("journal"))
+            .ifPresent((journal) -> journal.addSubcommand(new JournalIndexCommand(terminal)));
+        Optional.ofNullable(commandLine.getSubcommands().get("access"))
+            .ifPresent((access) -> access.addSubcommand(new AccessIssueCommand(terminal)));
         commandLine.getCommandSpec().addMethodSubcommands();
         commandLine.addSubcommand(new CommandLine.HelpCommand());
         final String name = Terminal.COMMAND;
