@@ -72,8 +72,12 @@
     <test.groups/>
     <test.excluded.groups>long</test.excluded.groups>
     <test.forks>2</test.forks>
-    <!-- Modules whose tests mostly start servers use the first compiler only: the second costs more than it gains. -->
-    <test.compiler.level>4</test.compiler.level>
+    <!-- For modules whose tests mostly wait for real servers. -->
+    <test.forks.waiting>3</test.forks.waiting>
+    <test.forks.experiments>2</test.forks.experiments>
+    <!-- The second compiler costs more than it gains, except in the long tests of the modules that select "hot". -->
+    <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
+    <test.compiler.hot>-XX:TieredStopAtLevel=1</test.compiler.hot>
     <argLine/>
   </properties>
 
@@ -284,7 +288,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
+            <argLine>@{argLine} ${jvm.module.flags} -Xmx1g -XX:+UseSerialGC -XX:MetaspaceSize=128m -XX:ReservedCodeCacheSize=128m ${test.compiler} -Djava.net.preferIPv4Stack=true -Dagrona.strict.alignment.checks=true</argLine>
             <forkCount>${test.forks}</forkCount>
             <!-- The same order everywhere, and one that starts the slowest classes early. -->
             <runOrder>reversealphabetical</runOrder>
@@ -467,7 +471,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds the tests with the tag "long" and all seeds. Experiments need both cores, so there is one fork. -->
+      <!-- Adds the tests with the tag "long" and all seeds. Experiments need both cores, so they have one fork. -->
       <id>long</id>
       <activation>
         <property>
@@ -476,7 +480,8 @@
       </activation>
       <properties>
         <test.excluded.groups/>
-        <test.forks>1</test.forks>
+        <test.forks.experiments>1</test.forks.experiments>
+        <test.compiler.hot>-XX:FreqInlineSize=80 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=5</test.compiler.hot>
       </properties>
     </profile>
     <profile>

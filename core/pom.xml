@@ -13,6 +13,10 @@
   <name>Perigee: core</name>
   <description>The broker, its replication and the NameServer.</description>
 
+  <properties>
+    <test.compiler>${test.compiler.hot}</test.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.perigee</groupId>

@@ -17,7 +17,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.compiler.level>1</test.compiler.level>
+    <test.forks>${test.forks.waiting}</test.forks>
   </properties>
 
   <dependencies>

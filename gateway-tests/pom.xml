@@ -14,7 +14,7 @@
   <description>Tests the gateway between real brokers and RocketMQ's own clients.</description>
 
   <properties>
-    <test.compiler.level>1</test.compiler.level>
+    <test.forks>${test.forks.waiting}</test.forks>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The dependencies of RocketMQ disagree about versions. Nothing of this module is shipped. -->

@@ -13,6 +13,10 @@
   <name>Perigee: journal</name>
   <description>The commit log, consume queues and key index, with their recovery.</description>
 
+  <properties>
+    <test.compiler>${test.compiler.hot}</test.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.perigee</groupId>

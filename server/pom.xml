@@ -14,7 +14,7 @@
   <description>The servers and the perigee command.</description>
 
   <properties>
-    <test.compiler.level>1</test.compiler.level>
+    <test.forks>${test.forks.waiting}</test.forks>
   </properties>
 
   <dependencies>

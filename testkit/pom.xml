@@ -13,10 +13,6 @@
   <name>Perigee: test kit</name>
   <description>An embedded broker and a simulated cluster for the JUnit tests of applications.</description>
 
-  <properties>
-    <test.compiler.level>1</test.compiler.level>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.perigee</groupId>

@@ -13,6 +13,10 @@
   <name>Perigee: transport over Aeron</name>
   <description>The protocol, and its transport over Aeron and UDP.</description>
 
+  <properties>
+    <test.forks>${test.forks.waiting}</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.perigee</groupId>
