@@ -11,11 +11,13 @@ import io.perigee.sim.Simulation;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
+import io.perigee.transport.HostNames;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.NoOpIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,12 +50,15 @@ public final class ScriptedNameServers implements DatagramTransport, NanoClock
     /** Port and first broker of each query. */
     public final List<Integer> asked = new ArrayList<>();
     public final List<Integer> pagesAsked = new ArrayList<>();
+    /** Lookups of names, which answer when a test runs them. */
+    public final List<Runnable> lookups = new ArrayList<>();
     public ErrorCode topicStatus = ErrorCode.OK;
     public int brokerCount = 1;
     public int pageLength = Integer.MAX_VALUE;
     public int pagesUntilChange = Integer.MAX_VALUE;
     public int pagesUntilSilence = Integer.MAX_VALUE;
     public boolean isReversed;
+    private final HostNames names = new HostNames((host) -> InetAddress.getLoopbackAddress(), lookups::add, this);
     private long nowNs = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(1);
 
     public void advanceMs(final long durationMs)
@@ -65,6 +70,12 @@ public final class ScriptedNameServers implements DatagramTransport, NanoClock
     public long nanoTime()
     {
         return nowNs;
+    }
+
+    @Override
+    public InetSocketAddress resolve(final InetSocketAddress address)
+    {
+        return names.resolve(address.getHostString(), address.getPort());
     }
 
     @Override

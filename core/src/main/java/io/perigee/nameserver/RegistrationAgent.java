@@ -1,11 +1,15 @@
 package io.perigee.nameserver;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.DatagramPort;
+import io.perigee.transport.HostNames;
+import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 import java.net.InetSocketAddress;
+import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,12 +20,19 @@ import java.util.concurrent.TimeUnit;
 public final class RegistrationAgent implements Agent
 {
     private static final long RESOLVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A lookup that takes longer is reported. */
+    private static final long SLOW_LOOKUP_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final RegistrationContext context;
     private final NanoClock nanoClock;
     /** Where the registrations are connected; null while the host is not known. */
     private final InetSocketAddress[] addresses;
     private final Registration[] registrations;
+    /** The NameServers whose lookups have no answer yet. */
+    private final BitSet resolving = new BitSet();
+    /** The NameServers that were reported to have no address. */
+    private final BitSet reported = new BitSet();
+    private final long startNs;
     private long nextResolveNs;
     private volatile int registeredCount;
 
@@ -35,6 +46,7 @@ public final class RegistrationAgent implements Agent
         context.conclude();
         this.context = context;
         nanoClock = context.nanoClock();
+        startNs = nanoClock.nanoTime();
         addresses = new InetSocketAddress[context.nameServers().size()];
         registrations = new Registration[addresses.length];
         for (int i = 0; i < registrations.length; i++)
@@ -52,6 +64,10 @@ public final class RegistrationAgent implements Agent
         {
             nextResolveNs = nowNs + RESOLVE_INTERVAL_NS;
             resolveSilent();
+        }
+        for (int i = resolving.nextSetBit(0); i >= 0; i = resolving.nextSetBit(i + 1))
+        {
+            connect(i);
         }
 
         int workCount = 0;
@@ -110,7 +126,12 @@ public final class RegistrationAgent implements Agent
     private void connect(final int index)
     {
         final InetSocketAddress address = context.transport().resolve(context.nameServers().get(index));
-        if (null != address && !address.equals(addresses[index]))
+        resolving.set(index, null != address && address.isUnresolved());
+        if (null == address || address.isUnresolved())
+        {
+            reportMissingAddress(index);
+        }
+        else if (!address.equals(addresses[index]))
         {
             final DatagramPort port = context.transport().connect(address);
             final Registration former = registrations[index];
@@ -121,6 +142,19 @@ public final class RegistrationAgent implements Agent
             {
                 registrations[index].continueFrom(former, RESOLVE_INTERVAL_NS);
             }
+        }
+    }
+
+    private void reportMissingAddress(final int index)
+    {
+        final boolean isEarly = resolving.get(index) && nanoClock.nanoTime() - startNs < SLOW_LOOKUP_NS;
+        if (null == addresses[index] && !isEarly && !reported.get(index))
+        {
+            reported.set(index);
+            final InetSocketAddress name = context.nameServers().get(index);
+            context.warningHandler().accept(ErrorCode.NAMESERVER_UNREACHABLE.label() + ": the host of NameServer " +
+                HostPort.text(name.getHostString(), name.getPort()) + " is not known yet: trying again. " +
+                (resolving.get(index) ? HostNames.NO_ANSWER : "Correct the name, or add it to DNS") + ".");
         }
     }
 }

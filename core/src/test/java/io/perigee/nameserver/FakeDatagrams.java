@@ -8,7 +8,9 @@ import io.perigee.transport.DatagramTransport;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,7 +38,14 @@ final class FakeDatagrams implements DatagramTransport
 
     static InetSocketAddress address(final int port)
     {
-        return InetSocketAddress.createUnresolved("fake", port);
+        try
+        {
+            return new InetSocketAddress(InetAddress.getByAddress("fake", new byte[4]), port);
+        }
+        catch (final UnknownHostException ex)
+        {
+            throw new IllegalStateException(ex);
+        }
     }
 
     void dropTo(final Predicate<InetSocketAddress> targets)

@@ -8,10 +8,10 @@ import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.standby.GatewayMode;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
+import io.perigee.transport.HostNames;
 import org.agrona.ErrorHandler;
 
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -134,13 +134,14 @@ public final class GatewayContext extends Settings<GatewayContext>
     {
         final List<String> brokers =
             Stream.of(get(BROKERS).split("[,;\\s]+")).filter((name) -> !name.isEmpty()).toList();
-        return new Ports(get(HOST), advertisedAddress, 0 == get(PORT) ? 0 : get(BROKER_PORT), brokers);
+        return new Ports(resolve(HOST), advertisedAddress, 0 == get(PORT) ? 0 : get(BROKER_PORT), brokers);
     }
 
     private InetAddress resolve(final Setting<String> host)
     {
-        final InetAddress address = new InetSocketAddress(get(host), 0).getAddress();
-        require(null != address, host, "an IP address or a known host name");
+        final InetAddress address = HostNames.SYSTEM.await(get(host));
+        require(null != address, host, "an IP address or a known host name" +
+            (null == address ? " (" + HostNames.SYSTEM.explain(get(host)) + ")" : ""));
         return address;
     }
 }

@@ -1,12 +1,11 @@
 package io.perigee.server;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -56,7 +55,7 @@ public final class FreePorts
 
     public static boolean isFree(final String host, final int port)
     {
-        try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(InetAddress.getByName(host), port)))
+        try (DatagramSocket socket = new DatagramSocket(HostNames.SYSTEM.await(host, port)))
         {
             return socket.isBound();
         }

@@ -104,7 +104,7 @@ public final class NameServerProcess implements AutoCloseable
     {
         try
         {
-            return datagrams.bind(new InetSocketAddress(context.get(BIND_HOST), context.get(PORT)));
+            return datagrams.bind(new InetSocketAddress(context.bindAddress(), context.get(PORT)));
         }
         catch (final UncheckedIOException ex)
         {

@@ -22,6 +22,7 @@ import io.perigee.transport.ClientTransport;
 import io.perigee.transport.CounterFactory;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.ModuleFlags;
 import io.perigee.transport.RestingIdleStrategy;
@@ -235,6 +236,8 @@ public final class PerigeeServer implements AutoCloseable
         {
             warn("TLS is slower and allocates for each message, as BoringSSL is not used: " + TlsLibrary.obstacle());
         }
+        final List<InetSocketAddress> nameServers = nameServers();
+        context.checkAdvertisedHost(this::warn);
         FileBudget.ofProcess().apply(context, this::warn);
         final BrokerPlacement placement =
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
@@ -259,7 +262,6 @@ public final class PerigeeServer implements AutoCloseable
             brokerContext.set(BrokerContext.THREAD_FACTORY, placement);
             layout = placement.layout();
         }
-        final List<InetSocketAddress> nameServers = nameServers();
         final UnaryOperator<DatagramTransport> secured = connectNameServers(nameServers, datagramIdle);
         if (!context.hasNameServer())
         {
@@ -463,32 +465,18 @@ public final class PerigeeServer implements AutoCloseable
         }
     }
 
-    /** The host of one NameServer may be unknown for now; without any, clients could not find the broker. */
+    /** Starts the lookups of their hosts, which may be unknown for now. */
     private List<InetSocketAddress> nameServers()
     {
-        final List<InetSocketAddress> addresses = NameServerAddresses.parse(nameServer()).stream().map(
-            (address) -> new InetSocketAddress(address.getHostString(), address.getPort())).toList();
-        final List<InetSocketAddress> unknown = addresses.stream().filter(InetSocketAddress::isUnresolved).toList();
-        if (unknown.size() == addresses.size())
-        {
-            throw new TransportException(ErrorCode.CONFIGURATION_INVALID,
-                "the host of NameServer " + hostAndPort(unknown.get(0)) + " is not known");
-        }
-        unknown.forEach((address) -> warn(
-            "the host of NameServer " + hostAndPort(address) + " is not known yet: trying again"));
+        final List<InetSocketAddress> addresses = NameServerAddresses.parse(nameServer());
+        addresses.forEach((address) -> HostNames.SYSTEM.lastAddress(address.getHostString()));
         return addresses;
-    }
-
-    private static String hostAndPort(final InetSocketAddress address)
-    {
-        return HostPort.text(address.getHostString(), address.getPort());
     }
 
     /** Replaces a wildcard by an address that can be reached. */
     private String reachableHost()
     {
-        return new InetSocketAddress(context.get(BIND_HOST), 0).getAddress().isAnyLocalAddress() ?
-            BIND_HOST.defaultText() : context.get(BIND_HOST);
+        return context.bindAddress().isAnyLocalAddress() ? BIND_HOST.defaultText() : context.get(BIND_HOST);
     }
 
     private static void pause()

@@ -13,12 +13,14 @@ import io.perigee.raft.Members;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.tls.CredentialsFile;
 import org.agrona.concurrent.SystemEpochClock;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -103,8 +105,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         useMemberAddress();
         final String host = get(AeronServerContext.BIND_HOST);
         require(ThreadingMode.INVOKER != get(BrokerContext.THREADING), BrokerContext.THREADING, "shared or dedicated");
-        require(!new InetSocketAddress(host, get(PORT)).isUnresolved(), AeronServerContext.BIND_HOST,
-            "an address or a name of this machine");
+        bindAddress();
         httpAddress(0);
         securityMode();
         if (hasNameServer())
@@ -180,10 +181,38 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
         require(parts.matches() && !parts.group(1).matches("\\d+"), HTTP_ADDRESS, "HOST:PORT, HOST, :PORT or off");
         final int port = null == parts.group(2) ? udpPort : Integer.parseInt(parts.group(2));
         require(port <= MAX_PORT, HTTP_ADDRESS, "an address with a port up to " + MAX_PORT);
-        final InetSocketAddress address = new InetSocketAddress(
-            parts.group(1).isEmpty() ? AeronServerContext.BIND_HOST.defaultText() : parts.group(1), port);
-        require(!address.isUnresolved(), HTTP_ADDRESS, "an address or a name of this machine");
+        final String host = parts.group(1).isEmpty() ? AeronServerContext.BIND_HOST.defaultText() : parts.group(1);
 
+        return new InetSocketAddress(ownAddress(host, HTTP_ADDRESS), port);
+    }
+
+    /** @throws IllegalArgumentException if the bind host has no address. */
+    InetAddress bindAddress()
+    {
+        return ownAddress(get(AeronServerContext.BIND_HOST), AeronServerContext.BIND_HOST);
+    }
+
+    /** Warn of an advertised address at which other hosts cannot reach the broker without a proxy. */
+    void checkAdvertisedHost(final Consumer<String> warnings)
+    {
+        final String host = get(AeronServerContext.ADVERTISED_HOST);
+        final InetAddress address = HostNames.literal(host);
+        final String subject = AeronServerContext.ADVERTISED_HOST + " is " + host;
+        if (null != address && (address.isAnyLocalAddress() || address.isMulticastAddress()))
+        {
+            warnings.accept(subject + ", which clients cannot connect to: name an address of this machine");
+        }
+        else if (null != address && !address.isLoopbackAddress() && bindAddress().isLoopbackAddress())
+        {
+            warnings.accept(subject + ", but the broker listens on loopback only: set --bind too");
+        }
+    }
+
+    private InetAddress ownAddress(final String host, final Setting<String> setting)
+    {
+        final InetAddress address = HostNames.SYSTEM.await(host);
+        require(null != address, setting, "an address or a name of this machine" +
+            (null == address ? " (" + HostNames.SYSTEM.explain(host) + ")" : ""));
         return address;
     }
 
@@ -276,6 +305,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
             replaceDefault(AeronServerContext.BIND_HOST, own.host());
             replaceDefault(AeronServerContext.ADVERTISED_HOST, own.host());
             set(AeronServerContext.HAS_OTHER_ADDRESS, !own.host().equals(get(AeronServerContext.ADVERTISED_HOST)));
+            bindAddress();
             require(FreePorts.isLocal(get(AeronServerContext.BIND_HOST)), "member " + own + " cannot run here: " +
                 get(AeronServerContext.BIND_HOST) + " is no address of this machine; check --id and --members");
         }

@@ -14,12 +14,13 @@ import io.perigee.server.metrics.MetricsWriter;
 import io.perigee.server.metrics.ProcessMetrics;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.settings.Setting;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.tls.CredentialsFile;
 import io.perigee.transport.tls.LinkSecurity;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -173,8 +174,8 @@ final class ServerSecurity implements MetricsAccess, AutoCloseable
 
     private static void warnIfExposed(final PerigeeServerContext context, final Consumer<String> warnings)
     {
-        final InetSocketAddress bound = new InetSocketAddress(context.get(BIND_HOST), 0);
-        if (!bound.isUnresolved() && !bound.getAddress().isLoopbackAddress())
+        final InetAddress bound = HostNames.SYSTEM.await(context.get(BIND_HOST));
+        if (null != bound && !bound.isLoopbackAddress())
         {
             warnings.accept("the server listens on " + context.get(BIND_HOST) + " without access control or " +
                 "encryption, so every host that reaches it can use it. See docs/access.md.");

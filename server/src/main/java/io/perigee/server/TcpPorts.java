@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
 import static io.perigee.server.PerigeeServerContext.PORT;
-import static io.perigee.transport.aeron.AeronServerContext.BIND_HOST;
 
 /**
  * The TCP ports of a server: for HTTP, and for the registrations of a NameServer with credentials. Both use one
@@ -54,7 +53,7 @@ final class TcpPorts implements AutoCloseable
         {
             return udp;
         }
-        final InetSocketAddress address = new InetSocketAddress(context.get(BIND_HOST), context.get(PORT));
+        final InetSocketAddress address = new InetSocketAddress(context.bindAddress(), context.get(PORT));
         final InetSocketAddress shared = shared(address, httpAddress);
         registrations = HttpListener.listen(null == shared ? address : shared, security.links(),
             "the NameServer cannot accept registrations on TCP", "Stop what uses it, or choose another with --port.");

@@ -34,7 +34,7 @@ public interface ClientTransport extends AutoCloseable
         return true;
     }
 
-    /** Open a probe of a broker's port. May wait for the look-up of its host. */
+    /** Open a probe of the port of a broker that a link has reached. */
     default PortProbe probe(final BrokerAddress address)
     {
         return PortProbe.NONE;

@@ -26,13 +26,12 @@ public interface DatagramTransport
     DatagramPort connect(InetSocketAddress remote);
 
     /**
-     * Resolve the host of an address, again if it was resolved before: a server may have moved.
+     * Resolve the host of an address, again if it was resolved before: a server may have moved. Never waits.
      *
-     * @return the address to connect to, or null if the host is not known.
+     * @return the address to connect to; null if the host is not known; an unresolved one while DNS has not answered.
      */
     default InetSocketAddress resolve(final InetSocketAddress address)
     {
-        final InetSocketAddress resolved = new InetSocketAddress(address.getHostString(), address.getPort());
-        return resolved.isUnresolved() ? null : resolved;
+        return HostNames.SYSTEM.resolve(address.getHostString(), address.getPort());
     }
 }

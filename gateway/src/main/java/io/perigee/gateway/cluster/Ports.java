@@ -23,7 +23,7 @@ public final class Ports
     private static final int BACKLOG = 4096;
     private static final int FREE_PORT_ATTEMPTS = 100;
 
-    private final String host;
+    private final InetAddress host;
     private final InetAddress advertised;
     private final int firstBrokerPort;
     private final List<String> brokerNames;
@@ -35,7 +35,7 @@ public final class Ports
      * @param brokerNames     in the order of their ports; other brokers follow as they are found.
      */
     public Ports(
-        final String host, final InetAddress advertised, final int firstBrokerPort, final List<String> brokerNames)
+        final InetAddress host, final InetAddress advertised, final int firstBrokerPort, final List<String> brokerNames)
     {
         this.host = host;
         this.advertised = advertised;
@@ -55,7 +55,8 @@ public final class Ports
         {
             CloseHelper.quietClose(socket);
             throw new PerigeeException(ErrorCode.ADDRESS_IN_USE,
-                "the gateway cannot listen on TCP " + HostPort.text(host, port) + " (" + ex.getMessage() + ")", ex);
+                "the gateway cannot listen on TCP " + HostPort.text(host.getHostAddress(), port) +
+                " (" + ex.getMessage() + ")", ex);
         }
     }
 

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.aeron.driver.DriverAccess;
 import io.perigee.transport.aeron.driver.IsolatedDriver;
 import io.perigee.transport.aeron.driver.Limits;
@@ -55,6 +56,7 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
     private MediaDriverContext driver = new MediaDriverContext()
         .set(MediaDriverContext.ACCESS, DriverAccess.OWNER).mediaDriverContext(IsolatedDriver::newContext);
     private LinkSecurity security;
+    private HostNames hostNames = HostNames.SYSTEM;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = (throwable) -> {};
 
@@ -131,6 +133,17 @@ public final class AeronClientContext extends Settings<AeronClientContext> imple
     public AeronClientContext errorHandler(final ErrorHandler errorHandler)
     {
         this.errorHandler = errorHandler;
+        return this;
+    }
+
+    HostNames hostNames()
+    {
+        return hostNames;
+    }
+
+    AeronClientContext hostNames(final HostNames hostNames)
+    {
+        this.hostNames = hostNames;
         return this;
     }
 }

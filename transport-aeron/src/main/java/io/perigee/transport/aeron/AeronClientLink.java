@@ -233,6 +233,12 @@ final class AeronClientLink extends AeronLink implements ClientLink
             return 0;
         }
 
+        if (!channels.tryResolve())
+        {
+            onUnresolved();
+            return 0;
+        }
+
         if (null != turns)
         {
             takeTurn(nanoClock.nanoTime());
@@ -267,6 +273,15 @@ final class AeronClientLink extends AeronLink implements ClientLink
             onRefused(ex);
             errorHandler.onError(ex);
             return 0;
+        }
+    }
+
+    /** Ends the link before the timeout of its session, which could not name the cause. */
+    private void onUnresolved()
+    {
+        if (channels.isHostUnknown() || nanoClock.nanoTime() - startNs > connectTimeoutNs / 2)
+        {
+            end(channels.hostFailure());
         }
     }
 

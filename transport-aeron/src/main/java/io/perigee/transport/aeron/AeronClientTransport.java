@@ -7,8 +7,8 @@ import io.perigee.transport.ClientLink;
 import io.perigee.transport.ClientTransport;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.Lane;
-import io.perigee.transport.PortProbe;
 import io.perigee.transport.ModuleFlags;
+import io.perigee.transport.PortProbe;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.Uninterruptible;
 import io.perigee.transport.aeron.driver.AeronVersions;
@@ -28,7 +28,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 
 import static io.perigee.transport.aeron.AeronClientContext.CHANNEL;
 import static io.perigee.transport.aeron.AeronClientContext.CONNECT_TIMEOUT;
@@ -117,17 +116,10 @@ public final class AeronClientTransport implements ClientTransport
         return context.get(Lane.REQUEST == lane ? SEND_TERM_LENGTH : PULL_TERM_LENGTH);
     }
 
-    /** The look-up of a remote host may take seconds, so it is done without the lock. */
-    private ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
+    private synchronized ClientLink connect(final BrokerAddress address, final Lane lane, final int termLength)
     {
-        final boolean isRemote = ChannelPreference.UDP == context.get(CHANNEL) || !mayShareClock(address);
-        final String resolved = isRemote ? Hosts.addressOf(address.host()) : null;
-        return connect(address, () -> isRemote ? resolved : Hosts.addressOf(address.host()), lane, termLength);
-    }
-
-    private synchronized ClientLink connect(
-        final BrokerAddress address, final Supplier<String> host, final Lane lane, final int termLength)
-    {
+        // Start the lookup now, also for shared memory: consumed messages carry the address.
+        context.hostNames().lastAddress(address.host());
         links.removeIf(AeronClientLink::isClosed);
         if (isClosed)
         {
@@ -142,9 +134,8 @@ public final class AeronClientTransport implements ClientTransport
         try
         {
             final AeronClientLink link = isIpc(address) ?
-                newLink(
-                    Media.IPC, connection(address.driverDirectory(), false), address, address::host, lane, termLength) :
-                newLink(Media.UDP, ownConnection(), address, host, lane, termLength);
+                newLink(Media.IPC, connection(address.driverDirectory(), false), address, lane, termLength) :
+                newLink(Media.UDP, ownConnection(), address, lane, termLength);
             links.add(link);
             doorbell.watch(links);
             return null == tls || link.isSharedMemory() || link.isClosed() ?
@@ -175,7 +166,7 @@ public final class AeronClientTransport implements ClientTransport
     @Override
     public PortProbe probe(final BrokerAddress address)
     {
-        return AeronPortProbe.open(address);
+        return AeronPortProbe.open(address, context.hostNames());
     }
 
     @Override
@@ -223,17 +214,10 @@ public final class AeronClientTransport implements ClientTransport
         final Media media,
         final AeronConnection connection,
         final BrokerAddress address,
-        final Supplier<String> resolvedHost,
         final Lane lane,
         final int termLength)
     {
-        final String host = resolvedHost.get();
-        if (null == host)
-        {
-            return new AeronClientLink(ErrorCode.BROKER_UNREACHABLE, "the host " + address.host() + " is not known");
-        }
-
-        final LinkChannels channels = new LinkChannels(context, media, address, host, lane, termLength);
+        final LinkChannels channels = new LinkChannels(context, media, address, lane, termLength);
         if (!connection.hasRoomFor(channels.lengthBytes()))
         {
             return new AeronClientLink(

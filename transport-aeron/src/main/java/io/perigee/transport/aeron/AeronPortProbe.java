@@ -3,15 +3,16 @@ package io.perigee.transport.aeron;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.PortProbe;
 import org.agrona.CloseHelper;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.nio.channels.UnresolvedAddressException;
 
 /**
  * Probes the request port with the end of a stream that does not exist, which a broker drops without counting it.
@@ -28,17 +29,23 @@ final class AeronPortProbe implements PortProbe
             .flags(DataHeaderFlyweight.BEGIN_END_AND_EOS_FLAGS).headerType(HeaderFlyweight.HDR_TYPE_DATA);
     }
 
-    /** May wait for the look-up of the host. Without a socket the result is {@link PortProbe#NONE}. */
-    static PortProbe open(final BrokerAddress address)
+    /** Without an address or a socket the result is {@link PortProbe#NONE}. */
+    static PortProbe open(final BrokerAddress address, final HostNames names)
     {
+        final InetAddress host = names.lastAddress(address.host());
+        if (null == host)
+        {
+            return NONE;
+        }
+
         DatagramChannel channel = null;
         try
         {
             channel = DatagramChannel.open();
-            channel.connect(new InetSocketAddress(address.host(), address.requestPort())).configureBlocking(false);
+            channel.connect(new InetSocketAddress(host, address.requestPort())).configureBlocking(false);
             return new AeronPortProbe(channel);
         }
-        catch (final IOException | UnresolvedAddressException ignore)
+        catch (final IOException ignore)
         {
             CloseHelper.quietClose(channel);
             return NONE;

@@ -2,6 +2,7 @@ package io.perigee.transport.aeron;
 
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.aeron.driver.Limits;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.tls.LinkSecurity;
@@ -9,7 +10,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-import java.util.Objects;
+import java.net.InetAddress;
 
 import static io.perigee.settings.Setting.internal;
 import static io.perigee.settings.Setting.powerOfTwo;
@@ -71,26 +72,30 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
     public AeronServerContext conclude()
     {
         checkSettings();
+        require(HostNames.isHost(get(ADVERTISED_HOST)), ADVERTISED_HOST,
+            "a host name or an IP address without a port: clients use the broker's own ports");
+        InetAddress bound = HostNames.SYSTEM.await(get(BIND_HOST));
         if (0 == get(CONTROL_PORT))
         {
             set(CONTROL_PORT, get(REQUEST_PORT) + 1);
         }
         if (0 == get(UDP_MTU_LENGTH))
         {
-            set(UDP_MTU_LENGTH, Hosts.mtuLengthOf(get(BIND_HOST)));
+            set(UDP_MTU_LENGTH, Hosts.mtuLengthOf(bound));
         }
         if (get(ADVERTISED_HOST).isEmpty())
         {
-            require(!Hosts.isWildcard(get(BIND_HOST)), BIND_HOST,
+            require(!Hosts.isWildcard(bound), BIND_HOST,
                 "an address that clients can reach, unless " + ADVERTISED_HOST + " names one");
             set(ADVERTISED_HOST, get(BIND_HOST));
         }
-        else if (Hosts.isWildcard(get(BIND_HOST)) && !get(HAS_OTHER_ADDRESS) && Hosts.isOwn(get(ADVERTISED_HOST)))
+        else if (Hosts.isWildcard(bound) && !get(HAS_OTHER_ADDRESS))
         {
             // A wildcard socket answers from the address that routing chooses, and Aeron's sender drops such answers.
-            set(BIND_HOST, get(ADVERTISED_HOST));
+            final InetAddress advertised = HostNames.SYSTEM.await(get(ADVERTISED_HOST));
+            bound = Hosts.isOwn(advertised) ? advertised : bound;
         }
-        set(BIND_HOST, Objects.requireNonNullElse(Hosts.addressOf(get(BIND_HOST)), get(BIND_HOST)));
+        set(BIND_HOST, null == bound ? get(BIND_HOST) : bound.getHostAddress());
         final int mtuLength = Math.max(IPC_MTU_LENGTH, get(UDP_MTU_LENGTH));
         require(Limits.isMtuLength(get(UDP_MTU_LENGTH)), UDP_MTU_LENGTH, "at least 512 and a multiple of 32");
         require(Limits.isTermLength(get(ACK_TERM_LENGTH), mtuLength), ACK_TERM_LENGTH,

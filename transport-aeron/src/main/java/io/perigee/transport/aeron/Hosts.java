@@ -1,12 +1,13 @@
 package io.perigee.transport.aeron;
 
+import io.perigee.transport.HostNames;
+
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.net.UnknownHostException;
 
 /**
- * Properties of the address of a host.
+ * Properties of the address of a host, which is null if it is not known.
  */
 final class Hosts
 {
@@ -19,25 +20,13 @@ final class Hosts
     {
     }
 
-    static int mtuLengthOf(final String host)
+    static int mtuLengthOf(final InetAddress address)
     {
-        final InetAddress address = resolve(host);
         return null != address && address.isLoopbackAddress() ? LOOPBACK_MTU_LENGTH : NETWORK_MTU_LENGTH;
     }
 
-    /**
-     * The current address of a host as text, or null if the host is not known. Aeron gets addresses instead of names:
-     * it would resolve a name on the thread that serves all links, and keep the old address for a new link.
-     */
-    static String addressOf(final String host)
+    static boolean isWildcard(final InetAddress address)
     {
-        final InetAddress address = resolve(host);
-        return null == address ? null : address.getHostAddress();
-    }
-
-    static boolean isWildcard(final String host)
-    {
-        final InetAddress address = resolve(host);
         return null != address && address.isAnyLocalAddress();
     }
 
@@ -48,13 +37,12 @@ final class Hosts
      */
     static boolean isLocal(final String source)
     {
-        return isOwn(source.substring(0, Math.max(0, source.lastIndexOf(':'))));
+        return isOwn(HostNames.literal(source.substring(0, Math.max(0, source.lastIndexOf(':')))));
     }
 
     /** Whether a host is an address of this machine. */
-    static boolean isOwn(final String host)
+    static boolean isOwn(final InetAddress address)
     {
-        final InetAddress address = resolve(host);
         try
         {
             return null != address &&
@@ -63,19 +51,6 @@ final class Hosts
         catch (final SocketException ignore)
         {
             return false;
-        }
-    }
-
-    /** Returns null for an unknown host. */
-    private static InetAddress resolve(final String host)
-    {
-        try
-        {
-            return InetAddress.getByName(host);
-        }
-        catch (final UnknownHostException ignore)
-        {
-            return null;
         }
     }
 }

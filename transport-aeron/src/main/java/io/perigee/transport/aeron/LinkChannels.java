@@ -3,8 +3,12 @@ package io.perigee.transport.aeron;
 import io.aeron.ChannelUriStringBuilder;
 import io.aeron.logbuffer.LogBufferDescriptor;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.Lane;
 import io.perigee.transport.aeron.doorbell.Wire;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 
 import static io.perigee.transport.aeron.AeronClientContext.UDP_MTU_LENGTH;
 
@@ -17,35 +21,72 @@ final class LinkChannels
     private static final int SERVER_TERM_LENGTH = 1024 * 1024;
 
     private final Media media;
-    private final ChannelUriStringBuilder requestChannel;
-    private final String responseChannel;
+    private final AeronClientContext context;
+    private final BrokerAddress address;
+    private final int termLength;
     private final String description;
     private final long lengthBytes;
     private final int requestStreamId;
     private final int responseStreamId;
+    /** Null until the host has an address. */
+    private ChannelUriStringBuilder requestChannel;
+    private String responseChannel;
+    private boolean isHostUnknown;
 
     /**
-     * @param host       the current address of the broker's host; not used over IPC.
      * @param termLength of the requests.
      */
     LinkChannels(
         final AeronClientContext context,
         final Media media,
         final BrokerAddress address,
-        final String host,
         final Lane lane,
         final int termLength)
     {
         this.media = media;
+        this.context = context;
+        this.address = address;
+        this.termLength = termLength;
         lengthBytes = LogBufferDescriptor.PARTITION_COUNT * ((long)termLength + SERVER_TERM_LENGTH);
-        requestChannel = Channels.clientRequests(media, host, address.requestPort())
-            .termLength(termLength)
-            .mtu(mtuLength(context, media, host));
-        responseChannel = Channels.clientResponses(media, host, address.controlPort());
         description = Media.IPC == media ? address.driverDirectory() :
             address.host() + ":" + address.requestPort();
         requestStreamId = Channels.requestStreamId(media, lane, address.requestPort());
         responseStreamId = Channels.responseStreamId(media, lane, address.requestPort());
+    }
+
+    /**
+     * Complete the channels once the broker's host has an address. Aeron gets no name, because it would keep the old
+     * address for a new link.
+     */
+    boolean tryResolve()
+    {
+        if (null == requestChannel && Media.IPC == media)
+        {
+            complete(address.host(), AeronServerContext.IPC_MTU_LENGTH);
+        }
+        else if (null == requestChannel)
+        {
+            final InetSocketAddress found = context.hostNames().resolve(address.host(), 0);
+            isHostUnknown = null == found;
+            if (!isHostUnknown && !found.isUnresolved())
+            {
+                final InetAddress host = found.getAddress();
+                final int mtuLength = context.get(UDP_MTU_LENGTH);
+                complete(host.getHostAddress(), 0 == mtuLength ? Hosts.mtuLengthOf(host) : mtuLength);
+            }
+        }
+        return null != requestChannel;
+    }
+
+    boolean isHostUnknown()
+    {
+        return isHostUnknown;
+    }
+
+    /** Why {@link #tryResolve()} has returned false. */
+    String hostFailure()
+    {
+        return "the host " + address.host() + " is not known" + (isHostUnknown ? "" : "; " + HostNames.NO_ANSWER);
     }
 
     /** @param wire whose token tells the broker that the link rings; null if it does not. */
@@ -92,14 +133,10 @@ final class LinkChannels
         return lengthBytes;
     }
 
-    private static int mtuLength(final AeronClientContext context, final Media media, final String host)
+    private void complete(final String host, final int mtuLength)
     {
-        if (Media.IPC == media)
-        {
-            return AeronServerContext.IPC_MTU_LENGTH;
-        }
-
-        final int mtuLength = context.get(UDP_MTU_LENGTH);
-        return 0 == mtuLength ? Hosts.mtuLengthOf(host) : mtuLength;
+        requestChannel =
+            Channels.clientRequests(media, host, address.requestPort()).termLength(termLength).mtu(mtuLength);
+        responseChannel = Channels.clientResponses(media, host, address.controlPort());
     }
 }

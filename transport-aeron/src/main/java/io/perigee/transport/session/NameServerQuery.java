@@ -11,6 +11,7 @@ import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.DatagramHandler;
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -203,7 +204,12 @@ public final class NameServerQuery<B>
         for (int i = 0; i < servers.size() && isPending; i++)
         {
             polled = servers.get(i);
-            if (null != polled.port)
+            if (polled.isResolving)
+            {
+                workCount += polled.send() ? 1 : 0;
+                nextSendNs = polled.isRefused && polled == current ? nowNs : nextSendNs;
+            }
+            else if (null != polled.port)
             {
                 workCount += polled.port.poll(onDatagram, DATAGRAM_LIMIT);
                 if (isPending && polled.port.wasRefused())
@@ -224,8 +230,9 @@ public final class NameServerQuery<B>
             current = servers.get(next);
             next = (next + 1) % servers.size();
             final boolean isSkipped = current.isRefused || ErrorCode.OK != denial && current.isAsked;
-            if (!isSkipped && current.send())
+            if (!isSkipped && (current.send() || current.isResolving))
             {
+                current.isAsked = true;
                 nextSendNs = nowNs + resendNs;
                 return;
             }
@@ -358,6 +365,7 @@ public final class NameServerQuery<B>
         private InetSocketAddress address;
         private boolean isRefused;
         private boolean isAsked;
+        private boolean isResolving;
         private String reason = "no answer";
 
         private Server(final InetSocketAddress unresolvedAddress)
@@ -377,10 +385,8 @@ public final class NameServerQuery<B>
                 .firstBroker(this == source ? brokers.size() : 0)
                 .scope(scope)
                 .topicName(topicName);
-            final boolean isSent = port.send(
+            return port.send(
                 address, queryBuffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + queryEncoder.encodedLength());
-            isAsked |= isSent;
-            return isSent;
         }
 
         /** The name is resolved for each query, because the NameServer may have moved. */
@@ -388,6 +394,12 @@ public final class NameServerQuery<B>
         {
             reason = "no answer";
             address = datagrams.resolve(unresolvedAddress);
+            isResolving = null != address && address.isUnresolved();
+            if (isResolving)
+            {
+                reason = HostNames.NO_ANSWER;
+                return false;
+            }
             if (null == address)
             {
                 refuse("unknown host");
@@ -415,6 +427,7 @@ public final class NameServerQuery<B>
         {
             isRefused = false;
             isAsked = false;
+            isResolving = false;
             if (null != port)
             {
                 port.close();

@@ -2,9 +2,11 @@ package io.perigee.transport.tcp;
 
 import io.perigee.transport.DatagramPort;
 import io.perigee.transport.DatagramTransport;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 import io.perigee.transport.tls.LinkSecurity;
 
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,14 @@ public final class NameServerLinks implements AutoCloseable
     /** Connect, and wait briefly for the outcome, so that the first queries are not lost during the handshakes. */
     public void open(final List<InetSocketAddress> nameServers)
     {
-        nameServers.stream().filter((address) -> !address.isUnresolved()).forEach(this::linkTo);
+        for (final InetSocketAddress nameServer : nameServers)
+        {
+            final InetAddress host = HostNames.SYSTEM.lastAddress(nameServer.getHostString());
+            if (null != host)
+            {
+                linkTo(new InetSocketAddress(host, nameServer.getPort()));
+            }
+        }
         final long deadlineNs = System.nanoTime() + OPEN_TIMEOUT_NS;
         try
         {

@@ -34,6 +34,17 @@ class ContextsTest
     }
 
     @Test
+    void shouldRefuseAdvertisedHostWithPortOrScheme()
+    {
+        for (final String host : List.of("127.0.0.1:30001", "b0:1", "[::1]:1", "udp://b0", "b0,b1", "10.0.0.1/8"))
+        {
+            assertThrows(IllegalArgumentException.class, new AeronServerContext().set(ADVERTISED_HOST, host)::conclude);
+        }
+        List.of("::1", "[::1]", "b_0.example.").forEach(
+            (host) -> new AeronServerContext().set(ADVERTISED_HOST, host).conclude());
+    }
+
+    @Test
     void shouldFillInWhatDependsOnOtherSettings()
     {
         final AeronServerContext server = new AeronServerContext().set(REQUEST_PORT, 20_000).conclude();

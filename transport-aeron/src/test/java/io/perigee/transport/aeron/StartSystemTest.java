@@ -7,6 +7,7 @@ import io.aeron.driver.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.BrokerAddress;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.Lane;
 import io.perigee.transport.LinkAcceptor;
 import io.perigee.transport.TransportException;
@@ -25,6 +26,7 @@ import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +62,30 @@ class StartSystemTest
     void after()
     {
         pair.close();
+    }
+
+    @Test
+    void shouldExplainSilentDnsAndConnectOnceItAnswers()
+    {
+        final List<Runnable> lookups = new ArrayList<>();
+        pair.clientContext.hostNames(new HostNames((host) -> InetAddress.getLoopbackAddress(), lookups::add, () -> 0));
+        pair.launch();
+        final BrokerAddress own = pair.server.address();
+        final BrokerAddress named = new BrokerAddress(1, 2, "", "broker.test", own.requestPort(), own.controlPort());
+        final ClientLink first = pair.client.connect(named, Lane.REQUEST);
+        pair.await("closed", () -> first.poll(TransportPair.IGNORE, 1) >= 0 && first.isClosed());
+        assertEquals("the host broker.test is not known; " + HostNames.NO_ANSWER, first.explanation());
+
+        final ClientLink second = pair.client.connect(named, Lane.REQUEST);
+        second.poll(TransportPair.IGNORE, 1);
+        lookups.forEach(Runnable::run);
+
+        pair.await("connected", () ->
+        {
+            pair.pollServer();
+            second.poll(TransportPair.IGNORE, 1);
+            return second.isConnected();
+        });
     }
 
     @Test
@@ -180,6 +206,7 @@ class StartSystemTest
     @Test
     void shouldExplainWhyAHostIsUnknown()
     {
+        pair.clientContext.hostNames(new HostNames((host) -> null, Runnable::run, () -> 0));
         pair.launch();
         final BrokerAddress unknown = new BrokerAddress(1, 2, "", "no-such-host.invalid", 9, 10);
         final ClientLink link = pair.client.connect(unknown, Lane.REQUEST);

@@ -5,6 +5,7 @@ import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
 import io.perigee.testkit.process.Shell;
 import io.perigee.transport.ClientLink;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.Lane;
 import io.perigee.transport.PortProbe;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -71,7 +72,7 @@ class StrangerSystemTest
     void shouldIgnoreAProbeUntilItHasEnded()
     {
         pair = new TransportPair(ChannelPreference.UDP).launch();
-        try (PortProbe probe = AeronPortProbe.open(pair.server.address()))
+        try (PortProbe probe = AeronPortProbe.open(pair.server.address(), HostNames.SYSTEM))
         {
             assertFalse(probe.isRefused());
             pair.connect(Lane.REQUEST);

@@ -15,6 +15,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.OffsetMessageId;
 import io.perigee.protocol.access.Right;
 import io.perigee.transport.BrokerAddress;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 
 import java.net.InetSocketAddress;
@@ -117,7 +118,7 @@ final class MessageSearches
         final String detail = "position " + position + " of the broker at " + address;
         final PendingRequest found = search(() -> requests.messageAt(position));
         final BrokerAddress known = connection.broker().address();
-        final InetSocketAddress knownAddress = new InetSocketAddress(known.host(), known.requestPort());
+        final InetSocketAddress knownAddress = HostNames.SYSTEM.await(known.host(), known.requestPort());
         final boolean isOfThisBroker = address.getPort() == known.requestPort() &&
             (knownAddress.isUnresolved() || knownAddress.getAddress().equals(address.getAddress()));
         if (!isOfThisBroker)

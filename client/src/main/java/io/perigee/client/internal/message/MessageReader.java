@@ -6,6 +6,7 @@ import io.perigee.common.message.MessageClientExt;
 import io.perigee.common.message.MessageClientIDSetter;
 import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.RecordView;
+import io.perigee.transport.HostNames;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,8 +52,7 @@ public final class MessageReader
     {
         if (lastBroker != broker)
         {
-            lastBroker = broker;
-            lastBrokerAddress = address(broker);
+            resolve(broker);
         }
         final MessageClientExt message = new MessageClientExt();
         properties.read(view, MessageAccessor.properties(message));
@@ -77,16 +77,15 @@ public final class MessageReader
         return message;
     }
 
-    /**
-     * Address of a broker, as messages and their ids carry it: with the IP address 0.0.0.0 if the name of its host is
-     * not known here.
-     */
-    public static InetSocketAddress address(final BrokerInfo broker)
+    /** Messages carry the IP address 0.0.0.0 while the name of their broker's host is not known here. */
+    private void resolve(final BrokerInfo broker)
     {
         final String host = broker.address().host();
         final int port = broker.address().requestPort();
-        final InetSocketAddress address = new InetSocketAddress(host, port);
-        return address.isUnresolved() ? new InetSocketAddress(inetAddress(host, new byte[4]), port) : address;
+        final InetAddress address = HostNames.SYSTEM.lastAddress(host);
+        final boolean isPending = null == address && null != HostNames.SYSTEM.resolve(host, port);
+        lastBroker = isPending ? null : broker;
+        lastBrokerAddress = new InetSocketAddress(null == address ? inetAddress(host, new byte[4]) : address, port);
     }
 
     /** Remove the mark of a compressed body. A body that cannot be restored stays as it is, and so does its mark. */

@@ -9,6 +9,7 @@ import io.perigee.server.metrics.HttpListener;
 import io.perigee.server.terminal.CommandException;
 import io.perigee.server.terminal.Failures;
 import io.perigee.server.terminal.JsonText;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.HostPort;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
@@ -136,7 +137,7 @@ public final class ConsoleServer implements AutoCloseable
             throw new CommandException(ErrorCode.COMMAND_INVALID, portOption + " is 0 to 65535, not " + port);
         }
 
-        return HttpListener.bind(new InetSocketAddress(host, port), null == security ? null : security.https(),
+        return HttpListener.bind(HostNames.SYSTEM.await(host, port), null == security ? null : security.https(),
             "the console cannot listen on",
             "Choose an address of this host, and a free port with " + portOption + ".");
     }

@@ -11,8 +11,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The work and the sleep of the one thread of a shared media driver. It always runs Aeron's conductor, which maps files
- * and resolves names. It also serves the sockets, unless another thread does: then it sleeps for most of the time.
+ * The work and the sleep of the one thread of a shared media driver. It always runs Aeron's conductor, which maps
+ * files. It also serves the sockets, unless another thread does: then it sleeps for most of the time.
  */
 final class DriverLoop implements Agent, IdleStrategy
 {

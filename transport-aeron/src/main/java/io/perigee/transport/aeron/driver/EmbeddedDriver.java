@@ -9,6 +9,7 @@ import io.aeron.exceptions.ControlProtocolException;
 import io.aeron.exceptions.StorageSpaceException;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.DozingIdleStrategy;
+import io.perigee.transport.HostNames;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -248,6 +249,7 @@ public final class EmbeddedDriver implements AutoCloseable
             .socketSndbufLength(sendBufferLength)
             .initialWindowLength(windowLength)
             .rejoinStream(false)
+            .nameResolver((name, parameter, isRepeated) -> HostNames.SYSTEM.lastAddress(name))
             .streamSessionLimit(sessionLimit)
             .counterValuesBufferLength(AeronVersions.countersLength(context.get(MediaDriverContext.COUNTERS_LENGTH)))
             .useConcurrentCountersManager(true)
