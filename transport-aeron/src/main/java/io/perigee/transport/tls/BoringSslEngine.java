@@ -6,6 +6,8 @@ import io.netty.internal.tcnative.SSLContext;
 import io.perigee.protocol.access.Identity;
 import org.agrona.concurrent.UnsafeBuffer;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 
 /**
@@ -15,7 +17,8 @@ final class BoringSslEngine implements TlsEngine
 {
     /** Holds the flight that BoringSSL writes while it reads one. */
     private static final int FLIGHT_BUFFER_LENGTH = 8 * 1024;
-    private static final ThreadLocal<BoringSslEngine> IN_HANDSHAKE = new ThreadLocal<>();
+    /** By their native address. */
+    private static final Map<Long, BoringSslEngine> IN_HANDSHAKE = new ConcurrentHashMap<>();
 
     private final Credentials credentials;
     private final long ssl;
@@ -57,24 +60,26 @@ final class BoringSslEngine implements TlsEngine
     @Override
     public byte[] handshake(final byte[] flight) throws SSLException
     {
-        final Scratch scratch = Scratch.ofThread();
-        final UnsafeBuffer cipher = scratch.cipher();
-        cipher.putBytes(0, flight);
-        SSL.bioSetByteBuffer(bio, cipher.addressOffset(), flight.length, false);
-        if (isEstablished)
+        try (Scratch scratch = Scratch.borrow())
         {
-            // The JDK sends a session ticket, which takes the number of a record.
-            requireWantsInput(SSL.readFromSSL(ssl, scratch.plain().addressOffset(), Scratch.LENGTH));
-        }
-        else
-        {
-            continueHandshake();
-        }
+            final UnsafeBuffer cipher = scratch.cipher();
+            cipher.putBytes(0, flight);
+            SSL.bioSetByteBuffer(bio, cipher.addressOffset(), flight.length, false);
+            if (isEstablished)
+            {
+                // The JDK sends a session ticket, which takes the number of a record.
+                requireWantsInput(SSL.readFromSSL(ssl, scratch.plain().addressOffset(), Scratch.LENGTH));
+            }
+            else
+            {
+                continueHandshake();
+            }
 
-        SSL.bioSetByteBuffer(bio, cipher.addressOffset(), Scratch.LENGTH, true);
-        final byte[] answer = new byte[SSL.bioFlushByteBuffer(bio)];
-        cipher.getBytes(0, answer);
-        return answer;
+            SSL.bioSetByteBuffer(bio, cipher.addressOffset(), Scratch.LENGTH, true);
+            final byte[] answer = new byte[SSL.bioFlushByteBuffer(bio)];
+            cipher.getBytes(0, answer);
+            return answer;
+        }
     }
 
     @Override
@@ -107,9 +112,9 @@ final class BoringSslEngine implements TlsEngine
 
     private void continueHandshake() throws SSLException
     {
-        IN_HANDSHAKE.set(this);
+        IN_HANDSHAKE.put(ssl, this);
         final int result = SSL.doHandshake(ssl);
-        IN_HANDSHAKE.remove();
+        IN_HANDSHAKE.remove(ssl);
         isEstablished = 1 == result;
         if (!isEstablished)
         {
@@ -160,9 +165,12 @@ final class BoringSslEngine implements TlsEngine
 
     private static void write(final long target, final String pem)
     {
-        final UnsafeBuffer buffer = Scratch.ofThread().plain();
-        SSL.bioWrite(target, buffer.addressOffset(), buffer.putStringWithoutLengthAscii(0, pem));
-        buffer.setMemory(0, pem.length(), (byte)0);
+        try (Scratch scratch = Scratch.borrow())
+        {
+            final UnsafeBuffer buffer = scratch.plain();
+            SSL.bioWrite(target, buffer.addressOffset(), buffer.putStringWithoutLengthAscii(0, pem));
+            buffer.setMemory(0, pem.length(), (byte)0);
+        }
     }
 
     private static final class Verifier extends CertificateVerifier
@@ -170,7 +178,7 @@ final class BoringSslEngine implements TlsEngine
         @Override
         public int verify(final long ssl, final byte[][] chain, final String algorithm)
         {
-            final BoringSslEngine engine = IN_HANDSHAKE.get();
+            final BoringSslEngine engine = IN_HANDSHAKE.get(ssl);
             try
             {
                 engine.claimed = engine.credentials.verify(Pem.certificate(chain[0]));

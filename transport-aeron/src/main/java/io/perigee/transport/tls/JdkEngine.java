@@ -110,7 +110,7 @@ final class JdkEngine implements TlsEngine
             }
             else if (input.hasRemaining())
             {
-                final SSLEngineResult result = engine.unwrap(input, Scratch.ofThread().plain().byteBuffer().clear());
+                final SSLEngineResult result = engine.unwrap(input, ByteBuffer.allocate(Scratch.LENGTH));
                 require(SSLEngineResult.Status.OK == result.getStatus() && 0 == result.bytesProduced());
             }
             else

@@ -73,20 +73,22 @@ final class RecordLayer implements AutoCloseable
         // Frames that are added during this call wait for the next one, and so share a record.
         for (int waiting = outbox.length(); result >= 0 && waiting > 0;)
         {
-            final Scratch scratch = Scratch.ofThread();
-            final int plainLength = outbox.takeRecord(scratch.plain());
-            final int length = writer.encrypt(scratch, plainLength);
-            if (TlsEngine.FAILED == length || length > plainLength + TlsLayout.RECORD_OVERHEAD)
+            try (Scratch scratch = Scratch.borrow())
             {
-                return false;
-            }
-            waiting -= plainLength;
-            keyBytes += length;
-            TlsLayout.putHeader(header, 0, writeKey, TlsLayout.RECORD);
-            result = offer(scratch.cipher(), length);
-            if (result < 0)
-            {
-                keep(scratch.cipher(), length);
+                final int plainLength = outbox.takeRecord(scratch.plain());
+                final int length = writer.encrypt(scratch, plainLength);
+                if (TlsEngine.FAILED == length || length > plainLength + TlsLayout.RECORD_OVERHEAD)
+                {
+                    return false;
+                }
+                waiting -= plainLength;
+                keyBytes += length;
+                TlsLayout.putHeader(header, 0, writeKey, TlsLayout.RECORD);
+                result = offer(scratch.cipher(), length);
+                if (result < 0)
+                {
+                    keep(scratch.cipher(), length);
+                }
             }
         }
         return TransportResult.isRetryable(result);
@@ -106,11 +108,13 @@ final class RecordLayer implements AutoCloseable
             confirmKey();
         }
 
-        final Scratch scratch = Scratch.ofThread();
-        scratch.cipher().putBytes(0, buffer, offset + HEADER_LENGTH, length);
-        keyBytes += length;
-        final int plainLength = reader.decrypt(scratch, length);
-        return TlsEngine.FAILED != plainLength && inbox.tryFill(scratch.plain(), plainLength);
+        try (Scratch scratch = Scratch.borrow())
+        {
+            scratch.cipher().putBytes(0, buffer, offset + HEADER_LENGTH, length);
+            keyBytes += length;
+            final int plainLength = reader.decrypt(scratch, length);
+            return TlsEngine.FAILED != plainLength && inbox.tryFill(scratch.plain(), plainLength);
+        }
     }
 
     /** Call it once. */

@@ -22,7 +22,6 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
-import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
@@ -33,7 +32,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * A running producer, as the threads of the application use it: encodes messages, finds their queues, bounds the sends
@@ -43,10 +44,7 @@ public final class MessageSender implements AutoCloseable
 {
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final long GRACE_MS = 500;
-    /** Each thread takes the queues in turn. */
-    private static final ThreadLocal<MutableInteger> NEXT_QUEUE =
-        ThreadLocal.withInitial(() -> new MutableInteger(0xFFFF & (null == SimulatorThread.current() ?
-        System.identityHashCode(Thread.currentThread()) : SimulatorThread.current().random().nextInt())));
+    private static final int TURN_COUNT = 64;
 
     private final DefaultMQProducer settings;
     private final ClientInstance instance;
@@ -56,6 +54,8 @@ public final class MessageSender implements AutoCloseable
     private final TaskThreads callbackThreads;
     /** Callbacks of a run of stored sends, until they are handed over together. Guarded by the agent's cycle. */
     private final List<Runnable> stored = new ArrayList<>();
+    /** Each thread takes the queues in turn. Many threads share counters, so that a thread holds no state. */
+    private final AtomicIntegerArray turns;
     private final RequestSender requests;
     /** Null without a trace. */
     private final MessageTrace trace;
@@ -72,6 +72,9 @@ public final class MessageSender implements AutoCloseable
         this.settings = settings;
         this.instance = instance;
         this.clock = clock;
+        final SimulatorThread simulator = SimulatorThread.current();
+        final int turn = 0xFFFF & (null == simulator ? System.identityHashCode(this) : simulator.random().nextInt());
+        this.turns = new AtomicIntegerArray(IntStream.range(turn, turn + TURN_COUNT).toArray());
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
@@ -330,7 +333,7 @@ public final class MessageSender implements AutoCloseable
         {
             await(route, destination, TimeUnit.MILLISECONDS.toNanos(timeoutMs), true);
         }
-        hooked.begin(hooks, route, destination, NEXT_QUEUE.get().get());
+        hooked.begin(hooks, route, destination, turns.get(turnIndex()));
         return hooked;
     }
 
@@ -356,10 +359,17 @@ public final class MessageSender implements AutoCloseable
         }
         acquire(message, deadlineNs, timeoutMs);
 
-        final int number = null == queue ? NEXT_QUEUE.get().getAndIncrement() : 0;
+        final int number = null == queue ? turns.getAndIncrement(turnIndex()) : 0;
         final SendOperation send =
             new SendOperation(sends, route, message, queue, number, maxAttempts, startNs, deadlineNs);
         return isDecided ? send : send.decideLater(destination.snapshot());
+    }
+
+    /** A simulation must not depend on the id of its thread. */
+    @SuppressWarnings("deprecation")
+    private static int turnIndex()
+    {
+        return null == SimulatorThread.current() ? (int)(Thread.currentThread().getId() % TURN_COUNT) : 0;
     }
 
     /** A reply has its queue, whatever the caller wants. */

@@ -1,0 +1,58 @@
+package io.perigee;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import io.perigee.transport.HostNames;
+import org.junit.jupiter.api.Test;
+
+import java.util.regex.Pattern;
+
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+/**
+ * Rules for code that shares a process and its threads with other code.
+ */
+class HostProcessTest
+{
+    private static final DescribedPredicate<JavaClass> PRODUCT =
+        resideOutsideOfPackages("io.perigee.perf..", "io.perigee.faultlab..", "io.perigee.example..");
+
+    @Test
+    void shouldLeaveNothingOnThreads()
+    {
+        // The broker's parser sets a variable of its library for the length of one call.
+        noClasses().that(PRODUCT).and().doNotHaveSimpleName("SqlParser")
+            .should().dependOnClassesThat().areAssignableTo(ThreadLocal.class)
+            .because("an application may have millions of threads, which may outlive the client's class loader")
+            .check(ProductionCode.ALL);
+    }
+
+    @Test
+    void shouldResolveNamesInOnePlace()
+    {
+        noClasses().that(PRODUCT).and().doNotBelongToAnyOf(HostNames.class)
+            .should().accessTargetWhere(matches(
+                "java.net.Inet\\w*Address.get(ByName|AllByName|LocalHost|HostName|CanonicalHostName)\\(.*",
+                "java.net.(InetSocketAddress|Socket).<init>\\(java.lang.String.*"))
+            .because("a lookup blocks for as long as DNS does not answer")
+            .check(ProductionCode.ALL);
+    }
+
+    @Test
+    void shouldWaitForNamesOnlyInStartsAndBlockingCalls()
+    {
+        noClasses().that(PRODUCT).and()
+            .haveNameNotMatching(".*(Context|HostNames|FreePorts|ServerSecurity|ConsoleServer|MessageSearches)")
+            .should().accessTargetWhere(matches(HostNames.class.getName() + ".await\\(.*"))
+            .check(ProductionCode.ALL);
+    }
+
+    private static DescribedPredicate<JavaAccess<?>> matches(final String... patterns)
+    {
+        final Pattern any = Pattern.compile(String.join("|", patterns));
+        return DescribedPredicate.describe(
+            any.pattern(), (access) -> any.matcher(access.getTarget().getFullName()).matches());
+    }
+}
