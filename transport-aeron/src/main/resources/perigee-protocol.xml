@@ -159,6 +159,7 @@
     <field name="permission" id="11" type="int32" sinceVersion="5" description="Of the topic: 4 read, 2 write"/>
     <field name="brokerPermission" id="12" type="int32" sinceVersion="5" description="Of all topics of the broker: 4 read, 2 write"/>
     <field name="reachedLimit" id="13" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
+    <field name="keepsLastValues" id="20" type="int32" sinceVersion="13" description="1: producers choose queues by key"/>
     <data name="topicName" id="8" type="text"/>
   </sbe:message>
 

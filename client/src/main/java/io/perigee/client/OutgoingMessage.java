@@ -19,6 +19,7 @@ public final class OutgoingMessage
     private MutableDirectBuffer ownProperties;
     private PublishedTopic topic;
     private int queueId;
+    private boolean hasQueue;
     private int userFlag;
     private long tagHash;
     private int delayKind;
@@ -40,6 +41,7 @@ public final class OutgoingMessage
     {
         topic = null;
         queueId = 0;
+        hasQueue = false;
         userFlag = 0;
         tagHash = 0;
         delayKind = Delay.NONE;
@@ -69,7 +71,8 @@ public final class OutgoingMessage
     }
 
     /**
-     * Queue to send to.
+     * Queue to send to, until {@link #clear()}. Without one, the message goes to queue 0; in a topic that keeps last
+     * values, to {@linkplain KeyQueues the queue of its key} at the publisher's broker.
      *
      * @param queueId from 0 to the topic's queue count less one.
      * @return this.
@@ -77,6 +80,7 @@ public final class OutgoingMessage
     public OutgoingMessage queueId(final int queueId)
     {
         this.queueId = queueId;
+        hasQueue = true;
         return this;
     }
 
@@ -88,6 +92,23 @@ public final class OutgoingMessage
     public int queueId()
     {
         return queueId;
+    }
+
+    /** Choose the queue for one offer, unless the message names one. */
+    @Internal
+    public void chooseQueue(final PublishedTopic target)
+    {
+        if (!hasQueue)
+        {
+            queueId = target.keepsLastValues() ? queueOfKey(target) : 0;
+        }
+    }
+
+    /** The queue of the message's key, among those of one broker. */
+    @Internal
+    public int queueOfKey(final PublishedTopic target)
+    {
+        return KeyQueues.indexOf(keys, keysOffset, keysLength, Math.max(1, target.queueCount()));
     }
 
     /**

@@ -29,6 +29,15 @@ public interface PublishedTopic
     boolean isWritable();
 
     /**
+     * Whether the topic keeps last values, as of the last lookup; false with a broker before version 0.4. A message
+     * that names no queue then goes to {@linkplain KeyQueues that of its key}.
+     */
+    default boolean keepsLastValues()
+    {
+        return false;
+    }
+
+    /**
      * Why the topic is not resolved: {@link ErrorCode#TOPIC_NOT_FOUND} for instance. The publisher asks again from time
      * to time.
      *

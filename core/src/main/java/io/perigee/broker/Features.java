@@ -63,7 +63,8 @@ final class Features
         timers = new TimerCoordinator(ctx, log, writer, tables.topics, tables.timers, timerLoader, loader);
         final GroupCoordinator groups =
             new GroupCoordinator(ctx, writer, tables.groups, tables::waiting, uncommitted, log.logId());
-        final TopicCoordinator topics = new TopicCoordinator(ctx, writer, tables.topics, uncommitted, groups);
+        final TopicCoordinator topics = new TopicCoordinator(
+            ctx, writer, tables.topics, uncommitted, groups, (topicId) -> null != tables.lastValues.topic(topicId));
         final RetryCoordinator retries =
             new RetryCoordinator(ctx, writer, groups, tables.delayed, timers, topics, loader);
         transactions = new TransactionCoordinator(ctx, log, writer, tables.transactions, tables.topics, topics, loader);

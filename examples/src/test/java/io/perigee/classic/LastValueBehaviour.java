@@ -11,6 +11,9 @@ import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.producer.DefaultMQProducer;
+import io.perigee.client.producer.SendResult;
+import io.perigee.client.producer.selector.SelectMessageQueueByHash;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
@@ -45,6 +48,24 @@ interface LastValueBehaviour extends Behaviour
         send(app, "a=3", "a=4", "b=");
         app.cluster.await("the changes have arrived", () -> events.size() >= 7);
         assertEquals(List.of("start", "b=1", "a=2", "end", "a=3", "a=4", "b="), events);
+    }
+
+    @Test
+    default void shouldSendByKeyUnlessAQueueIsNamed() throws Exception
+    {
+        final Application app = app();
+        keepLastValues(app, 8);
+        final DefaultMQProducer producer = app.newProducer();
+        producer.start();
+        for (int i = 0; i < 16; i++)
+        {
+            final Message message = new Message(app.topic, "", "order-" + i / 2, new byte[1]);
+            final SendResult result = 0 == i % 2 ? producer.send(message) : producer.send(List.of(message));
+
+            assertEquals(new SelectMessageQueueByHash().select(app.queues, message, message.getKeys()),
+                result.getMessageQueue());
+            assertEquals(app.lastQueue(), producer.send(message, app.lastQueue()).getMessageQueue());
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,6 +50,24 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         publisher = other.addPublisher("orders", 0).ackHandler(
             (sequence, count, status, queueId, queueOffset, position, length) ->
             results.addAll(Collections.nCopies(count, ErrorCode.of(status))));
+    }
+
+    @Test
+    void shouldOfferByKeyUnlessAQueueIsNamed()
+    {
+        send("a=1");
+        final List<Integer> queueIds = new ArrayList<>();
+        publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
+            queueIds.addAll(Collections.nCopies(count, queueId)));
+        final UnsafeBuffer keys = new UnsafeBuffer(new byte[]{'a', 'b'});
+        final OutgoingMessage message = new OutgoingMessage().body(keys, 0, 1);
+        publisher.offer(message.keys(keys, 0, 1));
+        publisher.offer(message.keys(keys, 1, 1));
+        publisher.offer(message.keys(keys, 0, 1).queueId(0));
+        publisher.awaitAnswers(Duration.ofSeconds(5));
+
+        final int count = publisher.topic().queueCount();
+        assertEquals(List.of(KeyQueues.indexOf("a", count), KeyQueues.indexOf("b", count), 0), queueIds);
     }
 
     @Test
@@ -485,7 +504,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     private static OutgoingMessage message(final String text)
     {
         final int keyLength = text.indexOf('=');
-        return new OutgoingMessage()
+        return new OutgoingMessage().queueId(0)
             .keys(bytes(text), 0, keyLength).body(bytes(text + " "), keyLength + 1, text.length() - keyLength - 1);
     }
 }

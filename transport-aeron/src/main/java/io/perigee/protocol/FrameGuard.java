@@ -160,6 +160,7 @@ public final class FrameGuard
         grown(12, BrokerRegisterDecoder.TEMPLATE_ID, BrokerRegisterDecoder.beatIntervalMsEncodingOffset());
         grown(12, RegisterReplyDecoder.TEMPLATE_ID, RegisterReplyDecoder.brokerCountEncodingOffset());
         grown(12, GroupJoinDecoder.TEMPLATE_ID, GroupJoinDecoder.tagsHashEncodingOffset());
+        grown(13, TopicReplyDecoder.TEMPLATE_ID, TopicReplyDecoder.keepsLastValuesEncodingOffset());
         grown(12, TopicReplyDecoder.TEMPLATE_ID, TopicReplyDecoder.reachedLimitEncodingOffset());
         grown(12, GroupReplyDecoder.TEMPLATE_ID, GroupReplyDecoder.reachedLimitEncodingOffset());
         grown(12, LeaseReplyDecoder.TEMPLATE_ID, LeaseReplyDecoder.reachedLimitEncodingOffset());

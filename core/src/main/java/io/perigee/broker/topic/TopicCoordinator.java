@@ -13,6 +13,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 import static io.perigee.broker.config.BrokerContext.MAX_QUEUES;
 import static io.perigee.broker.config.BrokerContext.MAX_QUEUES_PER_TOPIC;
@@ -41,6 +42,8 @@ public final class TopicCoordinator implements Feature
     final TopicTable topics;
     final UncommittedMetadata uncommitted;
     final Readers readers;
+    /** By topic id. Any agent. */
+    final IntPredicate keepsLastValues;
     /** Holds the body of the next record. */
     final UnsafeBuffer scratch = new UnsafeBuffer(new byte[1024]);
     private final RecordWriter writer;
@@ -50,13 +53,15 @@ public final class TopicCoordinator implements Feature
         final RecordWriter writer,
         final TopicTable topics,
         final UncommittedMetadata uncommitted,
-        final Readers readers)
+        final Readers readers,
+        final IntPredicate keepsLastValues)
     {
         this.ctx = ctx;
         this.writer = writer;
         this.topics = topics;
         this.uncommitted = uncommitted;
         this.readers = readers;
+        this.keepsLastValues = keepsLastValues;
     }
 
     @Override

@@ -68,6 +68,7 @@ abstract class TopicRequest extends Request
             .permission(null == topic ? Permission.NONE : topic.permission())
             .brokerPermission(topics.permission())
             .reachedLimit(limit)
+            .keepsLastValues(coordinator.keepsLastValues.test(topicId) ? 1 : 0)
             .topicName(null == topic ? "" : topic.name())
             .encodedLength();
     }

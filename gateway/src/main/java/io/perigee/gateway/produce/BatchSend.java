@@ -33,6 +33,7 @@ final class BatchSend extends Send
     private final Loop loop;
     private final GroupSession session;
     private final MessageBatch batch;
+    private final OutgoingMessage first;
     private final int[] recordLengths;
     private final long bornTimestampMs;
     private int maxMessageLength;
@@ -56,6 +57,7 @@ final class BatchSend extends Send
         final int[] lengths = messages.stream().mapToInt((message) -> (int)message.payloadLength()).toArray();
         batch = new MessageBatch(BatchEntry.ALIGNMENT + IntStream.of(lengths).map(BatchEntry::entryLength).sum());
         messages.forEach(batch::add);
+        first = messages.isEmpty() ? new OutgoingMessage() : messages.get(0);
         recordLengths = IntStream.of(lengths).map(RecordLayout::maxRecordLength).toArray();
         bornTimestampMs = incoming.bornTimestampMs();
     }
@@ -65,7 +67,7 @@ final class BatchSend extends Send
     {
         maxMessageLength = publisher.maxMessageLengthBytes();
         publisher.nextBornTimestampMs(bornTimestampMs);
-        return publisher.offerBatch(target, toQueueId, batch);
+        return publisher.offerBatch(target, queueOf(first, target, toQueueId), batch);
     }
 
     /**

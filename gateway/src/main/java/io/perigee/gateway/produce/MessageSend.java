@@ -39,7 +39,8 @@ class MessageSend extends Send
     long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         publisher.nextBornTimestampMs(bornTimestampMs);
-        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(toQueueId) : toQueueId));
+        final int chosen = queueOf(message, target, toQueueId);
+        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(chosen) : chosen));
     }
 
     @Override

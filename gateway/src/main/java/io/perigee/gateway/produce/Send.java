@@ -1,5 +1,6 @@
 package io.perigee.gateway.produce;
 
+import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.publish.BrokerPublisher;
@@ -53,5 +54,13 @@ abstract class Send
             response.with(MessageConst.PROPERTY_TRACE_SWITCH, true);
         }
         request.reply(response);
+    }
+
+    /**
+     * RocketMQ's clients name a queue even if the application has not, so in a last-value topic the key decides.
+     */
+    static int queueOf(final OutgoingMessage message, final PublishedTopic target, final int namedQueueId)
+    {
+        return target.keepsLastValues() ? message.queueOfKey(target) : namedQueueId;
     }
 }

@@ -107,6 +107,11 @@ final class PubCommand implements Callable<Integer>
         description = "Take the key of each message from its text before the first S; \\t is a tab.")
     private String keySeparator;
 
+    @Option(
+        names = "--legacy-key-mapping",
+        description = "Give keys the queues that pub gave them up to version 0.3, not those of producers.")
+    private boolean hasLegacyMapping;
+
     @Option(names = {"-H", "--header"}, paramLabel = "NAME=VALUE", description = "Header of the message; repeatable.")
     private List<String> headers = List.of();
 
@@ -151,6 +156,7 @@ final class PubCommand implements Callable<Integer>
         }
         final MessageTemplate template = new MessageTemplate(tag, headers(), key, queueId);
         setDelay(template);
+        template.legacyMapping(hasLegacyMapping);
 
         // Opened first, so that a missing file needs no server.
         final InputStream in = input();

@@ -114,7 +114,18 @@ final class TopicsCommand implements Callable<Integer>
         final int newPermission = null == permission ? Admin.UNCHANGED : permission;
         return options.request(terminal, name, (brokers) ->
         {
-            brokers.request((admin) -> admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission));
+            final Map<String, Boolean> movesKeys = brokers.request((admin) ->
+            {
+                final boolean isMoving = 0 != writeQueueCount && movesLastValues(admin, name, writeQueueCount);
+                admin.alterTopic(name, readQueueCount, writeQueueCount, newPermission);
+                return isMoving;
+            });
+            if (movesKeys.containsValue(true))
+            {
+                terminal.err().println("warning: most keys of '" + name + "' now belong to other queues. A last " +
+                    "value moves with its next message, so publish all values again before you remove queues." +
+                    (brokers.areSeveral() ? " Delete a key that changes its broker at the old one." : ""));
+            }
             brokers.checkAllAnswered("topic '" + name + "' was altered");
             return TopicQueues.text(brokers, name, null, options.isJson());
         });
@@ -218,6 +229,23 @@ final class TopicsCommand implements Callable<Integer>
             final String limit = ex.getMessage().contains(QUEUES_PER_TOPIC.setting()) ? "; " + ex.getMessage() : "";
             throw ErrorCode.QUEUE_COUNT_INVALID != ex.code() ? ex :
                 new CommandException(ex.code(), "topic '" + name + "' cannot have " + queues + " queues" + limit);
+        }
+    }
+
+    private static boolean movesLastValues(final Admin admin, final String name, final int writeQueueCount)
+    {
+        try
+        {
+            return admin.describeLastValues(name).keyCount() > 0 &&
+                admin.describeTopic(name).writeQueueCount() != writeQueueCount;
+        }
+        catch (final PerigeeException ex)
+        {
+            if (ErrorCode.BROKER_UNREACHABLE == ex.code())
+            {
+                throw ex;
+            }
+            return false; // A broker of 0.2 has no last values; the change reports any other refusal.
         }
     }
 

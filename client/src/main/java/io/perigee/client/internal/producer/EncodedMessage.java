@@ -1,5 +1,6 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.client.KeyQueues;
 import io.perigee.client.MessageBatch;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
@@ -17,6 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A message, or a batch of messages, as bytes. The sending thread encodes them, so that the I/O thread only copies. A
@@ -30,6 +32,8 @@ final class EncodedMessage
     private final byte[] body;
     private final MessageBatch batch;
     private final RecallHandle recalled;
+    private String key;
+    private List<String> batchKeys = List.of();
 
     private EncodedMessage(final String msgId, final MessageAttributes attributes, final byte[] body)
     {
@@ -86,6 +90,19 @@ final class EncodedMessage
     boolean isDelayed()
     {
         return null != attributes && attributes.isDelayed();
+    }
+
+    /** The whole field of keys, of the first message; null for none. */
+    String key()
+    {
+        return key;
+    }
+
+    /** Whether it is a batch whose keys belong to several of so many queues. */
+    boolean spansQueues(final int queueCount)
+    {
+        return batchKeys.size() > 1 &&
+            batchKeys.stream().mapToInt((other) -> KeyQueues.indexOf(other, queueCount)).distinct().count() > 1;
     }
 
     /** Ids of the messages, separated by commas. */
@@ -157,7 +174,10 @@ final class EncodedMessage
         final MessageBatch batch = new MessageBatch((int)batchLength);
         encoded.forEach(batch::add);
 
-        return new EncodedMessage(String.join(",", msgIds), lengthBytes, batch, null);
+        final EncodedMessage all = new EncodedMessage(String.join(",", msgIds), lengthBytes, batch, null);
+        all.batchKeys = messages.stream().map(Message::getKeys).filter(Objects::nonNull).toList();
+        all.key = all.batchKeys.isEmpty() ? null : all.batchKeys.get(0);
+        return all;
     }
 
     /** Returns null if the body is sent as it is. A message that was consumed compressed is not compressed again. */
@@ -185,7 +205,9 @@ final class EncodedMessage
         throws MQClientException
     {
         MessageClientIDSetter.setUniqID(message);
-        return new EncodedMessage(
+        final EncodedMessage encoded = new EncodedMessage(
             MessageClientIDSetter.getUniqID(message), new MessageAttributes(message, compression), body);
+        encoded.key = message.getKeys();
+        return encoded;
     }
 }

@@ -1,13 +1,15 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.protocol.ErrorCode;
+
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asynchronous sends of one producer that wait for the route of their topic, and the later sends that must not overtake
- * them. Selectors are code of the application, so they run in a thread of the producer, which then submits this as a
- * command. All else belongs to the I/O thread.
+ * Sends of one producer that wait for the route or the description of their topic, and the later sends that must not
+ * overtake them. Selectors are code of the application, so they run in a thread of the producer, which then submits
+ * this as a command. All else belongs to the I/O thread.
  */
 final class HeldSends implements ProducerCommand
 {
@@ -17,6 +19,7 @@ final class HeldSends implements ProducerCommand
     private final ProducerSends producer;
     private final TopicRoute route;
     private long reviewNs;
+    private boolean awaitsTopic;
 
     HeldSends(final ProducerSends producer, final TopicRoute route)
     {
@@ -58,7 +61,7 @@ final class HeldSends implements ProducerCommand
 
     void onTick(final ProducerAgent agent)
     {
-        if (agent.nowNs() - reviewNs >= 0)
+        if (agent.nowNs() - reviewNs >= 0 || awaitsTopic && route.canPlaceKeys())
         {
             release(agent);
         }
@@ -70,6 +73,7 @@ final class HeldSends implements ProducerCommand
         final KnownQueues known = route.known();
         final boolean isSelecting = !selecting.isEmpty();
         boolean isBlocked = false;
+        awaitsTopic = false;
         for (int i = sends.size(); i > 0; i--)
         {
             final SendOperation send = sends.remove();
@@ -78,14 +82,13 @@ final class HeldSends implements ProducerCommand
                 continue;
             }
             final boolean suffices = suffices(known, send);
-            final boolean isChosen = null == send.undecided() || send.isForAnyQueue();
-            if (!isBlocked && suffices && isChosen || mayOvertake(send, known))
+            if (!isBlocked && suffices && isChosen(send) && !send.awaitsTopic() || mayOvertake(send, known))
             {
                 agent.dispatch(send);
             }
             else
             {
-                if (!isSelecting && suffices && !isChosen)
+                if (!isSelecting && suffices && !isChosen(send))
                 {
                     selecting.add(send);
                 }
@@ -111,6 +114,11 @@ final class HeldSends implements ProducerCommand
         sends.clear();
     }
 
+    private static boolean isChosen(final SendOperation send)
+    {
+        return null == send.undecided() || send.isForAnyQueue();
+    }
+
     private static boolean suffices(final KnownQueues known, final SendOperation send)
     {
         return null == send.undecided() || known.sufficeFor(send.undecided());
@@ -123,6 +131,13 @@ final class HeldSends implements ProducerCommand
         {
             send.completeExceptionally(SendFailure.noRoute(route, known.fault()));
         }
+        else if (send.isExpired(nowNs) && !route.canPlaceKeys())
+        {
+            // A thread for selectors may be writing the queue of an undecided send.
+            final BrokerTopic target = isChosen(send) ? send.choose(nowNs) : null;
+            send.completeExceptionally(route.keepsLastValues() ? SendFailure.noRoute(route, known.fault()) :
+                SendFailure.notSent(send, null == target ? ErrorCode.OK : target.broker().fault(), nowNs));
+        }
         else if (send.isExpired(nowNs))
         {
             send.completeExceptionally(SendFailure.notSelected(send, nowNs));
@@ -133,12 +148,13 @@ final class HeldSends implements ProducerCommand
     /** A send to any queue has no order to keep, and does not wait for the rest of a partial route. */
     private static boolean mayOvertake(final SendOperation send, final KnownQueues known)
     {
-        return !known.isComplete() && !known.list().isEmpty() && send.isForAnyQueue();
+        return !known.isComplete() && !known.list().isEmpty() && send.isForAnyQueue() && !send.awaitsTopic();
     }
 
     private void hold(final SendOperation send, final boolean isFirst)
     {
         reviewNs = isFirst || send.deadlineNs() - reviewNs < 0 ? send.deadlineNs() : reviewNs;
+        awaitsTopic |= send.awaitsTopic();
         sends.add(send);
     }
 

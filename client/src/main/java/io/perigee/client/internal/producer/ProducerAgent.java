@@ -292,7 +292,7 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     {
         final Map<TopicRoute, HeldSends> heldByRoute = send.producer().held();
         HeldSends sends = heldByRoute.isEmpty() ? null : heldByRoute.get(send.route());
-        if (null == sends && null == send.undecided())
+        if (null == sends && null == send.undecided() && !send.awaitsTopic())
         {
             if (choose(send))
             {

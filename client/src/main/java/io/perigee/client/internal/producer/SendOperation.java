@@ -139,6 +139,12 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         return null == undecided ? null == queue : Destination.ANY == undecided;
     }
 
+    /** Whether its key may decide about its queue, and cannot yet. */
+    boolean awaitsTopic()
+    {
+        return null != message.key() && isForAnyQueue() && !route.canPlaceKeys();
+    }
+
     /** Ask the destination for the queue. Called by the producer's thread for selectors. */
     void decide(final List<MessageQueue> queues)
     {
@@ -193,6 +199,13 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
     BrokerTopic choose(final long nowNs)
     {
         attemptStartNs = nowNs;
+        if (null == queue && null != message.key() && route.keepsLastValues() && !route.isEmpty())
+        {
+            // As with a selector: a further attempt could overtake a newer value.
+            queue = route.queueOfKey(message);
+            maxAttempts = attempts;
+        }
+
         if (route.isEmpty())
         {
             target = null;

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.BrokerInfo;
+import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
@@ -32,6 +33,7 @@ final class TopicRoute implements ProducerCommand
     private final Map<String, BrokerTopic> everTargeted = new HashMap<>();
     private final List<HeldSends> held = new ArrayList<>();
     private List<BrokerTopic> targets = List.of();
+    private boolean isMixedBatchReported;
     /** Guarded by the lock. */
     private boolean isWarm;
     private volatile String explanation = "";
@@ -153,6 +155,51 @@ final class TopicRoute implements ProducerCommand
             best++;
         }
         return best;
+    }
+
+    /** Whether a broker has answered that the topic keeps last values. */
+    boolean keepsLastValues()
+    {
+        for (int i = 0; i < targets.size(); i++)
+        {
+            if (targets.get(i).topic().keepsLastValues())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Whether a message with a key can be given a queue: a broker has described the topic, or all refuse it. Last
+     * values also need the complete route.
+     */
+    boolean canPlaceKeys()
+    {
+        boolean isAnswerDue = false;
+        for (int i = 0; i < targets.size(); i++)
+        {
+            final BrokerTopic target = targets.get(i);
+            if (target.topic().queueCount() > 0)
+            {
+                return known.isComplete() || !keepsLastValues();
+            }
+            isAnswerDue |= !target.isMissing() && !target.isRefused();
+        }
+        return !isAnswerDue;
+    }
+
+    MessageQueue queueOfKey(final EncodedMessage message)
+    {
+        final List<MessageQueue> queues = known.list();
+        if (!isMixedBatchReported && message.spansQueues(queues.size()))
+        {
+            isMixedBatchReported = true;
+            System.getLogger("io.perigee.client").log(System.Logger.Level.WARNING, "a batch for the last-value topic " +
+                topic + " has keys of several queues, and goes to that of its first key, so readers may end with " +
+                "stale values. Group the messages of a batch by KeyQueues.indexOf.");
+        }
+        return queues.get(KeyQueues.indexOf(message.key(), queues.size()));
     }
 
     /** Whether no broker has the topic any more. */

@@ -103,6 +103,7 @@ public final class BrokerPublisher implements Publisher, MessageClaim.Owner
     public long offer(final OutgoingMessage message)
     {
         final TopicLookup target = own(null == message.topic() ? topic : message.topic());
+        message.chooseQueue(target);
         final long result = check(
             target, message.queueId(), message.bodyLength(), message.payloadLength() - message.bodyLength());
 

@@ -19,6 +19,7 @@ final class TopicLookup implements PublishedTopic
     private int topicId;
     private int queueCount;
     private boolean isWritable = true;
+    private boolean keepsLastValues;
     /** Whether it is known to have changed since the last answer. */
     private boolean isOutdated;
     private boolean isQueued;
@@ -54,6 +55,12 @@ final class TopicLookup implements PublishedTopic
     public boolean isWritable()
     {
         return isWritable;
+    }
+
+    @Override
+    public boolean keepsLastValues()
+    {
+        return keepsLastValues;
     }
 
     @Override
@@ -162,6 +169,7 @@ final class TopicLookup implements PublishedTopic
             final boolean isOlder = reply.writeQueueCount() < 0;
             queueCount = isOlder ? reply.queueCount() : reply.writeQueueCount();
             isWritable = isOlder || Permission.isWritable(reply.permission() & reply.brokerPermission());
+            keepsLastValues = reply.keepsLastValues() > 0;
             clearFault();
         }
         else
@@ -170,6 +178,7 @@ final class TopicLookup implements PublishedTopic
             {
                 topicId = 0;
                 queueCount = 0;
+                keepsLastValues = false;
             }
             onError(ErrorCode.OK == status ? ErrorCode.FRAME_INVALID : status);
         }

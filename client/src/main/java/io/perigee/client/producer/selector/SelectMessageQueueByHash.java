@@ -1,5 +1,6 @@
 package io.perigee.client.producer.selector;
 
+import io.perigee.client.KeyQueues;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
@@ -14,6 +15,6 @@ public class SelectMessageQueueByHash implements MessageQueueSelector
     @Override
     public MessageQueue select(final List<MessageQueue> mqs, final Message msg, final Object arg)
     {
-        return mqs.get(Math.abs(arg.hashCode() % mqs.size()));
+        return mqs.get(KeyQueues.indexOf(arg, mqs.size()));
     }
 }

@@ -34,6 +34,7 @@ final class FakePublisher implements Publisher
 
     final List<Taken> taken = new ArrayList<>();
     final Map<String, Integer> queueCounts = new HashMap<>();
+    boolean keepsLastValues;
     final Map<String, ErrorCode> faults = new HashMap<>();
     final Set<String> stuckTopics = new HashSet<>();
     final List<Long> givenUp = new ArrayList<>();
@@ -268,6 +269,12 @@ final class FakePublisher implements Publisher
         public int queueCount()
         {
             return queueCounts.getOrDefault(name, 0);
+        }
+
+        @Override
+        public boolean keepsLastValues()
+        {
+            return keepsLastValues && isResolved();
         }
 
         @Override

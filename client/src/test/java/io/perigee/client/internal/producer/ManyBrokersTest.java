@@ -1,5 +1,6 @@
 package io.perigee.client.internal.producer;
 
+import io.perigee.client.KeyQueues;
 import io.perigee.client.ScriptedNameServers;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.session.RouteQueries;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +49,30 @@ class ManyBrokersTest
             new LatencyFaults(settings), () -> nowNs);
         agent.onRoute(route);
         step();
+    }
+
+    @Test
+    void shouldHoldKeysUntilTheTopicIsDescribedAndNeverMoveThem() throws Exception
+    {
+        publishers.values().forEach((publisher) -> publisher.queueCounts.clear());
+        for (int i = 0; i < 20; i++)
+        {
+            final EncodedMessage message = EncodedMessage.of(new Message(TOPIC, "", "EURUSD", new byte[1]), settings);
+            agent.submit(new SendOperation(producer, route, message, null, i, 3, nowNs, Long.MAX_VALUE));
+        }
+        step();
+
+        final int index = KeyQueues.indexOf("EURUSD", BROKERS * QUEUES);
+        for (int i = 1; i <= BROKERS; i++)
+        {
+            final FakePublisher publisher = publishers.get("b" + (index / QUEUES + i) % BROKERS);
+            publisher.keepsLastValues = true;
+            publisher.queueCounts.put(TOPIC, QUEUES);
+            step();
+        }
+
+        assertEquals(Collections.nCopies(20, index % QUEUES),
+            publishers.get("b" + index / QUEUES).taken.stream().map((taken) -> taken.queueId()).toList());
     }
 
     @Test

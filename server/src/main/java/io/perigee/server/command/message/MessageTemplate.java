@@ -1,5 +1,6 @@
 package io.perigee.server.command.message;
 
+import io.perigee.client.KeyQueues;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.Delay;
@@ -28,6 +29,7 @@ public final class MessageTemplate
     private final Integer queueId;
     private int delayKind = Delay.NONE;
     private long delay;
+    private boolean hasLegacyMapping;
     private long turn = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
 
     /**
@@ -46,6 +48,12 @@ public final class MessageTemplate
         properties.putAll(headers);
         properties.forEach(plain::property);
         plain.tagHash(tagHash(properties));
+    }
+
+    /** Whether keys keep the queues that versions up to 0.3 gave them. */
+    public void legacyMapping(final boolean isUsed)
+    {
+        hasLegacyMapping = isUsed;
     }
 
     /** Delay all messages, as in {@link Delay}. */
@@ -84,10 +92,9 @@ public final class MessageTemplate
             return Math.floorMod(turn++, queues.count());
         }
 
-        // Each broker keeps its own last values, so a key needs the broker that SelectMessageQueueByHash gives it.
-        // At one broker it keeps the queue that it had in version 0.2.
-        final int hash = new String(keys, StandardCharsets.UTF_8).hashCode();
-        return queues.brokers().size() > 1 ? Math.abs(hash % queues.count()) : Math.floorMod(hash, queues.count());
+        final String text = new String(keys, StandardCharsets.UTF_8);
+        return hasLegacyMapping && 1 == queues.brokers().size() ?
+            Math.floorMod(text.hashCode(), queues.count()) : KeyQueues.indexOf(text, queues.count());
     }
 
     private OutgoingMessage withAttributes(final InputMessage input)
