@@ -55,6 +55,21 @@ interface NamespaceBehaviour extends Behaviour
     }
 
     @Test
+    default void shouldRecallWithTheHandleOfAnyProducer() throws Exception
+    {
+        final Application app = app();
+        final DefaultMQProducer red = producerIn("red");
+        final Message message = app.newMessage();
+        message.setDelayTimeSec(600);
+        final String handle = red.send(message).getRecallHandle();
+        assertThrows(MQClientException.class, () -> app.producer.recallMessage(app.topic, handle));
+        app.producer.recallMessage("red%" + app.topic, handle);
+
+        message.setTopic("red%" + app.topic);
+        red.recallMessage(app.topic, app.producer.send(message).getRecallHandle());
+    }
+
+    @Test
     default void shouldRetryAndKeepDeadLettersWithinTheNamespace() throws Exception
     {
         final Application app = app();

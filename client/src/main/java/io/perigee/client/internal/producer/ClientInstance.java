@@ -2,6 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.client.internal.thread.PollingTurn;
@@ -214,7 +215,7 @@ public final class ClientInstance
         {
             return known;
         }
-        final TopicRoute route = new TopicRoute(topic);
+        final TopicRoute route = new TopicRoute(topic, Namespace.of(client.context()));
         final TopicRoute other = routes.putIfAbsent(topic, route);
         if (null != other)
         {

@@ -7,6 +7,7 @@ import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.impl.CommunicationMode;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.reply.Replies;
@@ -216,7 +217,7 @@ public final class MessageSender implements AutoCloseable
         throws MQClientException, RemotingException, MQBrokerException, InterruptedException
     {
         Validators.checkTopic(topic);
-        final RecallHandle handle = RecallHandle.parse(topic, recallHandle);
+        final RecallHandle handle = RecallHandle.parse(Namespace.of(client().context()), topic, recallHandle);
         final long startNs = clock.nanoTime();
         final long deadlineNs = startNs + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         final MessageQueue queue = new MessageQueue(topic, handle.brokerName(), 0);

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.producer;
 
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.ResponseCode;
 
@@ -12,7 +13,7 @@ import java.util.zip.CRC32C;
  * Names a delayed message for its recall. Its text is opaque to applications, and safe in URLs. It has a checksum,
  * because a broker cannot check every handle.
  *
- * @param topic      of the message.
+ * @param topic      of the message, with its namespace; version 0.3 left that out.
  * @param brokerName that has stored it.
  * @param dueTime    from the broker's answer.
  * @param position   from the broker's answer.
@@ -25,14 +26,15 @@ public record RecallHandle(String topic, String brokerName, long dueTime, long p
     private static final int FIELDS = 7;
 
     /** Parse the handle of a message of a topic. */
-    static RecallHandle parse(final String topic, final String text) throws MQClientException
+    static RecallHandle parse(final Namespace namespace, final String topic, final String text)
+        throws MQClientException
     {
         final RecallHandle handle = null == text ? null : decode(text);
-        if (null == handle || !handle.topic.equals(topic))
+        if (null == handle || !namespace.qualify(handle.topic).equals(namespace.qualify(topic)))
         {
             throw new MQClientException(ResponseCode.INVALID_PARAMETER,
                 (null == handle ? "the recall handle is not valid" :
-                    "the recall handle is of the topic " + handle.topic + ", not of " + topic) +
+                    "the recall handle is of the topic " + handle.topic + ", not of " + namespace.qualify(topic)) +
                 ". Use SendResult.getRecallHandle() of a delayed message. (" + ErrorCode.RECALL_INVALID.label() + ")");
         }
 

@@ -336,7 +336,7 @@ final class SendOperation extends CompletableFuture<SendResult> implements Produ
         {
             result.setQueueOffset(-1);
             result.setRecallHandle(
-                new RecallHandle(route.topic(), brokerName, queueOffset, position, message.msgId()).text());
+                new RecallHandle(route.fullName(), brokerName, queueOffset, position, message.msgId()).text());
         }
         if (SendStatus.SEND_OK != status && isRetriedUnlessOk && retry(nowNs))
         {

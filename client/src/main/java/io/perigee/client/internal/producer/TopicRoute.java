@@ -3,6 +3,7 @@ package io.perigee.client.internal.producer;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.testing.SimulatorThread;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -27,6 +28,7 @@ final class TopicRoute implements ProducerCommand
     private final Condition changed = lock.newCondition();
     private final AtomicBoolean isCold = new AtomicBoolean(true);
     private final String topic;
+    private final Namespace namespace;
     /** The target of each known queue. */
     private final List<BrokerTopic> queueTargets = new ArrayList<>();
     /** Also of brokers that have left: if one returns, later sends must wait behind those that it still has. */
@@ -43,7 +45,13 @@ final class TopicRoute implements ProducerCommand
 
     TopicRoute(final String topic)
     {
+        this(topic, Namespace.NONE);
+    }
+
+    TopicRoute(final String topic, final Namespace namespace)
+    {
         this.topic = topic;
+        this.namespace = namespace;
     }
 
     @Override
@@ -61,6 +69,12 @@ final class TopicRoute implements ProducerCommand
     String topic()
     {
         return topic;
+    }
+
+    /** The name at the brokers, for texts that leave the client. */
+    String fullName()
+    {
+        return namespace.qualify(topic);
     }
 
     /** The queues of all brokers, sorted; empty until a route was complete. */
