@@ -49,8 +49,8 @@ public final class KeyIndex implements AutoCloseable
     private static final int INITIAL_CAPACITY = 1024;
     /** Each entry needs memory in the run and twice to sort it. */
     private static final int BYTES_PER_ENTRY = 3 * KeyIndexEntry.LENGTH;
-    /** A run is full without room for these. Its last record may be a batch record with more. */
-    private static final int ENTRIES_PER_MESSAGE = MessageKeys.MAX_KEYS + 1;
+    /** A run is full without room for these. Its last record may have more. */
+    private static final int ENTRIES_PER_MESSAGE = 129;
 
     private final StorageIo storageIo;
     private final OpenFiles files;

@@ -18,8 +18,6 @@ public final class MessageKeys
     public static final int KIND_KEY = 1;
     /** The text is the message's unique id. */
     public static final int KIND_UNIQUE_ID = 2;
-    /** Keys of one message that are indexed; by those after them it is not found. */
-    public static final int MAX_KEYS = 128;
     /** Longest text of a search, in bytes. */
     public static final int MAX_KEY_LENGTH = 1024;
 
@@ -126,15 +124,13 @@ public final class MessageKeys
         if (keysLength > 0)
         {
             final int end = begin + keysLength;
-            int count = 0;
             int from = nextKey(record, begin, end);
-            while (from < end && count < MAX_KEYS)
+            while (from < end)
             {
                 final int to = endOfKey(record, from, end);
                 if (to - from <= MAX_KEY_LENGTH)
                 {
                     visitor.onKey(KIND_KEY, topicId, distance, record, from, to - from);
-                    count++;
                 }
                 from = nextKey(record, to, end);
             }

@@ -267,18 +267,18 @@ class KeyIndexTest
     }
 
     @Test
-    void shouldBoundKeysOfMessage()
+    void shouldIndexAllKeysOfMessage()
     {
         open(KeyHash.STANDARD);
         final StringBuilder keys = new StringBuilder();
-        for (int i = 0; i < MessageKeys.MAX_KEYS + 10; i++)
+        for (int i = 0; i < 400; i++)
         {
             keys.append(' ').append('k').append(i);
         }
         final long position = fixture.append(1, keys.toString(), "U", 10);
         fixture.index();
-        assertEquals(List.of(position), fixture.find(1, KEY, "k" + (MessageKeys.MAX_KEYS - 1), 64));
-        assertEquals(List.of(), fixture.find(1, KEY, "k" + MessageKeys.MAX_KEYS, 64));
+        assertEquals(List.of(position), fixture.find(1, KEY, "k128", 64));
+        assertEquals(List.of(position), fixture.find(1, KEY, "k399", 64));
         assertEquals(List.of(position), fixture.find(1, UNIQUE_ID, "U", 64));
     }
 
