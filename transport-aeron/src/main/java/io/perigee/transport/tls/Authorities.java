@@ -27,6 +27,10 @@ import java.util.Set;
 record Authorities(List<X509Certificate> certificates)
 {
     private static final Integer URI_NAME_TYPE = 6;
+    private static final int DIGITAL_SIGNATURE_BIT = 0;
+    private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+    private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+    private static final String ANY_PURPOSE = "2.5.29.37.0";
 
     /** Returns null unless the certificate names exactly one principal. */
     static Principal principalOf(final X509Certificate certificate)
@@ -67,6 +71,7 @@ record Authorities(List<X509Certificate> certificates)
             .mapToLong((authority) -> authority.getNotAfter().getTime())
             .max()
             .orElseThrow(() -> foreign(subject + " is not signed by a trusted authority"));
+        checkUsage(certificate, principal.kind(), subject);
         final long expiryMs = Math.min(authorityExpiryMs, certificate.getNotAfter().getTime());
         if (nowMs > expiryMs)
         {
@@ -86,6 +91,34 @@ record Authorities(List<X509Certificate> certificates)
         catch (final IllegalArgumentException ex)
         {
             throw foreign(subject + " cannot be revoked, because its serial number is negative or too long");
+        }
+    }
+
+    /** A certificate without these extensions may be used for anything. */
+    private static void checkUsage(final X509Certificate certificate, final Principal.Kind kind, final String subject)
+    {
+        final boolean[] usage = certificate.getKeyUsage();
+        if (null != usage && !usage[DIGITAL_SIGNATURE_BIT])
+        {
+            throw Pem.invalid(subject + " may not sign; issue it with the key usage digitalSignature");
+        }
+
+        final boolean isServer = Principal.Kind.BROKER == kind || Principal.Kind.NAMESERVER == kind;
+        try
+        {
+            final List<String> purposes = certificate.getExtendedKeyUsage();
+            final boolean isAllowed = null == purposes || purposes.contains(ANY_PURPOSE) ||
+                purposes.contains(isServer ? SERVER_AUTH : CLIENT_AUTH) ||
+                Principal.Kind.GATEWAY == kind && purposes.contains(SERVER_AUTH);
+            if (!isAllowed)
+            {
+                throw Pem.invalid(subject + " is for other purposes; issue it with the extended key usage " +
+                    (isServer ? "serverAuth" : "clientAuth"));
+            }
+        }
+        catch (final CertificateParsingException ex)
+        {
+            throw Pem.invalid(subject + " has a damaged extended key usage; issue it again");
         }
     }
 

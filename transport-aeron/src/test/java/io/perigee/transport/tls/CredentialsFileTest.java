@@ -22,6 +22,7 @@ import static io.perigee.protocol.ErrorCode.CREDENTIALS_EXPIRED;
 import static io.perigee.protocol.ErrorCode.CREDENTIALS_FOREIGN;
 import static io.perigee.protocol.ErrorCode.CREDENTIALS_INVALID;
 import static io.perigee.protocol.access.Principal.Kind.ADMIN;
+import static io.perigee.protocol.access.Principal.Kind.BROKER;
 import static io.perigee.protocol.access.Principal.Kind.USER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -39,6 +40,20 @@ class CredentialsFileTest
     private final List<String> warnings = new ArrayList<>();
     @TempDir
     private Path directory;
+
+    @Test
+    void shouldRefuseCertificateForOtherUses()
+    {
+        final TestAuthority encipherOnly = new TestAuthority("prod").withExtension("0603551d0f", "03020520");
+        final TestAuthority servers = new TestAuthority("prod").withExtension("0603551d25", "300a06082b06010505070301");
+        final TestAuthority clients = new TestAuthority("prod").withExtension("0603551d25", "300a06082b06010505070302");
+
+        assertRefused(write(encipherOnly.issue(USER, "risk")), CREDENTIALS_INVALID, "digitalSignature");
+        assertRefused(write(servers.issue(USER, "risk")), CREDENTIALS_INVALID, "clientAuth");
+        assertRefused(write(clients.issue(BROKER, "b0")), CREDENTIALS_INVALID, "serverAuth");
+        open(write(servers.issue(BROKER, "b0")));
+        open(write(clients.issue(USER, "risk")));
+    }
 
     @Test
     void shouldReadFilesAsPeopleSaveThem()

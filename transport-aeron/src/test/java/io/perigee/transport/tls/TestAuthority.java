@@ -39,6 +39,7 @@ public final class TestAuthority
     private final String cluster;
     private final KeyPair keys = newKeys();
     private final String certificate;
+    private byte[] furtherExtension = {};
 
     public TestAuthority(final String cluster)
     {
@@ -98,6 +99,13 @@ public final class TestAuthority
         return Pem.encode(own.getPrivate()) + sign(name, own, serial, expiry, names) + certificate;
     }
 
+    /** Add an extension to later certificates; both arguments are DER in hexadecimal digits. */
+    TestAuthority withExtension(final String id, final String value)
+    {
+        furtherExtension = der(SEQUENCE, hex(id), der(0x04, hex(value)));
+        return this;
+    }
+
     private String sign(
         final String name, final KeyPair subject, final long serial, final Instant expiry, final byte[] extension)
     {
@@ -109,7 +117,7 @@ public final class TestAuthority
             der(SEQUENCE, time(Instant.now().minus(YEAR)), time(expiry)),
             new X500Principal("CN=" + name).getEncoded(),
             subject.getPublic().getEncoded(),
-            der(0xa3, der(SEQUENCE, extension)));
+            der(0xa3, der(SEQUENCE, extension, furtherExtension)));
         try
         {
             final Signature signature = Signature.getInstance("SHA256withECDSA");
