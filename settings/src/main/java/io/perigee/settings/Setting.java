@@ -127,7 +127,11 @@ public final class Setting<T>
         return new Setting<>(name, parser.apply(defaultText), meaning,
             "durations from " + min + " to " + max + ", separated by blanks",
             (values) -> !values.isEmpty() && values.stream().allMatch(one.isValid),
-            (text, warnings) -> parser.apply(text),
+            (text, warnings) ->
+            {
+                Unit.NANOSECOND.checkSuffix(text, warnings);
+                return parser.apply(text);
+            },
             (values) -> values.stream().map(one.printer).collect(Collectors.joining(" "))).in(Unit.NANOSECOND);
     }
 

@@ -4,6 +4,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,7 @@ public enum Unit
             "m|min(ute)?s?", 60_000_000_000L, "h(ou)?rs?", 3_600_000_000_000L, "d|days?", 86_400_000_000_000L));
 
     private static final String ZERO = "0";
+    private static final Pattern CAPITAL_M = Pattern.compile("(?<!\\p{L})M(?!\\p{L})");
     /** Commas group digits only where no suffix follows: 1,500s may be one and a half seconds. */
     private static final Pattern FORM = Pattern.compile(
         "([+-]?(?:[1-9]\\d{0,2}(?:,\\d{3}){1,6}$|(?:\\p{Nd}[\\p{Nd}_]*(?:\\.\\d*)?|\\.\\d+)(?:[eE][+-]?\\d{1,2})?))" +
@@ -86,6 +88,20 @@ public enum Unit
         // Few fractions of a power of two are whole: 0.1g is rounded.
         final boolean isRounded = BYTE == this && factor > 1 && value.compareTo(BigDecimal.ONE) > 0;
         return (isRounded ? value.setScale(0, RoundingMode.DOWN) : value).longValueExact();
+    }
+
+    /** Warn of a valid text whose suffix often means something else, with a predicate that lacks its subject. */
+    public void checkSuffix(final String text, final Consumer<String> warnings)
+    {
+        if (NANOSECOND == this && CAPITAL_M.matcher(text).find())
+        {
+            warnings.accept(readAsMinutes(text));
+        }
+    }
+
+    static String readAsMinutes(final String text)
+    {
+        return "is " + text + ", which is read as minutes, not months: write min for minutes, or days such as 90d";
     }
 
     /** The value with the largest suffix that loses nothing. */

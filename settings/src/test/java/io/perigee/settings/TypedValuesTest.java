@@ -46,6 +46,24 @@ class TypedValuesTest
     }
 
     @Test
+    void shouldSayHowImplausibleValuesAreRead()
+    {
+        final Setting<Long> time = Setting.duration("time", "72h", "0", "1000000h", "");
+        final Setting<Long> length = Setting.longSize("length", "0", "0", "1000000g", "");
+        List.of("3min", "3MS", "30m", "90d", "0").forEach((text) -> parse(time, text));
+        List.of("500M", "500b", "1073741824", "0").forEach((text) -> parse(length, text));
+        assertEquals(List.of(), warnings);
+
+        assertEquals(TimeUnit.MINUTES.toNanos(3), parse(time, "3M"));
+        parse(time, "6m");
+        parse(length, "500");
+
+        assertEquals(List.of("time is 3M, which is read as minutes, not months",
+            "time is 6m, which is read as minutes, not months", "length is 500, which is read as 500 bytes"),
+            warnings.stream().map((warning) -> warning.split(":")[0]).toList());
+    }
+
+    @Test
     void shouldKeepEachCharacterOfASecret()
     {
         assertEquals("'abc'", parse(Setting.secret("token", ""), "'abc'"));

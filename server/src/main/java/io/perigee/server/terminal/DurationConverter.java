@@ -1,5 +1,6 @@
 package io.perigee.server.terminal;
 
+import io.perigee.settings.SettingWarnings;
 import io.perigee.settings.Unit;
 import picocli.CommandLine;
 
@@ -45,6 +46,8 @@ public final class DurationConverter implements CommandLine.ITypeConverter<Durat
             final long durationNs = Unit.NANOSECOND.parse(text, plainSuffix);
             if (durationNs >= 0)
             {
+                Unit.NANOSECOND.checkSuffix(
+                    text, (predicate) -> SettingWarnings.to(System.err).accept("the duration " + predicate));
                 return Duration.ofNanos(durationNs);
             }
         }
