@@ -64,6 +64,19 @@ final class Affinity
         }
     }
 
+    /** The cores among which Linux does not move threads; null if there are none. */
+    static Cores isolatedCores()
+    {
+        try
+        {
+            return Cores.tryParse(Files.readString(Path.of("/sys/devices/system/cpu/isolated")));
+        }
+        catch (final IOException ignore)
+        {
+            return null;
+        }
+    }
+
     /** Whether the process may use a core, even if it was not started on it. */
     static boolean isUsable(final int core)
     {

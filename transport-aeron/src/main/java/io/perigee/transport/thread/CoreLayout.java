@@ -64,7 +64,7 @@ public record CoreLayout(Cores hot, Cores others)
         return hot.slice(rank, rank + 1);
     }
 
-    /** Linux spreads the polling threads of all clients over these. A single hot core is shared with the broker. */
+    /** The polling threads of all clients are spread over these. A single hot core is shared with the broker. */
     public Cores clientCores()
     {
         return hot.slice(0, Math.max(1, hot.count() - 1));

@@ -1,6 +1,9 @@
 package io.perigee.transport.thread;
 
 import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,6 +64,25 @@ public final class Cores
         final BitSet rest = (BitSet)bits.clone();
         rest.andNot(other.bits);
         return new Cores(rest);
+    }
+
+    /**
+     * The cores for a further thread that may use these. Linux spreads threads over ordinary cores, but leaves them all
+     * on one if the cores are isolated, so a thread then gets the single core that the fewest threads have.
+     *
+     * @param isolated  cores of the machine; null for none.
+     * @param taken     cores of each thread that was placed before.
+     * @param firstRank preferred among equals, modulo the count, so that processes do not all start at one core.
+     */
+    Cores forThread(final Cores isolated, final Collection<Cores> taken, final long firstRank)
+    {
+        if (null == isolated || !bits.intersects(isolated.bits))
+        {
+            return this;
+        }
+        return IntStream.range(0, count()).map((i) -> Math.floorMod(firstRank + i, count()))
+            .mapToObj((rank) -> slice(rank, rank + 1))
+            .min(Comparator.comparingInt((core) -> Collections.frequency(taken, core))).orElseThrow();
     }
 
     IntStream stream()

@@ -3,8 +3,10 @@ package io.perigee.transport.thread;
 import io.perigee.transport.TransportException;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,9 +24,10 @@ import java.util.concurrent.locks.LockSupport;
 public final class ThreadPlacement implements AutoCloseable
 {
     private static final long WATCH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final Cores ISOLATED = Affinity.isolatedCores();
     private static final List<ThreadPlacement> PLACED = new ArrayList<>();
     /** Ids of the threads that follow the placed threads of clients. Its own lock, as the class's is held for long. */
-    private static final Map<Thread, String> FOLLOWERS = new HashMap<>();
+    private static final Map<Thread, String> FOLLOWERS = new LinkedHashMap<>();
     /** Cores of the threads that are where they belong, by id. */
     private static final Map<String, Cores> SETTLED = new HashMap<>();
     /** Cores of the process before the first placement; null without one. */
@@ -35,11 +38,14 @@ public final class ThreadPlacement implements AutoCloseable
     private final String threadId = Affinity.currentThreadId();
     private final CoreLayout layout;
     private final Cores cores;
+    private final boolean isOfClient;
 
     private ThreadPlacement(final CoreLayout layout, final Cores cores)
     {
         this.layout = layout;
-        this.cores = cores;
+        this.cores = forThread(
+            cores, PLACED.stream().filter((other) -> other.thread != thread).map(ThreadPlacement::cores).toList());
+        this.isOfClient = cores.equals(layout.clientCores());
     }
 
     /**
@@ -83,7 +89,7 @@ public final class ThreadPlacement implements AutoCloseable
                 Affinity.moveAll(others);
                 startWatcher();
             }
-            if (!Affinity.tryMove(placement.threadId, cores))
+            if (!Affinity.tryMove(placement.threadId, placement.cores))
             {
                 throw CoreLayout.refusal("Linux does not let this thread use " + cores.text() + "; name other cores");
             }
@@ -209,7 +215,7 @@ public final class ThreadPlacement implements AutoCloseable
         final boolean hasFollowers = !followerIds().isEmpty();
         final Set<CoreLayout> kept = new HashSet<>();
         PLACED.removeIf((placement) -> !placement.thread.isAlive() &&
-            !(hasFollowers && placement.isOfClient() && kept.add(placement.layout)));
+            !(hasFollowers && placement.isOfClient && kept.add(placement.layout)));
     }
 
     private static List<String> followerIds()
@@ -221,9 +227,9 @@ public final class ThreadPlacement implements AutoCloseable
         }
     }
 
-    private boolean isOfClient()
+    private static Cores forThread(final Cores cores, final Collection<Cores> taken)
     {
-        return cores.equals(layout.clientCores());
+        return cores.forThread(ISOLATED, taken, ProcessHandle.current().pid());
     }
 
     private static void restore()
@@ -267,15 +273,14 @@ public final class ThreadPlacement implements AutoCloseable
         final Map<String, Cores> hot = new HashMap<>();
         for (final ThreadPlacement placement : PLACED)
         {
-            if (placement.isOfClient())
-            {
-                followerIds().forEach((id) -> hot.putIfAbsent(id, placement.cores));
-            }
             if (placement.thread.isAlive())
             {
                 hot.put(placement.threadId, placement.cores);
             }
         }
+        PLACED.stream().filter((placement) -> placement.isOfClient).findFirst().ifPresent((placement) ->
+            followerIds().forEach(
+                (id) -> hot.putIfAbsent(id, forThread(placement.layout.clientCores(), hot.values()))));
 
         return hot;
     }

@@ -6,6 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
@@ -70,5 +71,20 @@ class CoreLayoutTest
             assertEquals(numbers.stream().distinct().sorted().toList(), cores.stream().boxed().toList());
             assertEquals(cores, Cores.tryParse(cores.toString()));
         }
+    }
+
+    @Test
+    void shouldSpreadThreadsOverIsolatedCoresOnly()
+    {
+        final Cores cores = Cores.tryParse("4-6");
+        final List<Cores> taken = new ArrayList<>();
+        for (int i = 0; i < 4; i++)
+        {
+            taken.add(cores.forThread(Cores.tryParse("4-7"), taken, 1));
+        }
+
+        assertEquals("[5, 6, 4, 5]", taken.toString());
+        assertEquals(cores, cores.forThread(null, taken, 1));
+        assertEquals(cores, cores.forThread(Cores.tryParse("7"), taken, 1));
     }
 }
