@@ -42,7 +42,7 @@ public final class BodyCompression
     {
         final byte[] compressed = switch (type)
         {
-            case LZ4 -> LZ4Factory.safeInstance().fastCompressor().compress(body);
+            case LZ4 -> lz4().fastCompressor().compress(body);
             case ZSTD -> Zstd.compress(body, level);
             case ZLIB -> deflate(body, level);
         };
@@ -96,14 +96,14 @@ public final class BodyCompression
             final byte[] body = new byte[length];
             final long restoredLength = switch (type)
             {
-                case LZ4 -> LZ4Factory.safeInstance().safeDecompressor()
+                case LZ4 -> lz4().safeDecompressor()
                     .decompress(compressed, 0, compressed.length, body, 0);
                 case ZSTD -> Zstd.decompressByteArray(body, 0, length, compressed, 0, compressed.length);
                 case ZLIB -> inflate(compressed, body);
             };
             return length == restoredLength ? body : null;
         }
-        catch (final DataFormatException | IOException | RuntimeException | LinkageError ex)
+        catch (final DataFormatException | IOException | RuntimeException | LinkageError | AssertionError ex)
         {
             return null; // each library has exceptions of its own
         }
@@ -134,7 +134,20 @@ public final class BodyCompression
     {
         return "The library for " + type + " cannot be loaded: add " +
             (CompressionType.LZ4 == type ? "at.yawk.lz4:lz4-java" : "com.github.luben:zstd-jni for this platform") +
-            " to the class path.";
+            " to the class path, with all its classes.";
+    }
+
+    /** The library loads its codecs by name, and reports a missing one as an {@link AssertionError}. */
+    private static LZ4Factory lz4()
+    {
+        try
+        {
+            return LZ4Factory.safeInstance();
+        }
+        catch (final AssertionError error)
+        {
+            throw new LinkageError("lz4-java is incomplete", error);
+        }
     }
 
     /** Returns as many bytes as the body has if they do not become fewer. */
@@ -161,7 +174,7 @@ public final class BodyCompression
         final InputStream stream = switch (type)
         {
             case LZ4 -> InputStream.class.cast(new LZ4FrameInputStream(
-                compressed, LZ4Factory.safeInstance().safeDecompressor(), XXHashFactory.safeInstance().hash32()));
+                compressed, lz4().safeDecompressor(), XXHashFactory.safeInstance().hash32()));
             case ZSTD -> InputStream.class.cast(new ZstdInputStreamNoFinalizer(compressed));
             case ZLIB -> new InflaterInputStream(compressed);
         };

@@ -1,10 +1,14 @@
 package io.perigee.client.internal.message;
 
 import io.perigee.common.compression.CompressionType;
+import net.jpountz.lz4.LZ4Factory;
 import org.junit.jupiter.api.Test;
 
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,6 +28,35 @@ class MissingLibraryTest
             assertFalse(explain(loader, "ZLIB:100").contains("library"));
         }
         assertFalse(BodyCompression.explainFailure("LZ4:100").contains("library"));
+    }
+
+    @Test
+    void shouldNameALibraryThatLacksACodec() throws Exception
+    {
+        final URL[] jars = Stream.of(BodyCompression.class, LZ4Factory.class)
+            .map((type) -> type.getProtectionDomain().getCodeSource().getLocation()).toArray(URL[]::new);
+        try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())
+        {
+            @Override
+            protected Class<?> findClass(final String name) throws ClassNotFoundException
+            {
+                return super.findClass(name.replace("LZ4JavaSafeCompressor", "Removed"));
+            }
+        })
+        {
+            assertTrue(explain(loader, "LZ4:100").contains("lz4-java"));
+        }
+    }
+
+    @Test
+    void shouldListExistingClassesForMinimizedJars() throws Exception
+    {
+        final String anchor = Class.forName(CompressionType.class.getPackageName() + ".package-info").getName();
+        final Path list = Path.of(getClass().getResource("/META-INF/services/" + anchor).toURI());
+        for (final String name : Files.readAllLines(list).stream().filter((line) -> !line.startsWith("#")).toList())
+        {
+            Class.forName(name);
+        }
     }
 
     @Test

@@ -1,12 +1,16 @@
 package io.perigee.transport.aeron.driver;
 
+import io.aeron.Aeron;
+import io.aeron.AeronVersion;
 import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.MediaDriverVersion;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 import java.lang.reflect.Method;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +23,8 @@ public final class AeronVersions
     private static final int OLDEST_MINOR = 48;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9}).*");
     private static final String NONE = "(none)";
+    /** The library is present, but a tool that shrinks jars has removed its version. */
+    private static final String UNKNOWN = "(unknown)";
 
     private AeronVersions()
     {
@@ -43,6 +49,11 @@ public final class AeronVersions
 
     static void check(final String client, final String driver)
     {
+        if (UNKNOWN.equals(client) && !NONE.equals(driver) || UNKNOWN.equals(driver) && !NONE.equals(client))
+        {
+            return;
+        }
+
         final Matcher parts = VERSION.matcher(client);
         if (!client.equals(driver) || !parts.matches() || MAJOR != Integer.parseInt(parts.group(1)) ||
             Integer.parseInt(parts.group(2)) < OLDEST_MINOR)
@@ -100,24 +111,30 @@ public final class AeronVersions
 
     private static String clientVersion()
     {
-        return versionOf("io.aeron.AeronVersion");
+        return versionOf(() -> AeronVersion.class, () -> Aeron.class);
     }
 
     private static String driverVersion()
     {
-        return versionOf("io.aeron.driver.MediaDriverVersion");
+        return versionOf(() -> MediaDriverVersion.class, () -> MediaDriver.class);
     }
 
-    /** By reflection, because the compiler would copy the constant of the version that it sees. */
-    private static String versionOf(final String className)
+    /**
+     * By reflection, because the compiler would copy the constant of the version that it sees. Class literals keep the
+     * classes in a minimized jar.
+     */
+    static String versionOf(final Supplier<Class<?>> version, final Supplier<Class<?>> library)
     {
+        String found = NONE;
         try
         {
-            return (String)Class.forName(className).getField("VERSION").get(null);
+            library.get();
+            found = UNKNOWN;
+            return (String)version.get().getField("VERSION").get(null);
         }
-        catch (final ReflectiveOperationException ignore)
+        catch (final ReflectiveOperationException | LinkageError ignore)
         {
-            return NONE;
+            return found;
         }
     }
 }

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import java.lang.reflect.Method;
+import java.util.function.Supplier;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -34,6 +35,20 @@ class AeronVersionsTest
 
         assertEquals(ErrorCode.LIBRARY_UNSUPPORTED, ex.code());
         assertTrue(ex.getMessage().contains("aeron-client " + client + " and aeron-driver " + driver));
+    }
+
+    @Test
+    void shouldAcceptAeronWhoseVersionWasRemoved()
+    {
+        final Supplier<Class<?>> missing = () ->
+        {
+            throw new NoClassDefFoundError();
+        };
+        final String unknown = AeronVersions.versionOf(missing, () -> MediaDriver.class);
+
+        AeronVersions.check(unknown, unknown);
+        assertThrows(
+            TransportException.class, () -> AeronVersions.check(unknown, AeronVersions.versionOf(missing, missing)));
     }
 
     @Test
