@@ -10,6 +10,7 @@ import io.perigee.transport.TransportException;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 import java.lang.reflect.Method;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -73,12 +74,19 @@ public final class AeronVersions
         return driver;
     }
 
-    /** Set how many commands of the conductor can wait for the sender, and for the receiver. */
+    /** From 1.52 on, the dedicated mode has a fourth agent, which maps files. Earlier versions ignore this. */
+    static void resourceThreadFactory(final MediaDriver.Context driver, final ThreadFactory factory)
+    {
+        trySet(driver, "nativeResourceAgentThreadFactory", ThreadFactory.class, factory);
+    }
+
+    /** Set how many commands of the conductor can wait for each other agent. */
     static void commandQueueCapacity(final MediaDriver.Context driver, final int capacity)
     {
-        for (final String setter : new String[] {"senderCommandQueue", "receiverCommandQueue"})
+        for (final String agent : new String[] {"sender", "receiver", "nativeResourceAgent"})
         {
-            trySet(driver, setter, OneToOneConcurrentArrayQueue.class, new OneToOneConcurrentArrayQueue<>(capacity));
+            trySet(driver, agent + "CommandQueue", OneToOneConcurrentArrayQueue.class,
+                new OneToOneConcurrentArrayQueue<>(capacity));
         }
     }
 

@@ -12,6 +12,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.CountedErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -54,6 +55,8 @@ final class SharedDriver implements AutoCloseable
     private Agent conductor;
     private Agent sender;
     private Agent receiver;
+    /** Null before Aeron 1.52, where the conductor does its work. */
+    private Agent resources;
     private DriverSockets sockets;
     private AgentRunner runner;
     private DriverInvoker invoker;
@@ -83,6 +86,7 @@ final class SharedDriver implements AutoCloseable
             .conductorThreadFactory(taking((agent) -> conductor = agent))
             .senderThreadFactory(taking((agent) -> sender = agent))
             .receiverThreadFactory(taking((agent) -> receiver = agent));
+        AeronVersions.resourceThreadFactory(driver, taking((agent) -> resources = agent));
         // The conductor waits while such a queue is full, and its thread may be the only one that empties it. A check
         // of its timers adds fewer commands for a stream than the stream has counters.
         AeronVersions.commandQueueCapacity(driver, driver.counterValuesBufferLength() / CountersReader.COUNTER_LENGTH);
@@ -99,7 +103,8 @@ final class SharedDriver implements AutoCloseable
         receiver.onStart();
         sockets = new DriverSockets(
             sender, receiver, Kind.BROKER == kind ? selector : null, hasOtherWork, rest, counting);
-        final DriverLoop loop = new DriverLoop(conductor, sockets, rest, driver.sharedIdleStrategy(), datagramBytes,
+        final Agent control = null == resources ? conductor : new CompositeAgent(resources, conductor);
+        final DriverLoop loop = new DriverLoop(control, sockets, rest, driver.sharedIdleStrategy(), datagramBytes,
             new BroadcastPosition(driver), windows::takeStatus, SystemNanoClock.INSTANCE);
         if (Kind.INVOKED_CLIENT == kind)
         {
