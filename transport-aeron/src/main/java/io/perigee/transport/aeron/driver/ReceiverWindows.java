@@ -40,7 +40,7 @@ final class ReceiverWindows
     CongestionControl open(final String socketName, final int termLength, final int mtuLength, final long nowNs)
     {
         final Window window = new Window(
-            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, 2 * mtuLength, nowNs);
+            sockets.computeIfAbsent(socketName, (name) -> new Socket()), termLength / 2, mtuLength, nowNs);
         window.socket.windows.add(window);
         onChange();
         return window;
@@ -117,10 +117,13 @@ final class ReceiverWindows
             lastPosition = highestPosition;
 
             final int newLength = dueLength();
-            hasStatus |= newLength != length ||
+            // Aeron reports after a quarter of a window. The rest of a short one may not hold the sender's next frame.
+            final boolean isForced =
+                consumedPosition > reportedPosition && reportedPosition + newLength - consumedPosition < minLength;
+            hasStatus |= isForced || newLength != length ||
                 consumedPosition > reportedPosition + CongestionControl.threshold(newLength);
             length = newLength;
-            return CongestionControl.packOutcome(length, false);
+            return CongestionControl.packOutcome(length, isForced);
         }
 
         @Override

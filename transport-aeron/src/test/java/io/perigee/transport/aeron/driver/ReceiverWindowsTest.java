@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class ReceiverWindowsTest
@@ -60,17 +61,31 @@ class ReceiverWindowsTest
     }
 
     @Test
-    void shouldKeepAWindowBetweenTwoDatagramsAndHalfATerm()
+    void shouldKeepAWindowBetweenOneDatagramAndHalfATerm()
     {
         assertEquals(64 * 1024, new Sender(windows.open("other", 128 * 1024, MTU_LENGTH, nowNs)).sendAll());
 
         final List<Sender> senders = open(1000);
-        assertEquals(2 * MTU_LENGTH, senders.get(0).send(0));
-        assertEquals(2 * MTU_LENGTH, windows.shortestLength());
+        assertEquals(MTU_LENGTH, senders.get(0).send(0));
+        assertEquals(MTU_LENGTH, windows.shortestLength());
 
         senders.stream().skip(1).forEach((sender) -> sender.window.close());
         assertEquals(LENGTH, senders.get(0).sendAll());
         assertEquals(QUIET_LENGTH, windows.shortestLength());
+    }
+
+    @Test
+    void shouldFitSixteenLoopbackStreamsIntoADefaultBufferWithoutStallingThem()
+    {
+        final int mtuLength = 8 * 1024;
+        final ReceiverWindows small = new ReceiverWindows(104 * 1024);
+        final List<Sender> senders =
+            Stream.generate(() -> new Sender(small.open("socket", TERM_LENGTH, mtuLength, nowNs))).limit(16).toList();
+        assertTrue(senders.stream().mapToLong((sender) -> sender.send(0)).sum() <= 208 * 1024);
+
+        final CongestionControl window = senders.get(0).window;
+        assertTrue(CongestionControl.shouldForceStatusMessage(window.onTrackRebuild(nowNs, 64, 0, 64, 0, 64, false)));
+        assertFalse(CongestionControl.shouldForceStatusMessage(window.onTrackRebuild(nowNs, 64, 64, 64, 0, 64, false)));
     }
 
     private List<Sender> open(final int count)
