@@ -236,7 +236,7 @@
     <field name="topicId" id="4" type="int32"/>
     <field name="queueId" id="5" type="int32"/>
     <field name="groupId" id="6" type="int32"/>
-    <field name="release" id="7" type="int32" description="0 acquire; 1 release; 2 offer, and keep the lease (since 9)"/>
+    <field name="release" id="7" type="int32" description="0 acquire; 1 release; 2 offer, and keep the lease (since 9); 3 leave the group, and keep all leases until their release or the end of the session (since 13)"/>
   </sbe:message>
 
   <sbe:message name="LeaseReply" id="39" sinceVersion="6">
@@ -607,6 +607,7 @@
     <field name="sequence" id="2" type="int64"/>
     <field name="filterId" id="3" type="int32" description="Chosen by the client, more than 0 and unique in the session"/>
     <field name="lengthBytes" id="4" type="int32" description="Of the whole text in UTF-8, at most 16,384"/>
+    <field name="takesRefusal" id="6" type="int32" sinceVersion="13" description="1: TOO_MANY_FILTERS comes in a FilterReply and keeps the session; the client sends one filter at a time, and may send this one again"/>
     <data name="slice" id="5" type="bytes"/>
   </sbe:message>
 

@@ -110,6 +110,12 @@ public enum ErrorCode
     /** The broker has no room for another SQL filter. */
     TOO_MANY_FILTERS(1042, "the broker has reached its limit of SQL filters",
         "Close consumers that have filters, or raise perigee.broker.max.filters.length (by default 2 MiB)."),
+    /** Logged by a consumer. */
+    LISTENER_SLOW(1043, "a call of the listener has not returned",
+        "Give its blocking calls a timeout, or have it interrupted sooner with setConsumeTimeout."),
+    /** Logged by a consumer. */
+    MESSAGE_UNDECODABLE(1044, "the consumer cannot decode a message",
+        "Remove the cause, such as a missing library or a small heap, or skip the message with groups reset-offset."),
     /** A subscription asks for last values that its topic does not keep. */
     LAST_VALUES_NOT_KEPT(1045, "the topic keeps no last values",
         "Let it keep them: topics last-values NAME --max-keys N."),

@@ -170,6 +170,7 @@ public final class FrameGuard
         grown(13, LogAckDecoder.TEMPLATE_ID, LogAckDecoder.wantedPositionEncodingOffset());
         grown(12, LogFetchDecoder.TEMPLATE_ID, LogFetchDecoder.formatVersionEncodingOffset());
         grown(12, SnapshotFetchDecoder.TEMPLATE_ID, SnapshotFetchDecoder.formatVersionEncodingOffset());
+        grown(13, FilterPartDecoder.TEMPLATE_ID, FilterPartDecoder.takesRefusalEncodingOffset());
         grown(12, PullDecoder.TEMPLATE_ID, PullDecoder.takesExcerptsEncodingOffset());
         grown(12, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.patientEncodingOffset());
         grown(11, ConnectDecoder.TEMPLATE_ID, ConnectDecoder.tracesEncodingOffset());
