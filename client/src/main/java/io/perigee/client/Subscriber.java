@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 
 import java.time.Duration;
@@ -272,6 +273,18 @@ public interface Subscriber extends AutoCloseable
      * @return false if a commit is not known to be stored after the timeout.
      */
     boolean awaitCommits(Duration timeout);
+
+    /**
+     * Leave the group, and keep each queue until {@link SubscriptionListener#onQueueWanted} allows its release. Close
+     * the subscriber after that, or as soon as it is not connected.
+     *
+     * @return false if the broker is not connected, or older than version 0.4.
+     */
+    @Internal
+    default boolean leaveGroup()
+    {
+        return false;
+    }
 
     /**
      * End both sessions. Commits are stored first, also if that means to wait for a broker that is starting, but no

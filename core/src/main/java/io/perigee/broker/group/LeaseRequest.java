@@ -22,8 +22,11 @@ import java.util.concurrent.TimeUnit;
 final class LeaseRequest extends QueueRequest
 {
     private static final int ACQUIRE = 0;
+    private static final int RELEASE = 1;
     /** The owner only asks whether another member waits for the queue. */
     private static final int OFFER = 2;
+    /** The member leaves its group. Its session keeps each lease until it releases it, or ends. */
+    private static final int LEAVE = 3;
 
     private final LeaseRequestDecoder frame = new LeaseRequestDecoder();
     private final LeaseReplyEncoder reply = new LeaseReplyEncoder();
@@ -56,9 +59,15 @@ final class LeaseRequest extends QueueRequest
     {
         final Group group = groups.byId(groupId);
         final GroupMembers.Member member = members.find(session, groupId);
-        if (null == group || null == member || 0 == member.memberId())
+        final boolean isAllowed =
+            null == member ? RELEASE == action && session.groupIds.contains(groupId) : 0 != member.memberId();
+        if (null == group || !isAllowed)
         {
             return finish(ErrorCode.NOT_A_MEMBER);
+        }
+        if (LEAVE == action)
+        {
+            return leave();
         }
         final TopicQueue queue = queue();
         if (null == queue || !hasRoom(group))
@@ -89,6 +98,14 @@ final class LeaseRequest extends QueueRequest
             .retryMs(retryMs)
             .reachedLimit(limit)
             .encodedLength();
+    }
+
+    private boolean leave()
+    {
+        coordinator.onRebalance(groupId, members.name(groupId, session) + " left", GroupMembers.NO_MEMBER);
+        members.leave(session, groupId);
+        notice = new MembersNotice(groupId, members.of(groupId), null);
+        return true;
     }
 
     private boolean acquire(final long newOwnerId, final CommittedOffset offset, final long nowNs)

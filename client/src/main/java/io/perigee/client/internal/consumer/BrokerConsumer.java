@@ -39,6 +39,8 @@ public final class BrokerConsumer
         SENDING_BACK,
         /** The last commits are on their way. */
         STORING,
+        /** The member has left its group, and keeps the queues of orderly calls until these return. */
+        HOLDING,
         CLOSED
     }
 
@@ -46,6 +48,7 @@ public final class BrokerConsumer
         .from(State.CONSUMING, State.DRAINING, State.SENDING_BACK)
         .from(State.DRAINING, State.SENDING_BACK)
         .from(State.SENDING_BACK, State.STORING)
+        .from(State.STORING, State.HOLDING)
         .fromAny(State.CLOSED);
 
     private final Subscriber subscriber;
@@ -98,7 +101,12 @@ public final class BrokerConsumer
         if (isOver())
         {
             // Frames after these messages may confirm positions, without which commits are held back.
-            return subscriber.poll(DISCARD, DISCARD_LIMIT);
+            final int workCount = subscriber.poll(DISCARD, DISCARD_LIMIT);
+            if (isHolding() && (!subscriber.isConnected() || !ownership.holdsQueues()))
+            {
+                close();
+            }
+            return workCount;
         }
         final long nowNs = clock.nanoTime();
         final boolean isReady = ownership.isResumed() && !isSuspended && State.CONSUMING == state;
@@ -196,9 +204,23 @@ public final class BrokerConsumer
         }
         if (State.STORING == state && (subscriber.areCommitsStored() || clock.nanoTime() - stateSinceNs >= timeoutNs))
         {
-            close();
+            if (ownership.holdsQueues() && subscriber.leaveGroup())
+            {
+                transition(State.HOLDING);
+            }
+            else
+            {
+                close();
+            }
         }
-        return State.CLOSED == state;
+
+        return State.CLOSED == state || isHolding();
+    }
+
+    /** Whether it needs {@link #doWork()} after {@link #tryClose}, to keep queues from the other members. */
+    boolean isHolding()
+    {
+        return State.HOLDING == state;
     }
 
     /** End at once: commits that are not stored yet are lost, and their messages come again. */
@@ -371,7 +393,7 @@ public final class BrokerConsumer
 
     private boolean isOver()
     {
-        return State.STORING == state || State.CLOSED == state;
+        return State.STORING == state || isHolding() || State.CLOSED == state;
     }
 
     private void transition(final State next)

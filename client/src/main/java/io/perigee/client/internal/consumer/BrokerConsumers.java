@@ -42,6 +42,7 @@ final class BrokerConsumers
     private final Set<BrokerConsumer> outdated = new HashSet<>();
     /** They store their last commits; then their brokers can be joined again. */
     private final Map<String, BrokerConsumer> closing = new TreeMap<>();
+    private final List<BrokerConsumer> holding = new ArrayList<>();
     /** Offsets to continue at, of queues that are not known yet. */
     private final Map<MessageQueue, Long> seeks = new HashMap<>();
     private Map<String, SubscriptionExpression> subscription = Map.of();
@@ -90,6 +91,11 @@ final class BrokerConsumers
         {
             workCount += pollClosing();
         }
+        if (isHolding())
+        {
+            holding.forEach(this::poll);
+            holding.removeIf((broker) -> !broker.isHolding());
+        }
         if (null != failure)
         {
             throw failure;
@@ -116,6 +122,19 @@ final class BrokerConsumers
             routes.close();
         }
         return isClosed;
+    }
+
+    /** Whether orderly calls hold queues at brokers that the consumer has left. */
+    boolean isHolding()
+    {
+        return !holding.isEmpty();
+    }
+
+    /** Give those queues up. */
+    void endHolding()
+    {
+        holding.forEach(BrokerConsumer::close);
+        holding.clear();
     }
 
     /** Run a task in the I/O thread; after its end, at once. Called by any thread. */
@@ -284,7 +303,12 @@ final class BrokerConsumers
     {
         try
         {
-            return broker.tryClose(closeTimeoutNs);
+            final boolean hasLeft = broker.tryClose(closeTimeoutNs);
+            if (broker.isHolding())
+            {
+                holding.add(broker);
+            }
+            return hasLeft;
         }
         catch (final RuntimeException ex)
         {

@@ -83,7 +83,7 @@ final class BrokerQueues implements MessageHandler
         for (int i = 0; i < active.size(); i++)
         {
             final QueueIntake intake = active.get(i);
-            count += intake.isHolding() && !intake.window().isDropped() ? CompileBoundary.call(handOver, intake) : 0;
+            count += intake.isHolding() && isOpen(intake) ? CompileBoundary.call(handOver, intake) : 0;
         }
         return count;
     }
@@ -226,6 +226,13 @@ final class BrokerQueues implements MessageHandler
             intake.isActive(true);
             active.add(intake);
         }
+    }
+
+    /** Whether the application may get the next records of a queue now. */
+    private boolean isOpen(final QueueIntake intake)
+    {
+        final QueueWindow window = intake.window();
+        return !window.isDropped() && !dispatcher.isHeld(window.queue());
     }
 
     private int handOver(final QueueIntake intake)

@@ -12,6 +12,7 @@ import org.agrona.concurrent.NanoClock;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Follows which queues a subscriber reads, and where: opens, restarts and drops their caches, hands a queue over when
@@ -65,12 +66,23 @@ final class QueueOwnership implements SubscriptionListener
         return isResumed;
     }
 
-    /** Running calls of the listener are awaited, but not for ever: what they do not finish in time comes again. */
+    /**
+     * Running calls of the listener are awaited, but not for ever: what they do not finish in time comes again. An
+     * orderly call holds its queue even after that.
+     */
     boolean tryDrain(final QueueWindow window)
     {
         final long nowNs = clock.nanoTime();
         window.drop(nowNs);
+        dispatcher.onDropped(window);
         return !window.isConsuming() || nowNs - window.droppedNs() >= handOverTimeoutNs;
+    }
+
+    /** Whether an orderly call still runs for a queue that was dropped. */
+    boolean holdsQueues()
+    {
+        return null != subscriber.broker() && topics.keySet().stream().anyMatch((topic) ->
+            IntStream.range(0, subscriber.queueCount(topic)).anyMatch((id) -> dispatcher.isHeld(queue(topic, id))));
     }
 
     /** The queue continues at another offset. */
@@ -137,14 +149,14 @@ final class QueueOwnership implements SubscriptionListener
         final QueueIntake intake = queues.find(topic, queueId);
         if (null != intake)
         {
-            if (!tryDrain(intake.window()))
+            if (!tryDrain(intake.window()) || dispatcher.isHeld(intake.window().queue()))
             {
                 return false;
             }
             subscriber.commit(subscriber.topicId(topic), queueId, queues.commitOffset(intake));
             queues.drop((other) -> other == intake.window());
         }
-        return true;
+        return !dispatcher.isHeld(queue(topic, queueId));
     }
 
     @Override

@@ -66,9 +66,12 @@ public final class RunningConsumer implements Agent, AutoCloseable
     private final SharedAgent runner;
     /** Why the consumer can never work, or null, when the start is over. */
     private final CompletableFuture<PerigeeException> started = new CompletableFuture<>();
+    /** Whether queues are still held, when the consumer has left its group during an orderly call. */
+    private final CompletableFuture<Boolean> left = new CompletableFuture<>();
     private final long startDeadlineNs;
     private long lastWorkNs;
     private String lastFailure;
+    private boolean isLeaving;
     private volatile boolean isResting;
     private volatile boolean isClosed;
 
@@ -366,12 +369,25 @@ public final class RunningConsumer implements Agent, AutoCloseable
         return ofBroker(queue, BrokerConsumer::position);
     }
 
-    /** Commit, and end. Does all of that on an interrupted thread, too. Idempotent. */
+    /**
+     * Commit, and end. Does all of that on an interrupted thread, too. The agent outlives this call while an orderly
+     * call holds a queue. Idempotent.
+     */
     @Override
     public void close()
     {
         isClosed = true;
-        runner.close(() -> CloseHelper.closeAll(localOffsets, client));
+        if (null == localOffsets && dispatcher.mayHoldQueues() && !runner.isInCycle())
+        {
+            runner.pollingTurn().leave();
+            execute(() -> isLeaving = true);
+            SimulatorThread.runUntil(left::isDone);
+            if (left.join())
+            {
+                return;
+            }
+        }
+        closeAgent();
     }
 
     /** One cycle that throws its failure, as a simulation needs it. */
@@ -398,6 +414,14 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public int doWork()
     {
         final int workCount = logged(RunningConsumer::step);
+        if (isLeaving && consumers.tryClose())
+        {
+            left.complete(consumers.isHolding());
+            if (!consumers.isHolding())
+            {
+                closeAgent();
+            }
+        }
         final long nowNs = clock.nanoTime();
         lastWorkNs = workCount > 0 ? nowNs : lastWorkNs;
         if (isResting != nowNs - lastWorkNs >= ALERT_NS)
@@ -416,17 +440,24 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public void onClose()
     {
         started.complete(null);
+        left.complete(false);
         final IdleStrategy idleStrategy = client.context().idleStrategy().get();
         while (!consumers.tryClose())
         {
             idleStrategy.idle(logged((consumer) -> consumer.consumers.doWork()));
         }
+        consumers.endHolding();
     }
 
     @Override
     public String roleName()
     {
         return "consumer of group " + settings.getConsumerGroup();
+    }
+
+    private void closeAgent()
+    {
+        runner.close(() -> CloseHelper.closeAll(localOffsets, client));
     }
 
     /** A failure may come again in every cycle, and is logged once. */

@@ -302,6 +302,12 @@ public final class BrokerSubscriber implements Subscriber
     }
 
     @Override
+    public boolean leaveGroup()
+    {
+        return sessions.leaveGroup();
+    }
+
+    @Override
     public void close()
     {
         checkNotPolling();

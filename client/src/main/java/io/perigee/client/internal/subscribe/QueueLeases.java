@@ -20,6 +20,7 @@ import io.perigee.protocol.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Asks the broker for the queues that this member of a group is to read, gives up the others, and renews the leases.
@@ -28,6 +29,7 @@ final class QueueLeases
 {
     private static final int MAX_REQUESTS = 128;
     private static final int OFFER_VERSION = 9;
+    private static final int LEAVE_VERSION = 13;
     /** Renewals in the time of a lease. */
     private static final int RENEWALS = 16;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -58,6 +60,7 @@ final class QueueLeases
     private boolean lacksMembers;
     private boolean isStepDue;
     private boolean isSettled;
+    private boolean hasLeft;
 
     QueueLeases(
         final Connection connection,
@@ -103,11 +106,6 @@ final class QueueLeases
     {
         for (final QueueSubscription queue : topics.queues())
         {
-            if (queue.lease().isEnding())
-            {
-                lose(queue);
-                queue.lease().onReleased();
-            }
             queue.lease().onSessionEnded();
         }
         hasMembers = false;
@@ -160,6 +158,43 @@ final class QueueLeases
                 assign();
             }
             step();
+        }
+    }
+
+    /** Leave the group, and keep the leases. Returns false if there is none, or the broker cannot do it. */
+    boolean leave()
+    {
+        final QueueSubscription held =
+            Stream.of(topics.queues()).filter((queue) -> queue.lease().isHeld()).findFirst().orElse(null);
+        hasLeft = null != held && connection.session().handshake().schemaVersion() >= LEAVE_VERSION &&
+            requests.lease(membership, held, SubscriberProxy.LEAVE) > 0;
+        if (hasLeft)
+        {
+            releaseAll();
+        }
+        return hasLeft;
+    }
+
+    boolean hasLeft()
+    {
+        return hasLeft;
+    }
+
+    /** In the place of {@link #poll} after the member has left: release the queues that the listener is done with. */
+    void releaseAll()
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (queue.lease().isHeld())
+            {
+                pulls.stop(queue);
+                queue.stop();
+                if (listener.onQueueWanted(queue.topic().name(), queue.queueId()) &&
+                    requests.lease(membership, queue, SubscriberProxy.RELEASE) > 0)
+                {
+                    queue.lease().onReleased();
+                }
+            }
         }
     }
 
@@ -431,12 +466,17 @@ final class QueueLeases
     private void lose(final QueueSubscription queue)
     {
         queue.forget();
+        queue.lease().onLost();
         listener.onQueueLost(queue.topic().name(), queue.queueId());
     }
 
     private void onGranted(final QueueSubscription queue, final LeaseReplyDecoder reply, final boolean isNew)
     {
         setup.locator().onGroupOffset(queue, reply.queueOffset(), reply.resetEpoch());
+        if (queue.lease().isEnding())
+        {
+            queue.stop();
+        }
         if (isNew)
         {
             listener.onQueueAcquired(queue.topic().name(), queue.queueId());

@@ -114,6 +114,11 @@ final class SubscriberSessions implements ConnectionHandler
         return isConnected;
     }
 
+    boolean leaveGroup()
+    {
+        return isConnected && leases.leave();
+    }
+
     void close()
     {
         connection.close();
@@ -154,7 +159,11 @@ final class SubscriberSessions implements ConnectionHandler
         }
         connection.poll(nowNs, FRAME_LIMIT);
         commits.throwRefusal();
-        if (session.isOpen())
+        if (session.isOpen() && leases.hasLeft())
+        {
+            leases.releaseAll();
+        }
+        else if (session.isOpen())
         {
             final boolean wasDone = setup.isDone();
             setup.poll(nowNs, delivery.isReady());

@@ -17,17 +17,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
+import static io.perigee.protocol.ErrorCode.LISTENER_SLOW;
+
 /**
  * The threads that run a listener, and its retries, which the I/O thread starts when they are due. Tracks the running
  * calls, to interrupt slow ones and to wait for them at the end. The cache limits bound the waiting tasks.
  */
 public final class ConsumeThreads implements AutoCloseable
 {
+    static final String SLOW_CALL =
+        LISTENER_SLOW.sentence() + " (" + LISTENER_SLOW.label() + "). " + LISTENER_SLOW.hint();
+
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final int GROUP_TAG_LENGTH = 100;
     /** Threads beyond the pool size, in the place of those whose call has timed out and still runs. */
     private static final int MAX_REPLACED_THREADS = 256;
-    private static final long SLOW_CHECK_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long SLOW_CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long WARNING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(5);
     /** Longer than the rest of an idle agent between two cycles. */
     private static final long SOON_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -52,6 +59,7 @@ public final class ConsumeThreads implements AutoCloseable
     private final int maxThreads;
     private final TaskThreads threads;
     private long nextSlowCheckNs;
+    private long nextWarningNs;
     private int poolSize;
     private int slowCalls;
     /** The time of a recent cycle: exact enough for a timeout of minutes, and cheaper than the clock. */
@@ -83,6 +91,7 @@ public final class ConsumeThreads implements AutoCloseable
         awaitTerminationMs = settings.getAwaitTerminationMillisWhenShutdown();
         roughNowNs = nanoClock.nanoTime();
         nextSlowCheckNs = roughNowNs + SLOW_CHECK_INTERVAL_NS;
+        nextWarningNs = roughNowNs;
     }
 
     private static TaskThreads newThreads(final DefaultMQPushConsumer settings, final NanoClock clock)
@@ -165,6 +174,7 @@ public final class ConsumeThreads implements AutoCloseable
         {
             nextSlowCheckNs = nowNs + SLOW_CHECK_INTERVAL_NS;
             reportSlowCalls();
+            warnOfLongCall(nowNs);
         }
         int workCount = 0;
         while (!delayed.isEmpty() && nowNs - delayed.peek().dueNs >= 0)
@@ -192,6 +202,21 @@ public final class ConsumeThreads implements AutoCloseable
     {
         final Calls own = calls.get(Thread.currentThread());
         return null != own && own.isRunning();
+    }
+
+    boolean hasCalls()
+    {
+        return calls.values().stream().anyMatch(Calls::isRunning);
+    }
+
+    String group()
+    {
+        return group;
+    }
+
+    NanoClock clock()
+    {
+        return nanoClock;
     }
 
     /** Whether tasks wait for a thread. */
@@ -324,6 +349,22 @@ public final class ConsumeThreads implements AutoCloseable
     private Stream<Calls> others()
     {
         return calls.values().stream().filter((other) -> other.thread != Thread.currentThread() && other.isRunning());
+    }
+
+    private void warnOfLongCall(final long nowNs)
+    {
+        for (final Calls ofThread : calls.values())
+        {
+            final long durationNs = ofThread.isRunning() ? nowNs - ofThread.startNs : 0;
+            if (durationNs >= WARNING_NS && nowNs - nextWarningNs >= 0)
+            {
+                nextWarningNs = nowNs + WARNING_INTERVAL_NS;
+                final Throwable stack = new Throwable("the stack of " + ofThread.thread.getName());
+                stack.setStackTrace(ofThread.thread.getStackTrace());
+                LOGGER.log(System.Logger.Level.WARNING, "group " + group + " has waited for " +
+                    TimeUnit.NANOSECONDS.toSeconds(durationNs) + " s: " + SLOW_CALL, stack);
+            }
+        }
     }
 
     void reportSlowCalls()

@@ -40,10 +40,27 @@ public interface MessageDispatcher
 
     /**
      * The messages of a queue must not be consumed any more: abandon those that no task will meet. Called by the I/O
-     * thread, which submits no more messages of the window.
+     * thread, which submits no more messages of the window. Idempotent.
      */
     default void onDropped(final QueueWindow window)
     {
+    }
+
+    /**
+     * Whether a call that must be the only one of a queue still runs for a dropped window. The queue must then be
+     * neither consumed nor given to another member. Called by the I/O thread.
+     */
+    default boolean isHeld(final MessageQueue queue)
+    {
+        return false;
+    }
+
+    /**
+     * Whether a running call may {@linkplain #isHeld hold} its queue. Called by any thread.
+     */
+    default boolean mayHoldQueues()
+    {
+        return false;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
 import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.common.message.MessageQueue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
     private final Map<QueueWindow, Line> lines = new HashMap<>();
     private final MessageListenerOrderly listener;
     private final ConsumeThreads threads;
+    private final HeldQueues held;
     private final int batchMaxSize;
     private final long suspendMs;
     private final int maxReconsumeTimes;
@@ -43,6 +45,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
         this.maxReconsumeTimes = maxReconsumeTimes < 0 ? Integer.MAX_VALUE : maxReconsumeTimes;
         this.listener = listener;
         this.threads = threads;
+        this.held = new HeldQueues(threads.group());
         this.batchMaxSize = batchMaxSize;
         this.suspendMs = suspendMs;
     }
@@ -72,6 +75,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
     @Override
     public int doWork()
     {
+        held.poll(threads.clock());
         return threads.runDue();
     }
 
@@ -90,11 +94,24 @@ public final class OrderlyDispatcher implements MessageDispatcher
     @Override
     public void onDropped(final QueueWindow window)
     {
+        held.onDropped(window);
         final Line line = lines.remove(window);
         if (null != line)
         {
             line.drop();
         }
+    }
+
+    @Override
+    public boolean isHeld(final MessageQueue queue)
+    {
+        return held.contains(queue);
+    }
+
+    @Override
+    public boolean mayHoldQueues()
+    {
+        return threads.hasCalls();
     }
 
     private void begin(final Line line)

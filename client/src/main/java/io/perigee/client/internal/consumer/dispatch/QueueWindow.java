@@ -32,6 +32,7 @@ public final class QueueWindow
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicInteger doneBytes = new AtomicInteger();
     private final AtomicInteger callCount = new AtomicInteger();
+    private final AtomicInteger sentBackCount = new AtomicInteger();
     private CachedMessage last;
     private long addedCount;
     private long abandonedOffset = Long.MAX_VALUE;
@@ -142,7 +143,7 @@ public final class QueueWindow
                 return;
             }
             failed.message().isSentBack(true);
-            callCount.incrementAndGet();
+            sentBackCount.incrementAndGet();
         }
         finally
         {
@@ -166,7 +167,7 @@ public final class QueueWindow
         try
         {
             failed.message().isSentBack(false);
-            callCount.decrementAndGet();
+            sentBackCount.decrementAndGet();
         }
         finally
         {
@@ -175,10 +176,16 @@ public final class QueueWindow
         failed.whenEnded().accept(isStored);
     }
 
+    boolean isCalling()
+    {
+        return callCount.get() > 0;
+    }
+
     /** Whether the listener consumes messages of the queue at this moment, or some are on their way back. */
     public boolean isConsuming()
     {
-        return callCount.get() > 0;
+        // In this order: a call sends its messages back before it ends.
+        return isCalling() || sentBackCount.get() > 0;
     }
 
     /** Messages are not consumed, because the window was dropped: the offset stays before them. */

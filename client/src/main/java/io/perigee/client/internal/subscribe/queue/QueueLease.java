@@ -18,7 +18,7 @@ public final class QueueLease
 
     private static final Transitions<State> TRANSITIONS = new Transitions<State>()
         .from(State.FREE, State.REQUESTED)
-        .from(State.REQUESTED, State.HELD)
+        .from(State.REQUESTED, State.HELD, State.ENDING)
         .from(State.HELD, State.OFFERED, State.ENDING)
         .from(State.OFFERED, State.HELD)
         .fromAny(State.FREE);
@@ -29,6 +29,8 @@ public final class QueueLease
     private long requestSequence;
     private boolean isAssigned;
     private boolean isRefused;
+    /** Whether a session has ended during the hand-over, which continues in the next one. */
+    private boolean wasEnding;
     private long retryNs;
     private long keepUntilNs;
 
@@ -131,7 +133,8 @@ public final class QueueLease
 
     public void onGranted(final long newGeneration)
     {
-        transition(State.HELD);
+        transition(wasEnding ? State.ENDING : State.HELD);
+        wasEnding = false;
         generation = newGeneration;
         lastGeneration = 0;
         isRefused = false;
@@ -157,8 +160,16 @@ public final class QueueLease
         generation = 0;
     }
 
+    /** The lease of the last session cannot be continued. */
+    public void onLost()
+    {
+        lastGeneration = 0;
+        wasEnding = false;
+    }
+
     public void onSessionEnded()
     {
+        wasEnding |= isEnding();
         lastGeneration = 0 == generation ? lastGeneration : generation;
         onReleased();
         isRefused = false;

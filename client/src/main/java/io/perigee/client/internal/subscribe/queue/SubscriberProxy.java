@@ -30,6 +30,7 @@ public final class SubscriberProxy extends RequestProxy
     public static final int ACQUIRE = 0;
     public static final int RELEASE = 1;
     public static final int OFFER = 2;
+    public static final int LEAVE = 3;
 
     private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
@@ -104,7 +105,7 @@ public final class SubscriberProxy extends RequestProxy
             .replacedId(replacedId);
     }
 
-    /** Acquire, release or offer a queue. */
+    /** Acquire, release or offer a queue, or leave the group and keep it. */
     public long lease(final GroupMembership membership, final QueueSubscription queue, final int action)
     {
         leaseRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
