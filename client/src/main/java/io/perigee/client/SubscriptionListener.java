@@ -103,9 +103,21 @@ public interface SubscriptionListener
 
     /**
      * Another member of the group reads a queue, because this one was disconnected for too long. Messages that are not
-     * done yet must not be consumed any more.
+     * done yet must not be consumed any more. Also called after {@link #onQueueEnded}.
      */
     default void onQueueLost(final String topic, final int queueId)
+    {
+    }
+
+    /**
+     * A queue is gone. Before this call a reader of its last values gets an empty snapshot; after it the owner in a
+     * group gets {@link #onQueueLost}.
+     *
+     * @param code TOPIC_NOT_FOUND: the topic was deleted, so forget its offsets; a new topic of that name is read from
+     *             its first message. QUEUE_NOT_FOUND: the topic has fewer queues. If this one returns, it continues
+     *             where it was; in a group, at the committed offset.
+     */
+    default void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
     {
     }
 

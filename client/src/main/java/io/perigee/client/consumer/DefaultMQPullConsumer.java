@@ -363,6 +363,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
                 pulled.stored = offsets(queue);
+                if (messages.takeDeletion(queue) && offset > pulled.stored.minOffset())
+                {
+                    return pulled.result(PullStatus.OFFSET_ILLEGAL, pulled.stored.minOffset(), List.of());
+                }
                 if (offset < pulled.stored.minOffset() || offset > pulled.stored.maxOffset())
                 {
                     return pulled.result(PullStatus.OFFSET_ILLEGAL, Math.max(

@@ -240,7 +240,7 @@ public final class BrokerConsumer
      *
      * @return false as long as the queue is not known.
      */
-    boolean seek(final MessageQueue queue, final long queueOffset)
+    boolean seek(final MessageQueue queue, final TopicPosition position)
     {
         if (queue.getQueueId() >= subscriber.queueCount(queue.getTopic()))
         {
@@ -248,7 +248,10 @@ public final class BrokerConsumer
         }
         commit();
         dispatcher.onSeek(queue);
-        subscriber.seek(subscriber.topicId(queue.getTopic()), queue.getQueueId(), queueOffset);
+        if (!position.seek(subscriber, queue))
+        {
+            dispatcher.onDeleted(queue);
+        }
         ownership.restart(queue);
         return true;
     }
@@ -288,6 +291,14 @@ public final class BrokerConsumer
     {
         final QueueIntake intake = queues.find(queue.getTopic(), queue.getQueueId());
         return null == intake ? QueueWindow.UNKNOWN : queues.position(intake);
+    }
+
+    /** The same for a later subscriber; null if it is not known. */
+    TopicPosition topicPosition(final MessageQueue queue)
+    {
+        final long queueOffset = position(queue);
+        return queueOffset < 0 ? null :
+            TopicPosition.of(subscriber, queues.find(queue.getTopic(), queue.getQueueId()).window(), queueOffset);
     }
 
     /** Offset that was committed last in a queue; {@link QueueWindow#UNKNOWN} if none was. */

@@ -44,7 +44,7 @@ final class BrokerConsumers
     private final Map<String, BrokerConsumer> closing = new TreeMap<>();
     private final List<BrokerConsumer> holding = new ArrayList<>();
     /** Offsets to continue at, of queues that are not known yet. */
-    private final Map<MessageQueue, Long> seeks = new HashMap<>();
+    private final Map<MessageQueue, TopicPosition> seeks = new HashMap<>();
     private Map<String, SubscriptionExpression> subscription = Map.of();
     /** Queues that the application has chosen: they continue where they are when the subscription changes. */
     private Set<MessageQueue> assigned = Set.of();
@@ -180,9 +180,10 @@ final class BrokerConsumers
             return false;
         }
         seeks.remove(queue);
-        if (!trySeek(queue, queueOffset))
+        final TopicPosition position = TopicPosition.of(queueOffset);
+        if (!trySeek(queue, position))
         {
-            seeks.put(queue, queueOffset);
+            seeks.put(queue, position);
         }
         return true;
     }
@@ -362,13 +363,8 @@ final class BrokerConsumers
             isChangeDue = true;
             return;
         }
-        known.positions().forEach((queue, queueOffset) ->
-        {
-            if (queueOffset >= 0 && assigned.contains(queue))
-            {
-                seeks.putIfAbsent(queue, queueOffset);
-            }
-        });
+        known.positions().keySet().stream().filter(assigned::contains)
+            .forEach((queue) -> seeks.computeIfAbsent(queue, known::topicPosition));
         brokers.remove(brokerName);
         outdated.remove(known);
         if (!tryClose(known))
@@ -377,11 +373,11 @@ final class BrokerConsumers
         }
     }
 
-    private boolean trySeek(final MessageQueue queue, final long queueOffset)
+    private boolean trySeek(final MessageQueue queue, final TopicPosition position)
     {
         final BrokerConsumer broker = brokers.get(queue.getBrokerName());
         // An outdated filter may move the position again, so the seek is repeated for the successor.
-        return null != broker && broker.seek(queue, queueOffset) && !outdated.contains(broker);
+        return null != broker && broker.seek(queue, position) && !outdated.contains(broker);
     }
 
     private void onFailure(final RuntimeException ex)

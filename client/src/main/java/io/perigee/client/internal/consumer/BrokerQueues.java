@@ -15,6 +15,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -41,6 +43,8 @@ final class BrokerQueues implements MessageHandler
     private final Long2ObjectHashMap<QueueIntake> intakes = new Long2ObjectHashMap<>();
     /** Also dropped queues: their messages take credit until the dispatcher has abandoned them. */
     private final ArrayList<QueueIntake> active = new ArrayList<>();
+    /** Calls that report the end of a queue. The records of its successor wait for them. */
+    private final Map<MessageQueue, SnapshotMark> endMarks = new TreeMap<>();
     /** The queue of the last record of this poll; null if it has to be looked up. */
     private QueueIntake arriving;
     private int pollLimit;
@@ -79,6 +83,11 @@ final class BrokerQueues implements MessageHandler
     /** Give the dispatcher a run of each queue, as far as the limits allow; returns the number of messages. */
     int handOver()
     {
+        if (!endMarks.isEmpty())
+        {
+            endMarks.entrySet().removeIf((end) -> !dispatcher.isHeld(end.getKey()) && end.getValue().tryPass());
+        }
+
         int count = 0;
         for (int i = 0; i < active.size(); i++)
         {
@@ -145,6 +154,22 @@ final class BrokerQueues implements MessageHandler
         final QueueWindow window = intake.window();
         activate(intake);
         intake.hold(new SnapshotMark(window, dispatcher, () -> listener.accept(window.queue())), queueOffset);
+    }
+
+    /** Call a listener for a queue that has ended. */
+    void markEnd(final MessageQueue queue, final Runnable listener)
+    {
+        endMarks.putIfAbsent(
+            queue, new SnapshotMark(new QueueWindow(queue, 0, () -> true, failedMessages), dispatcher, listener));
+    }
+
+    /** The topic of a dropped queue was deleted: its credit must not go to a new topic of that name. */
+    void onDeleted(final MessageQueue queue)
+    {
+        final List<QueueIntake> ended = active.stream().filter((it) -> queue.equals(it.window().queue())).toList();
+        ended.forEach(QueueIntake::close);
+        active.removeAll(ended);
+        dispatcher.onDeleted(queue);
     }
 
     /** Whether messages are cached, or wait for room. */
@@ -232,7 +257,7 @@ final class BrokerQueues implements MessageHandler
     private boolean isOpen(final QueueIntake intake)
     {
         final QueueWindow window = intake.window();
-        return !window.isDropped() && !dispatcher.isHeld(window.queue());
+        return !window.isDropped() && !dispatcher.isHeld(window.queue()) && !endMarks.containsKey(window.queue());
     }
 
     private int handOver(final QueueIntake intake)

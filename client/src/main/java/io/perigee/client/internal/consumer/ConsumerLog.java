@@ -140,6 +140,12 @@ final class ConsumerLog
         warn("has lost " + name(queue) + " to another member, because this one was disconnected for too long");
     }
 
+    void onQueueEnded(final MessageQueue queue, final boolean isDeleted)
+    {
+        info("stops reading " + name(queue) + " at " + queue.getBrokerName() + (isDeleted ?
+            ": the topic was deleted, and a new one is read from its start" : ": the topic has fewer queues"));
+    }
+
     void onQueueRefused(final MessageQueue queue, final ErrorCode code, final String explanation)
     {
         if (ErrorCode.ACCESS_DENIED == code)

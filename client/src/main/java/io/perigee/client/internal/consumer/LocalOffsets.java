@@ -46,17 +46,7 @@ final class LocalOffsets implements AutoCloseable
     /** Directories in use in this process: closing a second channel of a lock file would release its POSIX lock. */
     private static final Set<Path> LOCKED = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Where a consumer continues in a queue.
-     *
-     * @param topicId  of the topic: one that is created again has another.
-     * @param position in the queue.
-     */
-    private record Row(int topicId, Subscriber.Position position)
-    {
-    }
-
-    private final Map<MessageQueue, Row> rows = new ConcurrentHashMap<>();
+    private final Map<MessageQueue, TopicPosition> rows = new ConcurrentHashMap<>();
     /** Topics that the file had at the start. Later rows do not count: brokers are connected one after the other. */
     private final Set<String> loadedTopics = new HashSet<>();
     private final String group;
@@ -123,12 +113,10 @@ final class LocalOffsets implements AutoCloseable
      */
     void resume(final Subscriber subscriber, final MessageQueue queue)
     {
-        final Row row = rows.get(queue);
+        final TopicPosition row = rows.get(queue);
         if (null != row || loadedTopics.contains(queue.getTopic()))
         {
-            final int topicId = subscriber.topicId(queue.getTopic());
-            subscriber.seek(topicId, queue.getQueueId(),
-                null != row && row.topicId == topicId ? row.position : new Subscriber.Position(0, 0, 0));
+            (null == row ? TopicPosition.of(0) : row).seek(subscriber, queue);
         }
     }
 
@@ -140,11 +128,10 @@ final class LocalOffsets implements AutoCloseable
      */
     boolean put(final Subscriber subscriber, final QueueWindow window, final long queueOffset)
     {
-        final Subscriber.Position read = subscriber.position(window.topicId(), window.queue().getQueueId());
+        final TopicPosition read = TopicPosition.of(subscriber, window, queueOffset);
         if (null != read)
         {
-            rows.put(window.queue(), new Row(
-                window.topicId(), new Subscriber.Position(queueOffset, read.logId(), read.term())));
+            rows.put(window.queue(), read);
             isChanged = true;
         }
         return null != read;
@@ -153,8 +140,8 @@ final class LocalOffsets implements AutoCloseable
     /** Offset of the next message to consume; negative if there is none. */
     long offset(final MessageQueue queue)
     {
-        final Row row = rows.get(queue);
-        return null == row ? QueueWindow.UNKNOWN : row.position.queueOffset();
+        final TopicPosition row = rows.get(queue);
+        return null == row ? QueueWindow.UNKNOWN : row.position().queueOffset();
     }
 
     /** Whether {@link #store()} has something to do. */
@@ -280,29 +267,29 @@ final class LocalOffsets implements AutoCloseable
         }
     }
 
-    private static String encode(final Map<MessageQueue, Row> rows)
+    private static String encode(final Map<MessageQueue, TopicPosition> rows)
     {
         final StringBuilder text = new StringBuilder(HEADER);
         new TreeMap<>(rows).forEach((queue, row) -> text
             .append(queue.getTopic()).append(' ').append(queue.getBrokerName()).append(' ').append(queue.getQueueId())
-            .append(' ').append(row.topicId).append(' ').append(row.position.queueOffset())
-            .append(' ').append(row.position.logId()).append(' ').append(row.position.term()).append('\n'));
+            .append(' ').append(row.topicId()).append(' ').append(row.position().queueOffset())
+            .append(' ').append(row.position().logId()).append(' ').append(row.position().term()).append('\n'));
         return text + checksum(text.toString());
     }
 
-    private static Map<MessageQueue, Row> decode(final String text)
+    private static Map<MessageQueue, TopicPosition> decode(final String text)
     {
         final int end = text.lastIndexOf(CHECKSUM);
         if (!text.startsWith(HEADER) || end < 0 || !text.substring(end).equals(checksum(text.substring(0, end))))
         {
             throw new IllegalArgumentException("its checksum does not match");
         }
-        final Map<MessageQueue, Row> rows = new TreeMap<>();
+        final Map<MessageQueue, TopicPosition> rows = new TreeMap<>();
         text.substring(HEADER.length(), end).lines().forEach((line) ->
         {
             final String[] fields = line.split(" ");
             rows.put(new MessageQueue(fields[0], fields[1], Integer.parseInt(fields[2])),
-                new Row(Integer.parseInt(fields[3]), new Subscriber.Position(
+                new TopicPosition(Integer.parseInt(fields[3]), new Subscriber.Position(
                 Long.parseLong(fields[4]), Long.parseLong(fields[5]), Long.parseLong(fields[6]))));
         });
         return rows;

@@ -163,8 +163,41 @@ final class QueueOwnership implements SubscriptionListener
     public void onQueueLost(final String topic, final int queueId)
     {
         final MessageQueue queue = queue(topic, queueId);
-        log.onQueueLost(queue);
+        if (null != queues.find(topic, queueId))
+        {
+            log.onQueueLost(queue);
+        }
         queues.drop((window) -> queue.equals(window.queue()));
+    }
+
+    @Override
+    public void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
+    {
+        final MessageQueue queue = queue(topic, queueId);
+        final QueueIntake intake = queues.find(topic, queueId);
+        final boolean isDeleted = ErrorCode.TOPIC_NOT_FOUND == code;
+        if (null != intake)
+        {
+            log.onQueueEnded(queue, isDeleted);
+            final long queueOffset = isDeleted ? 0 : queues.commitOffset(intake);
+            if (null != localOffsets && queueOffset >= 0)
+            {
+                localOffsets.put(subscriber, intake.window(), queueOffset);
+            }
+            if (null != snapshots && topics.containsKey(topic) && topics.get(topic).readsLastValues())
+            {
+                queues.markEnd(queue, () ->
+                {
+                    snapshots.onSnapshotStart(queue);
+                    snapshots.onSnapshotEnd(queue);
+                });
+            }
+        }
+        queues.drop((window) -> queue.equals(window.queue()));
+        if (isDeleted)
+        {
+            queues.onDeleted(queue);
+        }
     }
 
     @Override
@@ -197,8 +230,7 @@ final class QueueOwnership implements SubscriptionListener
     {
         log.onConnected();
         queues.drop((window) ->
-            !queues.isCurrent(window) ||
-            window.queue().getQueueId() >= subscriber.queueCount(window.queue().getTopic()));
+            !queues.isCurrent(window));
         if (null != localOffsets && !isClosed)
         {
             topics.keySet().forEach(this::resume);

@@ -229,7 +229,8 @@ public final class BrokerSubscriber implements Subscriber
     @Override
     public void returnCredit(final int topicId, final int queueId, final int recordLengthBytes)
     {
-        final QueueSubscription queue = queue(topicId, queueId);
+        final TopicSubscription topic = topics.topic(topicId);
+        final QueueSubscription queue = null == topic ? null : topic.knownQueue(queueId);
         if (null != queue && subscription.returnsCredit())
         {
             queue.pull().onReturned(recordLengthBytes);

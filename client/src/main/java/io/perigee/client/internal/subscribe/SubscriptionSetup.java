@@ -166,7 +166,10 @@ final class SubscriptionSetup
     {
         if (Step.DONE != step)
         {
-            pauseAfter(topic.onReply(reply, connection.session().handshake().logId()), topic.name());
+            final ErrorCode status = topic.onReply(
+                reply, connection.session().handshake().logId(), connection.broker().isMaster(),
+                subscription.listener());
+            pauseAfter(status, topic.name());
             if (ErrorCode.ACCESS_DENIED.status() == reply.status() && topics.areAllHidden())
             {
                 pauseAfter(ErrorCode.ACCESS_DENIED, connection.needs(Right.READ, topics.topics()[0].name()));

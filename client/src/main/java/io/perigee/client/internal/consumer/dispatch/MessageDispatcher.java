@@ -108,6 +108,13 @@ public interface MessageDispatcher
     }
 
     /**
+     * The topic of a queue was deleted: its offsets mean nothing in a new topic of that name.
+     */
+    default void onDeleted(final MessageQueue queue)
+    {
+    }
+
+    /**
      * A queue continues at another offset, as the application wants.
      */
     default void onSeek(final MessageQueue queue)

@@ -39,6 +39,8 @@ public final class PollDispatcher implements MessageDispatcher
     /** Offsets to commit whatever is polled. */
     private final Map<MessageQueue, Long> exactOffsets = new ConcurrentHashMap<>();
     private final Set<MessageQueue> paused = new HashSet<>();
+    /** Queues of which the application has only the offsets of a deleted topic. */
+    private final Set<MessageQueue> deleted = ConcurrentHashMap.newKeySet();
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
     private QueueWindow polled;
     private boolean isClosed;
@@ -123,6 +125,28 @@ public final class PollDispatcher implements MessageDispatcher
     public void onMoved(final MessageQueue queue)
     {
         exactOffsets.remove(queue);
+    }
+
+    @Override
+    public void onDeleted(final MessageQueue queue)
+    {
+        lock.lock();
+        try
+        {
+            deleted.add(queue);
+            exactOffsets.remove(queue);
+            uncommitted.remove(queue);
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** Whether the topic of a queue was deleted since this was last called, or messages were taken. */
+    public boolean takeDeletion(final MessageQueue queue)
+    {
+        return deleted.remove(queue);
     }
 
     /**
@@ -213,10 +237,21 @@ public final class PollDispatcher implements MessageDispatcher
         }
     }
 
-    /** Commit an offset, wherever in the queue the application polls. */
+    /** Commit an offset, wherever in the queue the application polls. One of a deleted topic is ignored. */
     public void commitExactly(final MessageQueue queue, final long queueOffset)
     {
-        exactOffsets.put(queue, queueOffset);
+        lock.lock();
+        try
+        {
+            if (!deleted.contains(queue))
+            {
+                exactOffsets.put(queue, queueOffset);
+            }
+        }
+        finally
+        {
+            lock.unlock();
+        }
     }
 
     /** Offset of the last {@link #commitExactly}; null if there is none, or the broker has moved the queue since. */
@@ -338,6 +373,7 @@ public final class PollDispatcher implements MessageDispatcher
             cached.put(window, messages);
         }
         polled = window;
+        deleted.remove(window.queue());
         uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
         window.done(taken);
         whenConsumed.run();

@@ -10,6 +10,8 @@ public final class QueuePosition
     /** An offset that is not known, or was never committed. */
     public static final long UNKNOWN = -1;
 
+    private static final long FOREIGN_LOG_ID = Long.MAX_VALUE;
+
     private long nextOffset = UNKNOWN;
     private long resumeOffset = UNKNOWN;
     private long lastReadOffset = UNKNOWN;
@@ -95,6 +97,12 @@ public final class QueuePosition
             logId = stored.logId();
             term = stored.term();
         }
+    }
+
+    /** The offset is that of another topic. The broker must name a new one, even if its log continues the last. */
+    void disown()
+    {
+        logId = FOREIGN_LOG_ID;
     }
 
     /** The broker sends messages from here on. */

@@ -1,6 +1,7 @@
 package io.perigee.client.internal.subscribe.queue;
 
 import io.perigee.client.Subscriber;
+import io.perigee.client.SubscriptionListener;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.Transitions;
 import org.agrona.concurrent.NanoClock;
@@ -8,7 +9,7 @@ import org.agrona.concurrent.NanoClock;
 import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
 
 /**
- * A queue that a subscriber reads. Lives as long as the subscriber; in each session it is located, then pulled.
+ * A queue that a subscriber reads. Lives as long as its topic; in each session it is located, then pulled.
  */
 public final class QueueSubscription
 {
@@ -246,6 +247,26 @@ public final class QueueSubscription
         isSought = false;
         pull.end();
         transition(State.NOT_OWNED, "owned by another member");
+    }
+
+    /** The broker does not have the queue any more. Called between two sessions. */
+    void end(final ErrorCode code, final SubscriptionListener listener)
+    {
+        if (null != lastValues && State.NOT_OWNED != state)
+        {
+            lastValues.restart();
+            listener.onSnapshotStart(topic.name(), queueId);
+            listener.onSnapshotEnd(topic.name(), queueId, 0);
+        }
+        listener.onQueueEnded(topic.name(), queueId, code);
+        pull.end();
+        commit.forget();
+        if (0 != lease.lastGeneration())
+        {
+            forget();
+            lease.onLost();
+            listener.onQueueLost(topic.name(), queueId);
+        }
     }
 
     /**

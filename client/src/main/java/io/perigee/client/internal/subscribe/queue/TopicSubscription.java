@@ -1,5 +1,6 @@
 package io.perigee.client.internal.subscribe.queue;
 
+import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.TagFilter;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.protocol.ErrorCode;
@@ -26,12 +27,17 @@ public final class TopicSubscription
     private String sqlRefusalDetail = "";
     private BrokerStart start;
     private QueueSubscription[] queues = {};
+    /** Also the queues that the topic has lost: they keep their offsets if they return. */
+    private QueueSubscription[] knownQueues = {};
     private int topicId;
     private int queueCount;
     /** When the subscriber was connected first. */
     private int firstQueueCount;
     private long logId;
     private boolean wasMissing;
+    /** Whether the topic of these queues is deleted. */
+    private boolean isDeleted;
+    private boolean wasRecreated;
     private boolean isDescribed;
     private boolean isAbsent;
     private boolean isMissing;
@@ -151,6 +157,11 @@ public final class TopicSubscription
     long startOffset(final int queueId)
     {
         final boolean isNew = wasMissing || queueId >= firstQueueCount;
+        if (wasRecreated && filter.startOffset() > 0)
+        {
+            // The application has named an offset of the deleted topic.
+            return TopicFilter.EARLIEST;
+        }
         return isNew && TopicFilter.LATEST == filter.startOffset() ? TopicFilter.EARLIEST : filter.startOffset();
     }
 
@@ -185,6 +196,12 @@ public final class TopicSubscription
         }
 
         return null;
+    }
+
+    /** The same, or a queue that the topic has lost. */
+    public QueueSubscription knownQueue(final int queueId)
+    {
+        return queueId >= queues.length && queueId < knownQueues.length ? knownQueues[queueId] : queue(queueId);
     }
 
     public void onSessionOpen()
@@ -256,13 +273,22 @@ public final class TopicSubscription
      * The broker has described the topic.
      *
      * @param brokerLogId log of the session: a topic with another id in the same log was created again.
+     * @param isMaster    false for a slave, which may not have a new topic yet.
      * @return QUEUE_NOT_FOUND if the topic has never had all queues of the filter.
      */
-    public ErrorCode onReply(final TopicReplyDecoder reply, final long brokerLogId)
+    public ErrorCode onReply(
+        final TopicReplyDecoder reply,
+        final long brokerLogId,
+        final boolean isMaster,
+        final SubscriptionListener listener)
     {
         final ErrorCode status = status(reply);
         isMissing = ErrorCode.TOPIC_NOT_FOUND == status;
         isHidden = ErrorCode.ACCESS_DENIED == status;
+        if (brokerLogId == logId && (isMissing ? isMaster : ErrorCode.OK == status && reply.topicId() != topicId))
+        {
+            onDeleted(listener);
+        }
         if (isHidden || isMissing && filter.isOptional())
         {
             isAbsent = true;
@@ -277,16 +303,22 @@ public final class TopicSubscription
         }
 
         requestSequence = 0;
-        if (0 != topicId && reply.topicId() != topicId && brokerLogId == logId)
+        if (isDeleted)
         {
+            isDeleted = false;
             wasMissing = true;
+            wasRecreated = true;
             queues = new QueueSubscription[0];
+            knownQueues = queues;
+        }
+        else if (reply.topicId() != topicId)
+        {
+            Arrays.stream(knownQueues).forEach((queue) -> queue.position().disown());
         }
         logId = brokerLogId;
         topicId = reply.topicId();
         queueCount = readQueueCount(reply);
         firstQueueCount = 0 == firstQueueCount ? queueCount : firstQueueCount;
-        final int[] queueIds = filter.queueIds();
         if (lacksQueues(queueCount))
         {
             isAbsent = true;
@@ -294,14 +326,36 @@ public final class TopicSubscription
         }
 
         isDescribed = true;
-        final int countBefore = queues.length;
-        queues = Arrays.copyOf(queues, filter.hasAllQueues() ? queueCount : queueIds.length);
-        for (int i = countBefore; i < queues.length; i++)
-        {
-            queues[i] = new QueueSubscription(this, filter.hasAllQueues() ? i : queueIds[i]);
-        }
+        selectQueues(listener);
 
         return ErrorCode.OK;
+    }
+
+    private void onDeleted(final SubscriptionListener listener)
+    {
+        if (!isDeleted && 0 != topicId)
+        {
+            isDeleted = true;
+            Arrays.stream(knownQueues).forEach((queue) -> queue.end(ErrorCode.TOPIC_NOT_FOUND, listener));
+        }
+    }
+
+    private void selectQueues(final SubscriptionListener listener)
+    {
+        final int[] queueIds = filter.queueIds();
+        final int count = filter.hasAllQueues() ? queueCount : queueIds.length;
+        for (int i = count; i < queues.length; i++)
+        {
+            queues[i].end(ErrorCode.QUEUE_NOT_FOUND, listener);
+        }
+
+        final int knownCount = knownQueues.length;
+        knownQueues = Arrays.copyOf(knownQueues, Math.max(count, knownCount));
+        for (int i = knownCount; i < count; i++)
+        {
+            knownQueues[i] = new QueueSubscription(this, filter.hasAllQueues() ? i : queueIds[i]);
+        }
+        queues = Arrays.copyOf(knownQueues, count);
     }
 
     /**
