@@ -2,6 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.MessageHandler;
 import io.perigee.client.PerigeeException;
+import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.internal.AccessRefusals;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Consumes from one broker: polls the subscriber, serves the queues of its {@link QueueOwnership}, and commits their
@@ -74,6 +76,7 @@ public final class BrokerConsumer
         final ConsumerOptions settings,
         final Map<String, SubscriptionExpression> subscription,
         final Function<SubscriptionListener, Subscriber> subscribers,
+        final Supplier<Publisher> deadLetters,
         final MessageDispatcher dispatcher,
         final CacheLimits limits,
         final LocalOffsets localOffsets,
@@ -89,7 +92,7 @@ public final class BrokerConsumer
         this.localOffsets = localOffsets;
         this.nextCommitNs = clock.nanoTime();
         this.ownership = new QueueOwnership(
-            settings, new HashMap<>(subscription), subscribers, dispatcher, limits, localOffsets, clock);
+            settings, new HashMap<>(subscription), subscribers, deadLetters, dispatcher, limits, localOffsets, clock);
         this.subscriber = ownership.subscriber;
         this.queues = ownership.queues;
         this.log = ownership.log;

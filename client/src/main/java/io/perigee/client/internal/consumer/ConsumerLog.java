@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.Subscription;
@@ -25,6 +26,7 @@ final class ConsumerLog
     private final Map<String, long[]> starts = new TreeMap<>();
     private final Set<String> accessRefusals = new HashSet<>();
     private ErrorCode lastRefusal = ErrorCode.OK;
+    private ErrorCode lastCopyRefusal = ErrorCode.OK;
     private ErrorCode lastFault = ErrorCode.OK;
     private boolean isDisconnected;
     private boolean wasRefused;
@@ -189,6 +191,17 @@ final class ConsumerLog
                 describe(code, explanation));
         }
         lastRefusal = code;
+    }
+
+    void onDeadLetterCopied(final FailedMessage failed, final ErrorCode code)
+    {
+        if (ErrorCode.OK != code && lastCopyRefusal != code)
+        {
+            warn("cannot store the expired or damaged message at offset " + failed.message().queueOffset() + " in " +
+                name(failed.window().queue()) + " in the topic " + Admin.DEAD_LETTER_TOPIC_PREFIX + group +
+                ", and consumes it again: " + describe(code, code.hint()));
+        }
+        lastCopyRefusal = code;
     }
 
     /** Members with another subscription can also be first at a topic or broker that was found after the start. */

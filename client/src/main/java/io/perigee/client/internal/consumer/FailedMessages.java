@@ -27,16 +27,19 @@ final class FailedMessages
     private final Map<QueueWindow, ArrayDeque<SendBackRequest>> waiting = new LinkedHashMap<>();
     private final Long2ObjectHashMap<Sent> sent = new Long2ObjectHashMap<>();
     private final ConsumerLog log;
+    private final DeadLetterCopies copies;
     private final int maxReconsumeCount;
     private final boolean isBroadcasting;
 
     /**
      * @param isBroadcasting whether each member gets all messages. The broker takes none back then: they are dropped.
      */
-    FailedMessages(final ConsumerLog log, final int maxReconsumeCount, final boolean isBroadcasting)
+    FailedMessages(
+        final ConsumerLog log, final DeadLetterCopies copies, final int maxReconsumeCount, final boolean isBroadcasting)
     {
         this.isBroadcasting = isBroadcasting;
         this.log = log;
+        this.copies = copies;
         this.maxReconsumeCount = maxReconsumeCount;
     }
 
@@ -54,13 +57,13 @@ final class FailedMessages
     /** Whether the broker has not answered for some. */
     boolean hasUnanswered()
     {
-        return !sent.isEmpty();
+        return !sent.isEmpty() || !copies.isEmpty();
     }
 
     /** Send messages back, as far as there is room. Returns how many do not wait any more. */
     int send(final Subscriber subscriber)
     {
-        int workCount = 0;
+        int workCount = copies.poll();
         FailedMessage failed;
         while (null != (failed = added.poll()))
         {
@@ -89,6 +92,11 @@ final class FailedMessages
             return;
         }
         answered.request.onAnswer(code, explanation);
+    }
+
+    void close()
+    {
+        copies.close();
     }
 
     private int sendWaiting(final Subscriber subscriber)
@@ -166,12 +174,23 @@ final class FailedMessages
         @Override
         public void onAnswer(final ErrorCode code, final String explanation)
         {
+            if (ErrorCode.MESSAGE_NOT_FOUND == code && failed.delayLevel() < 0)
+            {
+                copies.add(failed);
+                return;
+            }
+            if (ErrorCode.MESSAGE_NOT_FOUND == code &&
+                failed.message().message().getReconsumeTimes() >= maxReconsumeCount)
+            {
+                // The request for a dead letter has the broker create their topic.
+                add(failed.asDeadLetter());
+                return;
+            }
             if (null != code)
             {
                 log.onSentBack(failed, code, explanation);
             }
-            // What the broker does not have any more would not come again after a restart either.
-            failed.window().onSentBack(failed, ErrorCode.OK == code || ErrorCode.MESSAGE_NOT_FOUND == code);
+            failed.window().onSentBack(failed, ErrorCode.OK == code);
         }
     }
 }

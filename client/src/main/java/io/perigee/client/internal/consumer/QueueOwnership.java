@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.consumer.SnapshotListener;
@@ -12,6 +13,7 @@ import org.agrona.concurrent.NanoClock;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -42,6 +44,7 @@ final class QueueOwnership implements SubscriptionListener
         final ConsumerOptions settings,
         final Map<String, SubscriptionExpression> topics,
         final Function<SubscriptionListener, Subscriber> subscribers,
+        final Supplier<Publisher> deadLetters,
         final MessageDispatcher dispatcher,
         final CacheLimits limits,
         final LocalOffsets localOffsets,
@@ -54,7 +57,8 @@ final class QueueOwnership implements SubscriptionListener
         this.clock = clock;
         this.log = new ConsumerLog(settings.getConsumerGroup());
         this.handOverTimeoutNs = TimeUnit.MILLISECONDS.toNanos(settings.getAwaitTerminationMillisWhenShutdown());
-        this.failedMessages = new FailedMessages(log, settings.maxReconsumeCount(), settings.isBroadcasting());
+        this.failedMessages = new FailedMessages(log, new DeadLetterCopies(deadLetters, settings.namespace(), log),
+            settings.maxReconsumeCount(), settings.isBroadcasting());
         this.isResumed = null == localOffsets;
         this.subscriber = subscribers.apply(this);
         this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
@@ -97,6 +101,7 @@ final class QueueOwnership implements SubscriptionListener
     {
         isClosed = true;
         queues.close();
+        failedMessages.close();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.perigee.client.internal.consumer;
 
+import io.perigee.client.Admin;
 import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
@@ -571,6 +572,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         final Subscription ofBroker =
             group.at(brokerName, topics).creditBytes(limits.creditBytes(routes.queueCounts()));
         return new BrokerConsumer(settings, topics, (listener) -> client.addSubscriber(ofBroker.listener(listener)),
+            () -> client.addPublisher(Admin.DEAD_LETTER_TOPIC_PREFIX + settings.getConsumerGroup(), brokerName, 0),
             dispatcher, limits, localOffsets, clock);
     }
 }

@@ -13,6 +13,7 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -464,6 +465,7 @@ class BrokerConsumerTest
             TestOptions.of(settings),
             Map.of("TopicTest", SubscriptionExpression.ALL_MESSAGES),
             subscriber::reportTo,
+            Assertions::fail,
             dispatched,
             new CacheLimits(TestOptions.of(settings)),
             localOffsets,

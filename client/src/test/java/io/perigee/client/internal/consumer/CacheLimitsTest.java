@@ -13,6 +13,7 @@ import io.perigee.common.compression.CompressionType;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 import java.lang.ref.WeakReference;
@@ -218,7 +219,9 @@ class CacheLimitsTest
     {
         final ConsumerOptions settings = TestOptions.of(consumer);
         broker = new BrokerConsumer(settings, Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES),
-            subscriber::reportTo, dispatcher, new CacheLimits(settings), null, () -> nowNs);
+            subscriber::reportTo,
+            Assertions::fail,
+            dispatcher, new CacheLimits(settings), null, () -> nowNs);
     }
 
     private void send(final int queueId, final long firstOffset, final int count)

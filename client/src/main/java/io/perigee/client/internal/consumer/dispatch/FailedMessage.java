@@ -14,4 +14,9 @@ public record FailedMessage(QueueWindow window, CachedMessage message, int delay
 {
     /** Level of messages that are not delivered again. */
     static final int DEAD_LETTER = -1;
+
+    public FailedMessage asDeadLetter()
+    {
+        return new FailedMessage(window, message, DEAD_LETTER, whenEnded);
+    }
 }

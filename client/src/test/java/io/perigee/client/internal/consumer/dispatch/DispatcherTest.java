@@ -17,6 +17,7 @@ import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -318,6 +319,7 @@ class DispatcherTest
             TestOptions.of(settings),
             Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES),
             subscriber::reportTo,
+            Assertions::fail,
             dispatcher,
             new CacheLimits(TestOptions.of(settings)),
             null,
