@@ -31,6 +31,7 @@ final class BrokerQueues implements MessageHandler
     static final int RUN_LIMIT = 256;
 
     private final ConsumerOptions settings;
+    private final ConsumerLog log;
     private final Subscriber subscriber;
     private final MessageDispatcher dispatcher;
     private final CacheLimits limits;
@@ -55,9 +56,11 @@ final class BrokerQueues implements MessageHandler
         final Subscriber subscriber,
         final MessageDispatcher dispatcher,
         final CacheLimits limits,
+        final ConsumerLog log,
         final Consumer<FailedMessage> failedMessages)
     {
         this.settings = settings;
+        this.log = log;
         this.reader = new QueueReader(settings.namespace());
         this.subscriber = subscriber;
         this.dispatcher = dispatcher;
@@ -199,7 +202,7 @@ final class BrokerQueues implements MessageHandler
             final QueueWindow window = new QueueWindow(
                 new MessageQueue(topic, subscriber.broker().name(), queueId), topicId, subscriber::hasLease,
                 failedMessages);
-            intake = new QueueIntake(window, settings, limits.join(topic));
+            intake = new QueueIntake(window, settings, limits.join(topic), log);
             intakes.put(key, intake);
         }
         return intake;

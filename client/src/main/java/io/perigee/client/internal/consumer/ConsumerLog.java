@@ -159,6 +159,13 @@ final class ConsumerLog
         lastFault = code;
     }
 
+    void onUndecodable(final MessageQueue queue, final long queueOffset, final Throwable cause)
+    {
+        final ErrorCode code = ErrorCode.MESSAGE_UNDECODABLE;
+        LOGGER.log(System.Logger.Level.WARNING, "group " + group + " waits at offset " + queueOffset + " in " +
+            name(queue) + " at " + queue.getBrokerName() + ", and tries again: " + describe(code, code.hint()), cause);
+    }
+
     void onMessageDamaged(final MessageQueue queue, final long queueOffset, final long position, final String file)
     {
         warn("skips the message at offset " + queueOffset + " in " + name(queue) + ": it is damaged, at position " +

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class QueueIntake
 {
+    private static final long DECODE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
+
     /**
      * A copy of a record that waits.
      *
@@ -30,6 +32,7 @@ final class QueueIntake
 
     private final QueueWindow window;
     private final ConsumerOptions settings;
+    private final ConsumerLog log;
     private final CacheLimits.Share share;
     private final ArrayDeque<HeldRecord> held = new ArrayDeque<>();
     /** Each stands for the next held record that has no head. */
@@ -39,11 +42,16 @@ final class QueueIntake
     private int pullCount;
     private long pullBytes;
     private boolean isActive;
+    /** The record that could not be decoded; null for none. */
+    private HeldRecord undecodable;
+    private long retryNs;
 
-    QueueIntake(final QueueWindow window, final ConsumerOptions settings, final CacheLimits.Share share)
+    QueueIntake(
+        final QueueWindow window, final ConsumerOptions settings, final CacheLimits.Share share, final ConsumerLog log)
     {
         this.window = window;
         this.settings = settings;
+        this.log = log;
         this.share = share;
     }
 
@@ -112,7 +120,11 @@ final class QueueIntake
                 share.hasRoom() && (record.queueOffset <= spanEnd || run.size() < minCount) &&
                 tryPull(record.lengthBytes, nowNs))
             {
-                final CachedMessage message = reader.read(record);
+                final CachedMessage message = decode(reader, record, nowNs);
+                if (null == message)
+                {
+                    break;
+                }
                 run.add(message);
                 held.removeFirst();
                 heldBytes -= record.lengthBytes;
@@ -159,6 +171,32 @@ final class QueueIntake
     void close()
     {
         share.update(0, 0);
+    }
+
+    /** Returns null while the queue waits at a record that cannot be decoded: no message is skipped. */
+    private CachedMessage decode(final QueueReader reader, final HeldRecord record, final long nowNs)
+    {
+        if (record == undecodable && nowNs - retryNs < 0)
+        {
+            return null;
+        }
+
+        try
+        {
+            final CachedMessage message = reader.read(record);
+            undecodable = null;
+            return message;
+        }
+        catch (final Throwable ex)
+        {
+            if (record != undecodable)
+            {
+                log.onUndecodable(window.queue(), record.queueOffset, ex);
+            }
+            undecodable = record;
+            retryNs = nowNs + DECODE_RETRY_NS;
+            return null;
+        }
     }
 
     private void passMark()

@@ -61,7 +61,7 @@ final class QueueOwnership implements SubscriptionListener
             settings.maxReconsumeCount(), settings.isBroadcasting());
         this.isResumed = null == localOffsets;
         this.subscriber = subscribers.apply(this);
-        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, failedMessages::add);
+        this.queues = new BrokerQueues(settings, subscriber, dispatcher, limits, log, failedMessages::add);
     }
 
     /** False until a broadcasting consumer has moved the queues to its stored offsets. */
