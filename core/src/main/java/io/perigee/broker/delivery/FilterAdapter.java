@@ -29,6 +29,7 @@ final class FilterAdapter
     private final ArrayDeque<SessionFilter> unanswered = new ArrayDeque<>();
     private final FilterEvaluator evaluator;
     private final AtomicCounter filterCount;
+    private final String limit;
     private long freeLength;
 
     FilterAdapter(final BrokerContext ctx, final FilterEvaluator evaluator)
@@ -36,6 +37,7 @@ final class FilterAdapter
         this.evaluator = evaluator;
         this.filterCount = ctx.counters().filters();
         this.freeLength = ctx.get(BrokerContext.MAX_FILTERS_LENGTH);
+        this.limit = "it allows " + freeLength + " bytes (perigee.broker.max.filters.length)";
     }
 
     /** Returns why the session must end, or OK. */
@@ -52,9 +54,10 @@ final class FilterAdapter
         if (null == filter)
         {
             // A user takes no more than it leaves free.
-            if (countedLength(length) > freeLength - (null == session.user ? 0 : session.user.filtersLength))
+            if (session.refusedFilterBytes > 0 ||
+                countedLength(length) > freeLength - (null == session.user ? 0 : session.user.filtersLength))
             {
-                return ErrorCode.TOO_MANY_FILTERS;
+                return 1 == part.takesRefusal() && tryRefuse(session) ? ErrorCode.OK : ErrorCode.TOO_MANY_FILTERS;
             }
             filter = new SessionFilter(session, part.filterId(), length);
             session.filters.put(filter.id, filter);
@@ -110,24 +113,42 @@ final class FilterAdapter
             return 1;
         }
 
-        final byte[] explanation = filter.explanation().getBytes(StandardCharsets.UTF_8);
-        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + FilterReplyEncoder.BLOCK_LENGTH +
-            FilterReplyEncoder.explanationHeaderLength() + explanation.length))
+        if (!tryReply(session, filter.id, filter.status(), filter.explanation()))
         {
             unanswered.addLast(filter);
             return 0;
+        }
+        filter.isReplyDue = false;
+        return 1;
+    }
+
+    /** Discard a part, and reply after the last one. Returns false if the link has no room for that. */
+    private boolean tryRefuse(final DeliverySession session)
+    {
+        final int dueBytes = session.refusedFilterBytes > 0 ? session.refusedFilterBytes : part.lengthBytes();
+        session.refusedFilterBytes = dueBytes - part.sliceLength();
+        return session.refusedFilterBytes > 0 || tryReply(session, part.filterId(), ErrorCode.TOO_MANY_FILTERS, limit);
+    }
+
+    private boolean tryReply(
+        final DeliverySession session, final int filterId, final ErrorCode status, final String text)
+    {
+        final byte[] explanation = text.getBytes(StandardCharsets.UTF_8);
+        if (!session.tryClaim(MessageHeaderEncoder.ENCODED_LENGTH + FilterReplyEncoder.BLOCK_LENGTH +
+            FilterReplyEncoder.explanationHeaderLength() + explanation.length))
+        {
+            return false;
         }
 
         final Link link = session.link();
         reply.wrapAndApplyHeader(link.claimedBuffer(), link.claimedOffset(), headerEncoder)
             .sessionId(session.id)
             .sequence(session.nextSendSequence++)
-            .filterId(filter.id)
-            .status(filter.status().status())
+            .filterId(filterId)
+            .status(status.status())
             .putExplanation(explanation, 0, explanation.length);
         link.commit();
-        filter.isReplyDue = false;
-        return 1;
+        return true;
     }
 
     private void free(final SessionFilter filter)

@@ -126,7 +126,7 @@ public final class DeliverySession implements SessionFrameHandler
         resumeOffset = 0;
         resumeEntry = 0;
         pulls.start(new QueueSubscription[0]);
-        filters.begin();
+        filters.begin(nowNs);
         session.connect(broker.address(), broker.name(), nowNs);
         if (null != direct)
         {
@@ -164,6 +164,7 @@ public final class DeliverySession implements SessionFrameHandler
         }
         if (defineFilters())
         {
+            filters.retry(nowNs);
             pulls.poll(nowNs);
         }
         session.tracer().poll();

@@ -8,15 +8,22 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.DirectBuffer;
 
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
  * Defines the SQL filters of a subscription at the start of each delivery session. Nothing is pulled before the broker
  * has answered for all of them. A refusal ends the session, unless the other topics are read without the refused one.
+ * A filter for which the broker had no room is then sent again from time to time.
  */
 final class FilterDefinitions
 {
     private static final int FIRST_SCHEMA_VERSION = 12;
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerSession session;
     private final TopicSubscription[] filtered;
@@ -24,7 +31,12 @@ final class FilterDefinitions
     private final SubscriberProxy requests;
     /** The refusal of a slave only leaves the queues at the master. */
     private final boolean isAtSlave;
-    private int sentCount;
+    private final boolean hasOtherTopics;
+    private final ArrayDeque<TopicSubscription> unsent = new ArrayDeque<>();
+    private final List<TopicSubscription> withoutRoom = new ArrayList<>();
+    private long retryNs;
+    /** Whether the subscriber has started with these filters, so that no caller waits for a refusal. */
+    private boolean wereAccepted;
     /** Of the next filter. */
     private int sentLength;
     private int answeredCount;
@@ -33,21 +45,26 @@ final class FilterDefinitions
     {
         this.isAtSlave = isAtSlave;
         this.session = session;
+        this.hasOtherTopics = topics.length > 1;
         this.filtered = Stream.of(topics).filter(TopicSubscription::hasSql).toArray(TopicSubscription[]::new);
         this.requests = 0 == filtered.length ? null : new SubscriberProxy(session);
     }
 
     /** A session starts. */
-    void begin()
+    void begin(final long nowNs)
     {
-        sentCount = 0;
+        retryNs = nowNs + RETRY_NS;
+        wereAccepted |= areAccepted();
+        unsent.clear();
+        Collections.addAll(unsent, filtered);
+        withoutRoom.clear();
         sentLength = 0;
         answeredCount = 0;
     }
 
     boolean areAccepted()
     {
-        return answeredCount == filtered.length;
+        return answeredCount >= filtered.length;
     }
 
     /** Send the texts, as far as there is room. */
@@ -55,16 +72,16 @@ final class FilterDefinitions
     {
         if (session.isOpen() && session.handshake().schemaVersion() < FIRST_SCHEMA_VERSION)
         {
-            for (; sentCount < filtered.length && session.isOpen(); sentCount++)
+            while (session.isOpen() && !unsent.isEmpty())
             {
-                refuse(filtered[sentCount], ErrorCode.VERSION_UNSUPPORTED,
+                refuse(unsent.remove(), ErrorCode.VERSION_UNSUPPORTED,
                     "broker " + session.handshake().brokerName() + " has no SQL filters; they need version 0.3");
             }
         }
 
-        while (session.isOpen() && sentCount < filtered.length)
+        while (session.isOpen() && !unsent.isEmpty())
         {
-            final TopicSubscription topic = filtered[sentCount];
+            final TopicSubscription topic = unsent.peek();
             final int length = requests.filterPart(topic, sentLength, session.maxFrameLengthBytes());
             if (0 == length)
             {
@@ -75,8 +92,23 @@ final class FilterDefinitions
             if (sentLength == topic.sql().length)
             {
                 sentLength = 0;
-                sentCount++;
+                unsent.remove();
             }
+        }
+    }
+
+    /** Send the filters again that have found no room. Only when all are answered. */
+    void retry(final long nowNs)
+    {
+        if (!withoutRoom.isEmpty() && nowNs - retryNs >= 0)
+        {
+            retryNs = nowNs + RETRY_NS;
+            unsent.addAll(withoutRoom);
+            withoutRoom.clear();
+        }
+        if (!unsent.isEmpty())
+        {
+            poll();
         }
     }
 
@@ -87,7 +119,7 @@ final class FilterDefinitions
         final ErrorCode status = ErrorCode.of(reply.status());
         final TopicSubscription topic =
             Stream.of(filtered).filter((it) -> it.filterId() == reply.filterId()).findFirst().orElse(null);
-        if (null == topic || areAccepted())
+        if (null == topic || areAccepted() && ErrorCode.TOO_MANY_FILTERS != topic.sqlRefusal())
         {
             session.end(ErrorCode.FRAME_INVALID, "the broker sent a FilterReply that is not valid");
         }
@@ -98,14 +130,20 @@ final class FilterDefinitions
         else
         {
             answeredCount++;
+            topic.onSqlAccepted();
         }
     }
 
     private void refuse(final TopicSubscription topic, final ErrorCode code, final String explanation)
     {
-        if (!isAtSlave && topic.tryRefuseAlone(code, explanation))
+        final boolean lacksRoom = ErrorCode.TOO_MANY_FILTERS == code;
+        if (!isAtSlave && (topic.tryRefuseAlone(code, explanation) || lacksRoom && wereAccepted && hasOtherTopics))
         {
             answeredCount++;
+            if (lacksRoom)
+            {
+                withoutRoom.add(topic);
+            }
         }
         else
         {

@@ -117,6 +117,11 @@ public final class TopicSubscription
         return filter.isRefusedAlone();
     }
 
+    public void onSqlAccepted()
+    {
+        sqlRefusal = ErrorCode.OK;
+    }
+
     /** Whether the broker leaves messages out. */
     public boolean hasGaps()
     {
