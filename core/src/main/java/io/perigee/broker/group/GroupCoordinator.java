@@ -37,6 +37,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     /** The owners of the term before may be alive, and keep their queues for their full timeouts from here on. */
     long termStartNs;
     private final IntToLongFunction delayed;
+    private final StartTimes startTimes;
     private final long logId;
     private final long intervalNs;
     private long nextWriteNs;
@@ -56,6 +57,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         this.uncommitted = uncommitted;
         this.logId = logId;
         topics = groups.topics();
+        startTimes = new StartTimes(writer, groups);
         intervalNs = ctx.get(OFFSETS_INTERVAL);
     }
 
@@ -91,6 +93,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     public boolean beginTerm(final long nowNs)
     {
         standIn(nowNs);
+        startTimes.beginTerm();
         return true;
     }
 
@@ -147,14 +150,15 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     @Override
     public int perform(final long nowNs)
     {
+        final int moved = startTimes.poll();
         if (!isDue(nowNs))
         {
-            return 0;
+            return moved;
         }
         final long end = appendChanged();
         nextWriteNs = RecordWriter.NOT_READY == end ? nowNs : nowNs + intervalNs;
 
-        return end < 0 ? 0 : 1;
+        return moved + (end < 0 ? 0 : 1);
     }
 
     /**

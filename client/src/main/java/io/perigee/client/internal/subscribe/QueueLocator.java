@@ -137,7 +137,7 @@ final class QueueLocator
             query(queue, 0,
                 TopicFilter.LATEST == queue.startOffset() ? RequestProxy.OFFSET_MAX : RequestProxy.OFFSET_MIN);
         }
-        else if (pending.size() < MAX_SEARCHES)
+        else if (pending.size() < MAX_SEARCHES && (null == start || start.ensureCurrent(nowNs)))
         {
             onRequested(queue, requests.offsetByTime(
                 topic.topicId(), queue.queueId(), null == start ? topic.startTimestampMs() : start.startMs()));

@@ -31,6 +31,7 @@ public final class BrokerStart
     /** The round trip is the error of a converted time, so a slower reading is repeated. */
     private static final long SLOW_READING_NS = MILLISECONDS.toNanos(20);
     private static final int MAX_READINGS = 3;
+    private static final long CURRENT_NS = MILLISECONDS.toNanos(1_000);
     private static final long DENIED_PAUSE_NS = MILLISECONDS.toNanos(1_000);
     private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
     /** So that differences of times do not overflow. */
@@ -67,6 +68,7 @@ public final class BrokerStart
     private long clockNs;
     private int storedId;
     private long storedMs;
+    private long storedReadNs;
     private StartPoint stored;
     private boolean hasOffsets;
     private boolean canStore;
@@ -157,6 +159,18 @@ public final class BrokerStart
         return queueId < ends.length && effective() == start.own() ? ends[queueId] : UNKNOWN;
     }
 
+    /** Whether {@link #startMs()} is recent; rereads it if not. The broker moves a start when its clock steps back. */
+    public boolean ensureCurrent(final long nowNs)
+    {
+        final boolean isCurrent =
+            State.DONE != state || storedId <= StartPoint.UNKNOWN.id() || nowNs - storedReadNs < CURRENT_NS;
+        if (!isCurrent && requestSequence <= 0)
+        {
+            read();
+        }
+        return isCurrent;
+    }
+
     /** The start as a store time of the broker. */
     public long startMs()
     {
@@ -168,8 +182,7 @@ public final class BrokerStart
         if (isReadDue(nowNs))
         {
             sentNs = context.nanoClock().nanoTime();
-            requestSequence = requests.groupStart(
-                GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE);
+            read();
         }
         if (State.FINDING_ENDS == state)
         {
@@ -195,6 +208,12 @@ public final class BrokerStart
         }
     }
 
+    private void read()
+    {
+        requestSequence = requests.groupStart(
+            GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE);
+    }
+
     private boolean isReadDue(final long nowNs)
     {
         return State.READING == state && requestSequence <= 0 && (!isDenied || nowNs - sentNs >= DENIED_PAUSE_NS);
@@ -209,7 +228,12 @@ public final class BrokerStart
 
         requestSequence = 0;
         final ErrorCode status = ErrorCode.of(reply.status());
-        if (State.READING != state)
+        if (State.DONE == state)
+        {
+            storedReadNs = context.nanoClock().nanoTime();
+            storedMs = ErrorCode.OK == status && storedId == reply.startId() ? reply.startMs() : storedMs;
+        }
+        else if (State.READING != state)
         {
             // Without room for the start the queues are read all the same. The next session tries again.
             canStore = ErrorCode.OK == status;
@@ -248,6 +272,7 @@ public final class BrokerStart
 
         storedId = reply.startId();
         storedMs = reply.startMs();
+        storedReadNs = clockNs;
         hasOffsets = 0 != reply.hasOffsets();
         if (storedId > StartPoint.UNKNOWN.id())
         {
