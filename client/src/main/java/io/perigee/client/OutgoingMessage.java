@@ -1,6 +1,8 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.TagProperty;
+import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.protocol.Delay;
 import org.agrona.DirectBuffer;
@@ -22,6 +24,7 @@ public final class OutgoingMessage
     private boolean hasQueue;
     private int userFlag;
     private long tagHash;
+    private boolean hasTagHash;
     private int delayKind;
     private long delay;
     private DirectBuffer keys = EMPTY;
@@ -43,7 +46,7 @@ public final class OutgoingMessage
         queueId = 0;
         hasQueue = false;
         userFlag = 0;
-        tagHash = 0;
+        hasTagHash = false;
         delayKind = Delay.NONE;
         return keys(EMPTY, 0, 0).properties(EMPTY, 0, 0).body(EMPTY, 0, 0);
     }
@@ -134,7 +137,22 @@ public final class OutgoingMessage
     }
 
     /**
-     * Hash that consumers filter by.
+     * Tag that consumers filter by, as {@code Message.setTags}. It replaces the property {@code TAGS} and the hash, so
+     * call it after {@link #properties}. Allocates as {@link #property} does.
+     *
+     * @param tag null or empty for none.
+     * @return this.
+     */
+    public OutgoingMessage tag(final CharSequence tag)
+    {
+        hasTagHash = false;
+        copyProperties();
+        properties(ownProperties, 0, TagProperty.remove(ownProperties, propertiesLength));
+        return null == tag || tag.isEmpty() ? this : property(MessageConst.PROPERTY_TAGS, tag);
+    }
+
+    /**
+     * Hash that consumers filter by, in the place of that of the property {@code TAGS}.
      *
      * @param tagHash the tag's {@link String#hashCode()}, 0 without a tag.
      * @return this.
@@ -142,6 +160,7 @@ public final class OutgoingMessage
     public OutgoingMessage tagHash(final long tagHash)
     {
         this.tagHash = tagHash;
+        hasTagHash = true;
         return this;
     }
 
@@ -152,7 +171,11 @@ public final class OutgoingMessage
      */
     public long tagHash()
     {
-        return tagHash;
+        if (hasTagHash)
+        {
+            return tagHash;
+        }
+        return 0 == propertiesLength ? 0 : TagProperty.hash(properties, propertiesOffset, propertiesLength);
     }
 
     /**
@@ -263,6 +286,12 @@ public final class OutgoingMessage
      */
     public OutgoingMessage property(final CharSequence name, final CharSequence value)
     {
+        copyProperties();
+        return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
+    }
+
+    private void copyProperties()
+    {
         if (null == ownProperties)
         {
             ownProperties = new ExpandableArrayBuffer();
@@ -271,7 +300,6 @@ public final class OutgoingMessage
         {
             ownProperties.putBytes(0, properties, propertiesOffset, propertiesLength);
         }
-        return properties(ownProperties, 0, PropertiesCodec.append(ownProperties, 0, propertiesLength, name, value));
     }
 
     /**

@@ -198,14 +198,15 @@ public final class Subscription
      * Read only messages with one of these tags, as {@link TagFilter} compares them. The broker filters for up to 64
      * tags of a topic; with more, all messages travel to the subscriber, which leaves the others out.
      *
-     * @param tags to read.
+     * @param tags to read. Each may be an expression of the classic API: {@code A || B}, or {@code *} for all messages.
+     *             The empty tag selects the messages without one.
      * @return this.
      */
     public Subscription tags(final String... tags)
     {
         for (final String tag : tags)
         {
-            last().tag(tag);
+            last().tagExpression(tag);
         }
         return this;
     }

@@ -1,6 +1,5 @@
 package io.perigee.client.internal;
 
-import io.perigee.common.message.MessageConst;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
@@ -9,6 +8,11 @@ import org.agrona.collections.Long2ObjectHashMap;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects messages by their tag, without allocation. Different tags can have the same hash, so it compares the property
@@ -16,7 +20,11 @@ import java.util.Collection;
  */
 public final class TagFilter
 {
-    private static final byte[] PROPERTY = MessageConst.PROPERTY_TAGS.getBytes(StandardCharsets.UTF_8);
+    /** The expression that selects all messages. */
+    public static final String ALL = "*";
+    /** Between the tags of an expression. */
+    public static final String OR = "||";
+
     private static final byte[][] NO_TAGS = {};
 
     private final Long2ObjectHashMap<byte[][]> tagsByHash = new Long2ObjectHashMap<>();
@@ -39,6 +47,13 @@ public final class TagFilter
         }
     }
 
+    /** The tags of an expression such as {@code A || B}. */
+    public static Set<String> split(final String expression)
+    {
+        return Stream.of(expression.split(Pattern.quote(OR))).map(String::trim).filter((tag) -> !tag.isEmpty())
+            .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
     /** Whether a message has one of the tags. */
     public boolean accepts(final RecordView message)
     {
@@ -53,8 +68,7 @@ public final class TagFilter
             return false;
         }
         final DirectBuffer buffer = message.buffer();
-        final int offset =
-            PropertiesCodec.find(buffer, message.propertiesOffset(), message.propertiesLength(), PROPERTY);
+        final int offset = TagProperty.find(buffer, message.propertiesOffset(), message.propertiesLength());
         if (PropertiesCodec.NOT_FOUND == offset)
         {
             return 0 != message.tagHash() || acceptsUntagged;

@@ -33,6 +33,7 @@ public final class TopicFilter
     private BooleanSupplier isRefusedAlone = () -> false;
     private long startOffset = EARLIEST;
     private LongSupplier startTimestampMs;
+    private boolean hasAllTags;
     private boolean isOptional;
     private boolean readsLastValues;
     private int conflationCreditBytes;
@@ -182,7 +183,29 @@ public final class TopicFilter
 
     public void tag(final String tag)
     {
-        tags.add(Objects.requireNonNull(tag));
+        if (!hasAllTags)
+        {
+            tags.add(Objects.requireNonNull(tag));
+        }
+    }
+
+    /** Also select a tag, several that are separated by {@code ||}, or with {@code *} all messages. */
+    public void tagExpression(final String expression)
+    {
+        if (TagFilter.ALL.equals(expression.trim()))
+        {
+            hasAllTags = true;
+            tags.clear();
+            return;
+        }
+
+        final Set<String> named = expression.contains(TagFilter.OR) ? TagFilter.split(expression) : Set.of(expression);
+        if (named.isEmpty())
+        {
+            throw new PerigeeException(
+                ErrorCode.CONFIGURATION_INVALID, "the expression '" + expression + "' has no tag: write A || B, or *");
+        }
+        named.forEach(this::tag);
     }
 
     public void sql(final String condition)

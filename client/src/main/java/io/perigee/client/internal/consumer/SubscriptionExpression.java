@@ -5,20 +5,21 @@ import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.consumer.MessageSelector;
 import io.perigee.client.exception.MQClientException;
+import io.perigee.client.internal.TagFilter;
 import io.perigee.client.internal.TopicFilter;
 import io.perigee.common.filter.ExpressionType;
 import io.perigee.common.message.MessageExt;
 import io.perigee.remoting.protocol.ResponseCode;
 
-import java.util.LinkedHashSet;
 import java.util.Set;
+
+import static io.perigee.client.internal.TagFilter.ALL;
 
 /**
  * Selects all messages of a topic, those with one of several tags, or those that meet a condition in SQL.
  */
 public final class SubscriptionExpression
 {
-    private static final String ALL = "*";
     public static final SubscriptionExpression ALL_MESSAGES = new SubscriptionExpression(ALL, Set.of(), false);
 
     private final String text;
@@ -45,15 +46,7 @@ public final class SubscriptionExpression
         {
             return ALL_MESSAGES;
         }
-        final Set<String> tags = new LinkedHashSet<>();
-        for (final String part : expression.split("\\|\\|"))
-        {
-            final String tag = part.trim();
-            if (!tag.isEmpty())
-            {
-                tags.add(tag);
-            }
-        }
+        final Set<String> tags = TagFilter.split(expression);
         if (tags.isEmpty())
         {
             throw new MQClientException(ResponseCode.SUBSCRIPTION_PARSE_FAILED,
@@ -133,7 +126,8 @@ public final class SubscriptionExpression
         }
         else
         {
-            subscription.tags(tags());
+            // Not as expressions: among other tags, * is a tag.
+            tags.forEach(subscription.topics().get(subscription.topics().size() - 1)::tag);
         }
     }
 

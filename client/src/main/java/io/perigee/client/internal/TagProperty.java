@@ -1,0 +1,63 @@
+package io.perigee.client.internal;
+
+import io.perigee.common.message.MessageConst;
+import io.perigee.journal.record.PropertiesCodec;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The property {@code TAGS} among encoded properties. Nothing allocates.
+ */
+public final class TagProperty
+{
+    private static final byte[] NAME = MessageConst.PROPERTY_TAGS.getBytes(StandardCharsets.UTF_8);
+
+    private TagProperty()
+    {
+    }
+
+    /** The {@link String#hashCode()} of the tag; 0 without one. */
+    public static int hash(final DirectBuffer buffer, final int offset, final int length)
+    {
+        int index = find(buffer, offset, length);
+        final int end = PropertiesCodec.NOT_FOUND == index ? index : index + PropertiesCodec.valueLength(buffer, index);
+        int hash = 0;
+        while (index < end)
+        {
+            // In UTF-8 the leading ones of the first byte count the bytes of a character.
+            final int first = buffer.getByte(index++);
+            final int ones = Integer.numberOfLeadingZeros(~(first << 24));
+            int codePoint = first & 0x7F >> ones;
+            for (int i = 1; i < ones && index < end; i++)
+            {
+                codePoint = codePoint << 6 | buffer.getByte(index++) & 0x3F;
+            }
+            hash = Character.isBmpCodePoint(codePoint) ? 31 * hash + codePoint :
+                31 * (31 * hash + Character.highSurrogate(codePoint)) + Character.lowSurrogate(codePoint);
+        }
+        return hash;
+    }
+
+    /** Remove the tag from the properties at the start of a buffer, and return their new length. */
+    public static int remove(final MutableDirectBuffer buffer, final int length)
+    {
+        int rest = length;
+        int value;
+        while (PropertiesCodec.NOT_FOUND != (value = find(buffer, 0, rest)))
+        {
+            final int start = value - NAME.length - 2 * Short.BYTES;
+            final int end = value + PropertiesCodec.valueLength(buffer, value);
+            buffer.putBytes(start, buffer, end, rest - end);
+            rest -= end - start;
+        }
+        return rest;
+    }
+
+    /** As {@link PropertiesCodec#find}. */
+    static int find(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return PropertiesCodec.find(buffer, offset, length, NAME);
+    }
+}
