@@ -1,5 +1,6 @@
 package io.perigee.client;
 
+import io.perigee.client.annotation.Internal;
 import io.perigee.protocol.ErrorCode;
 
 /**
@@ -75,5 +76,16 @@ public interface PublishedTopic
      */
     default void refresh()
     {
+    }
+
+    /**
+     * The broker does not have the topic's id: take no offers until it is looked up again, as it may be recreated.
+     *
+     * @return whether a lookup follows.
+     */
+    @Internal
+    default boolean forgetId()
+    {
+        return false;
     }
 }

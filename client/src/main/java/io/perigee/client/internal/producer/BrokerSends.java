@@ -2,6 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.AckHandler;
 import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.thread.CompileBoundary;
 import io.perigee.client.producer.SendStatus;
@@ -32,6 +33,8 @@ final class BrokerSends implements AckHandler
     private final ArrayDeque<WaitingSends> waiting = new ArrayDeque<>();
     /** In the order of their sequences, which is almost always that of the answers. */
     private final ArrayDeque<SendOperation> inFlight = new ArrayDeque<>();
+    /** Sent with the id of a deleted topic, the last one first. They wait for a lookup: it may be recreated. */
+    private final ArrayDeque<SendOperation> outdated = new ArrayDeque<>();
     private final OutgoingMessage outgoing = new OutgoingMessage();
     private final UnsafeBuffer attributes = new UnsafeBuffer();
     private final UnsafeBuffer body = new UnsafeBuffer();
@@ -82,6 +85,10 @@ final class BrokerSends implements AckHandler
                 {
                     agent.dispatch(send);
                 }
+            }
+            else if (ErrorCode.TOPIC_NOT_FOUND.status() == status && send.target().topic().forgetId())
+            {
+                outdated.addFirst(send);
             }
             else
             {
@@ -170,7 +177,7 @@ final class BrokerSends implements AckHandler
 
     boolean isExpecting()
     {
-        return !inFlight.isEmpty() || !waiting.isEmpty();
+        return !inFlight.isEmpty() || !waiting.isEmpty() || !outdated.isEmpty();
     }
 
     BrokerTopic addTopic(final String topic)
@@ -183,6 +190,24 @@ final class BrokerSends implements AckHandler
     {
         final WaitingSends sends = send.waiting();
         sends.add(send);
+        giveTurn(sends);
+    }
+
+    /** Put an outdated send before the later ones, unless its topic is still being looked up. */
+    private boolean tryPutBack(final SendOperation send)
+    {
+        final PublishedTopic topic = send.target().topic();
+        if (!topic.isResolved() && ErrorCode.OK == topic.fault() && !send.isExpired(agent.nowNs()))
+        {
+            return false;
+        }
+        send.waiting().addFirst(send);
+        giveTurn(send.waiting());
+        return true;
+    }
+
+    private void giveTurn(final WaitingSends sends)
+    {
         if (!sends.hasTurn())
         {
             sends.hasTurn(true);
@@ -236,6 +261,10 @@ final class BrokerSends implements AckHandler
         finally
         {
             storing(null);
+        }
+        if (!outdated.isEmpty())
+        {
+            outdated.removeIf(this::tryPutBack);
         }
         return workCount + offerWaiting();
     }
@@ -378,6 +407,8 @@ final class BrokerSends implements AckHandler
             }
         }
         waiting.clear();
+        outdated.forEach((send) -> send.abandon(nowNs));
+        outdated.clear();
         for (final SendOperation send : inFlight)
         {
             send.completeExceptionally(SendFailure.notAnswered(send, name, nowNs));

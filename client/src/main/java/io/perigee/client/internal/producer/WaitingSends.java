@@ -39,6 +39,12 @@ final class WaitingSends
         sends.add(send);
     }
 
+    void addFirst(final SendOperation send)
+    {
+        add(send);
+        sends.addFirst(sends.removeLast());
+    }
+
     /** Whether the broker has it among the lists that take turns. */
     boolean hasTurn()
     {

@@ -101,6 +101,17 @@ final class TopicLookup implements PublishedTopic
         owner.restart(this);
     }
 
+    @Override
+    public boolean forgetId()
+    {
+        if (isResolved())
+        {
+            topicId = 0;
+            refresh();
+        }
+        return ErrorCode.OK == fault;
+    }
+
     /** The result of an offer to a queue that is not one of the topic's. */
     long unknownQueue(final int queueId)
     {
