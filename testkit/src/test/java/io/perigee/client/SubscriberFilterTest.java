@@ -242,6 +242,31 @@ class SubscriberFilterTest extends SubscriberFixture
         subscriber.awaitConnected(TIMEOUT);
     }
 
+    @Test
+    void shouldReadOtherTopicsUntilAFilterFindsRoomAgain()
+    {
+        final String condition = "n IS NULL" + " ".repeat(3_991);
+        broker.restart((ctx) -> ctx.set(BrokerContext.MAX_FILTERS_LENGTH, 4_000));
+        broker.admin().createTopic("plain", 1);
+        connect(queue0().sql(condition).topic("plain"));
+        cutAll();
+        passMs(100);
+        final Subscriber rival = other.addSubscriber(queue0().sql(condition));
+        rival.awaitConnected(TIMEOUT);
+        broker.store(0, "a");
+        broker.store("plain", new OutgoingMessage().body(bytes("b"), 0, 1));
+
+        pollMs(3_000);
+        assertEquals(List.of("0:b"), messages);
+        assertEquals(ErrorCode.TOO_MANY_FILTERS, subscriber.fault());
+
+        events.clear();
+        rival.close();
+        pollMs(3_000);
+        assertEquals(List.of("0:b", "0:a"), messages);
+        assertEquals(List.of(), events);
+    }
+
     /** The messages are sent without a pause, so they share batch records. */
     private void storeRun(final int count)
     {

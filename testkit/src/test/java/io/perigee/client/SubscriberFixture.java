@@ -45,6 +45,12 @@ abstract class SubscriberFixture extends ClientFixture
             }
 
             @Override
+            public void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
+            {
+                events.add("ended " + topic + "/" + queueId + " " + code);
+            }
+
+            @Override
             public void onConnected()
             {
                 events.add("connected");

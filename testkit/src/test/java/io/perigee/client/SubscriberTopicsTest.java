@@ -27,6 +27,38 @@ class SubscriberTopicsTest extends SubscriberFixture
     }
 
     @Test
+    void shouldNotStartARecreatedTopicAtTheOffsetOfTheOldOne()
+    {
+        broker.store(0, "a", "b");
+        connect(queue0().fromOffset(1));
+        pollMs(10);
+        broker.admin().deleteTopic("orders");
+        broker.admin().createTopic("orders", 4);
+        broker.store(0, "c", "d");
+        reconnect();
+
+        assertEquals(List.of("0:b", "0:c", "0:d"), messages);
+        assertTrue(events.contains("ended orders/0 TOPIC_NOT_FOUND"), events.toString());
+    }
+
+    @Test
+    void shouldContinueInAQueueThatReturns()
+    {
+        connect(new Subscription().topic("orders").fromLatest());
+        broker.store(3, "a");
+        pollMs(10);
+        broker.admin().alterTopic("orders", 4, 3, Admin.UNCHANGED);
+        broker.admin().alterTopic("orders", 3, 3, Admin.UNCHANGED);
+        reconnect();
+        broker.admin().alterTopic("orders", 4, 4, Admin.UNCHANGED);
+        broker.store(3, "b");
+        reconnect();
+
+        assertEquals(List.of("3:a", "3:b"), messages);
+        assertTrue(events.contains("ended orders/3 QUEUE_NOT_FOUND"), events.toString());
+    }
+
+    @Test
     void shouldReportADeletedTopic()
     {
         connect(queue0());

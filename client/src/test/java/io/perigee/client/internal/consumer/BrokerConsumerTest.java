@@ -9,6 +9,7 @@ import io.perigee.client.internal.consumer.dispatch.CachedMessage;
 import io.perigee.client.internal.consumer.dispatch.FailedMessage;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
+import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -171,6 +172,34 @@ class BrokerConsumerTest
         assertEquals(1, warnings(() -> assertTrue(agent.tryClose(5))).size());
         assertEquals(Map.of(), subscriber.commits);
         assertEquals(List.of(), dispatched.batches);
+    }
+
+    @Test
+    void shouldStopOnlyTheQueueOfAMessageThatCannotBeDecoded()
+    {
+        final BrokerConsumer agent = agent();
+        subscriber.records.add(
+            TestRecords.record(0, 10, new byte[1], "", Map.of(MessageConst.PROPERTY_COMPRESSED, "LZ4:9"), 0));
+        subscriber.records.add(TestRecords.record(1, 20, "x"));
+
+        final List<String> warnings = warnings(() ->
+        {
+            // The warning about the body is logged during its decoding, so it can inject an error there.
+            final Logger logger = Logger.getLogger("io.perigee.client");
+            final Filter collector = logger.getFilter();
+            logger.setFilter((record) ->
+            {
+                logger.setFilter(collector);
+                throw new NoClassDefFoundError("as the test wants");
+            });
+            agent.doWork();
+        });
+
+        assertTrue(warnings.get(0).matches(".*offset 10 in queue 0 .*PG-1044.*"), warnings.get(0));
+        assertEquals(List.of(20L), dispatched.offsets());
+        assertEquals(10, subscriber.commits.get(0));
+        nextCommit(agent);
+        assertEquals(List.of(20L, 10L), dispatched.offsets());
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -297,6 +298,7 @@ class BrokerConsumersTest
             TestOptions.of(settings),
             subscription,
             (listener) -> subscriber,
+            Assertions::fail,
             (window, messages) ->
             {
                 windows.add(window);

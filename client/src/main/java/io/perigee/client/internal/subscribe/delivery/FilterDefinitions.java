@@ -130,7 +130,10 @@ final class FilterDefinitions
         else
         {
             answeredCount++;
-            topic.onSqlAccepted();
+            if (!isAtSlave)
+            {
+                topic.onSqlAccepted();
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.SystemNanoClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -26,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -337,6 +340,35 @@ class DispatcherTest
     }
 
     @Test
+    void shouldNotCallForTheNextWindowOfAQueueDuringAnOrderlyCall()
+    {
+        final FakeSubscriber subscriber = new FakeSubscriber();
+        final AtomicReference<BrokerConsumer> broker = new AtomicReference<>();
+        final MessageDispatcher dispatcher = new OrderlyDispatcher((msgs, context) ->
+        {
+            if (10 == msgs.get(0).getQueueOffset())
+            {
+                subscriber.listener.onOffsetMoved(FakeSubscriber.TOPIC, 0, 11, 3, ErrorCode.OFFSETS_RESET);
+                subscriber.records.add(TestRecords.record(0, 3, "after the reset"));
+                subscriber.records.add(TestRecords.record(1, 0, "other queue"));
+                consumeAll(broker.get());
+            }
+            calls.add(new String(msgs.get(0).getBody()));
+            return ConsumeOrderlyStatus.SUCCESS;
+        }, steppedThreads(), 1, 1000, -1);
+        broker.set(new BrokerConsumer(
+            TestOptions.of(settings), Map.of(FakeSubscriber.TOPIC, SubscriptionExpression.ALL_MESSAGES),
+            subscriber::reportTo, Assertions::fail, dispatcher, new CacheLimits(TestOptions.of(settings)), null,
+            () -> nowNs));
+
+        subscriber.records.add(TestRecords.record(0, 10, "slow"));
+        consumeAll(broker.get());
+        consumeAll(broker.get());
+
+        assertEquals(List.of("other queue", "slow", "after the reset"), List.copyOf(calls));
+    }
+
+    @Test
     void shouldWaitForRunningListenersAtShutdown() throws Exception
     {
         final CountDownLatch started = new CountDownLatch(1);
@@ -351,6 +383,15 @@ class DispatcherTest
         threads.close();
 
         assertEquals(NEXT_OFFSET, window.commitOffset(NEXT_OFFSET));
+    }
+
+    private void consumeAll(final BrokerConsumer broker)
+    {
+        broker.doWork();
+        while (tasks.hasTasks())
+        {
+            CompletableFuture.runAsync(tasks::runNext, (task) -> new Thread(task).start()).join();
+        }
     }
 
     private static void busyForMs(final long ms)

@@ -1,0 +1,112 @@
+package io.perigee.client;
+
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.exception.MQClientException;
+import io.perigee.testkit.PerigeeSimulation;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+import java.time.Duration;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+@PerigeeSimulation
+class OrderlyExclusionTest extends ConsumerFixture
+{
+    private DefaultMQPushConsumer owner;
+
+    @Test
+    void shouldKeepAQueueThatAnotherMemberWants() throws Exception
+    {
+        duringASlowCall(this::join);
+
+        assertEquals(List.of("slow", "next"), calls);
+        assertEquals(1, logged.stream().filter((line) -> line.matches(".* holds .*queueId=1.*PG-1043.*")).count());
+        assertEquals(1, logged.stream().filter((line) -> line.matches(".* waited for 1. s.*PG-1043.*")).count());
+    }
+
+    @Test
+    void shouldKeepItOverAFailover() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            join();
+            cluster.kill(cluster.leader());
+        });
+    }
+
+    @Test
+    void shouldKeepItOverAReset() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            join();
+            admin((admin) -> admin.resetOffsets("g", "orders", 0));
+        });
+    }
+
+    @Test
+    void shouldKeepItOverANewSubscription() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            owner.subscribe("orders", "tag");
+            cluster.advance(Duration.ofSeconds(5));
+            final DefaultMQPushConsumer other = member("b", calls::add);
+            other.subscribe("orders", "tag");
+            other.start();
+        });
+    }
+
+    @Test
+    void shouldKeepOnlyThatQueueAfterUnsubscribe() throws Exception
+    {
+        leaveDuringASlowCall(() -> owner.unsubscribe("orders"));
+    }
+
+    @Test
+    void shouldKeepOnlyThatQueueAfterShutdown() throws Exception
+    {
+        leaveDuringASlowCall(() -> owner.shutdown());
+    }
+
+    private void leaveDuringASlowCall(final Runnable leave) throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            leave.run();
+            join();
+            send(FIRST, "other");
+            awaitCall("other");
+            calls.remove("other");
+        });
+    }
+
+    private void join() throws MQClientException
+    {
+        member("b", calls::add).start();
+        cluster.advance(Duration.ofSeconds(1));
+    }
+
+    private void duringASlowCall(final Executable event) throws Exception
+    {
+        owner = member("a", (body) ->
+        {
+            if (calls.isEmpty())
+            {
+                assertDoesNotThrow(event);
+                cluster.advance(Duration.ofSeconds(12));
+                assertEquals(List.of(), calls);
+                admin((admin) -> assertEquals(0, admin.committedOffset("g", "orders", 1)));
+            }
+            calls.add(body);
+        });
+        owner.start();
+        owner.suspend();
+        send(SECOND, "slow", "next");
+        owner.resume();
+        awaitCall("next");
+    }
+}
