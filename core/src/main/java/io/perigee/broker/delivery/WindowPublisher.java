@@ -1,11 +1,13 @@
 package io.perigee.broker.delivery;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueEntry;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.record.WindowLayout;
 import io.perigee.journal.storage.DirectoryLayout;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.DirectStartEncoder;
@@ -28,7 +30,7 @@ final class WindowPublisher
     private final CommitLog log;
     private final Position dispatch;
     private final int windowLength;
-    private final int recordVersion;
+    private final RecordVersions versions;
     private final byte[] path;
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -43,7 +45,7 @@ final class WindowPublisher
         this.log = log;
         this.dispatch = ctx.positions().dispatch();
         this.windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
-        this.recordVersion = ctx.versions().format().version();
+        this.versions = ctx.versions();
         final byte[] name = ctx.journal().get(JournalContext.DIRECTORY).toAbsolutePath()
             .resolve(DirectoryLayout.WINDOW_FILE).toString().getBytes(StandardCharsets.UTF_8);
         this.path = name.length > FrameGuard.MAX_TEXT_LENGTH_BYTES ? NO_PATH : name;
@@ -89,7 +91,7 @@ final class WindowPublisher
                 .sequence(session.nextSendSequence++)
                 .epoch(isLocal ? epoch : 0)
                 .lengthBytes(windowLength)
-                .recordVersion(recordVersion)
+                .recordVersion(Math.min(versions.required(), WindowLayout.READER_VERSION))
                 .putPath(shownPath, 0, shownPath.length);
             link.commit();
             session.isWindowReplyDue = false;

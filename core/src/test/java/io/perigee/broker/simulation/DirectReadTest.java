@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.InventedRecord;
 import io.perigee.client.DirectReadState;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.Publisher;
@@ -76,8 +77,6 @@ class DirectReadTest extends SubscriberCluster
     @Test
     void shouldCostTheBrokerNoFrameAndKeepItsCountOfSentMessages()
     {
-        // The first batch record raises the version of the log, which returns the pulls once.
-        send(20);
         subscribeActive(UnaryOperator.identity());
         final long directBefore = subscriber.directMessages();
         change(RecordsDecoder.TEMPLATE_ID, (frame) -> fail("the broker has sent records"));
@@ -137,6 +136,17 @@ class DirectReadTest extends SubscriberCluster
 
         assertReceived(sent);
         assertTrue(subscriber.directReadState().isAvailable());
+    }
+
+    @Test
+    void shouldReadDirectlyAtABrokerThatSupportsNewerRecords()
+    {
+        node.format = InventedRecord.FORMAT;
+        node.stop();
+        node.restart();
+        mapper.followRestart();
+
+        subscribeActive(UnaryOperator.identity());
     }
 
     @Test

@@ -14,6 +14,11 @@ package io.perigee.journal.record;
  */
 public final class WindowLayout
 {
+    /**
+     * The highest record version that a direct reader must support. It returns its pulls at a record of an unknown
+     * type, so only a change of this layout, or of the meaning of a known type, raises this number.
+     */
+    public static final int READER_VERSION = 5;
     /** Length of the header in bytes. */
     public static final int HEADER_LENGTH = 4096;
     public static final int EPOCH_OFFSET = 1024;
