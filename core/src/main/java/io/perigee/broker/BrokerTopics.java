@@ -81,6 +81,6 @@ public final class BrokerTopics implements RegisteredTopics
     private RegisteredTopic registered(final Topic topic)
     {
         return new RegisteredTopic(topic.id(), topic.name(), topic.readQueueCount(), topic.writeQueueCount(),
-            topic.permission() & topics.permission());
+            topic.permission() & topic.allowedBy(topics.permission()));
     }
 }

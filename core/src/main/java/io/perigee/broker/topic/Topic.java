@@ -3,6 +3,7 @@ package io.perigee.broker.topic;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
+import io.perigee.protocol.access.SystemTopics;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -79,6 +80,16 @@ public final class Topic
         return permission;
     }
 
+    /**
+     * What the permission of the broker allows for this topic. Replies, retries and dead letters finish work that the
+     * broker has accepted, so a drained one takes them.
+     */
+    public int allowedBy(final int brokerPermission)
+    {
+        final boolean finishesWork = SystemTopics.REPLY.equals(name) || SystemTopics.groupStart(name) > 0;
+        return finishesWork && Permission.isReadable(brokerPermission) ? Permission.READ_WRITE : brokerPermission;
+    }
+
     /** Queues that are in use, to read or to write. */
     public int queueCount()
     {
@@ -134,7 +145,7 @@ public final class Topic
         final ErrorCode readStatus =
             Permission.isReadable(permission & brokerPermission) ? ErrorCode.OK : ErrorCode.TOPIC_NOT_READABLE;
         final ErrorCode writeStatus = !Permission.isWritable(permission) ? ErrorCode.TOPIC_NOT_WRITABLE :
-            Permission.isWritable(brokerPermission) ? ErrorCode.OK : ErrorCode.BROKER_DRAINED;
+            Permission.isWritable(allowedBy(brokerPermission)) ? ErrorCode.OK : ErrorCode.BROKER_DRAINED;
         for (final TopicQueue queue : queues)
         {
             final int queueId = queue.queueId();

@@ -66,7 +66,7 @@ abstract class TopicRequest extends Request
             .readQueueCount(null == topic ? 0 : topic.readQueueCount())
             .writeQueueCount(null == topic ? 0 : topic.writeQueueCount())
             .permission(null == topic ? Permission.NONE : topic.permission())
-            .brokerPermission(topics.permission())
+            .brokerPermission(null == topic ? topics.permission() : topic.allowedBy(topics.permission()))
             .reachedLimit(limit)
             .keepsLastValues(coordinator.keepsLastValues.test(topicId) ? 1 : 0)
             .topicName(null == topic ? "" : topic.name())
