@@ -18,6 +18,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -136,6 +137,42 @@ class TablesTest
 
         assertQueue(0, ErrorCode.OK, ErrorCode.BROKER_DRAINED);
         assertEquals(ErrorCode.BROKER_DRAINED, tables.topics.byId(2).queue(0).writeStatus());
+    }
+
+    @Test
+    void shouldTakeRepliesRetriesAndDeadLettersWhileDrained()
+    {
+        TopicRecords.putBrokerAlter(record, RecordLayout.HEADER_LENGTH, Permission.READ);
+        record(RecordType.BROKER_ALTER, 0, Integer.BYTES);
+        for (final String name : List.of("%REPLY%", "%RETRY%g", "%DLQ%g"))
+        {
+            topic(tables.topics.lastId() + 1, name, 1);
+            assertEquals(ErrorCode.OK, tables.topics.byName(name).queue(0).writeStatus());
+        }
+        new BrokerTopics(tables.topics).changedSince(0)
+            .forEach((topic) -> assertEquals(Permission.READ_WRITE, topic.permission()));
+    }
+
+    /** Quadratic work would take minutes. */
+    @Test
+    @Timeout(10)
+    void shouldAddDeletedTopicsAndLeasesInLinearTime()
+    {
+        final int count = 300_000;
+        topic(1, "orders", 1);
+        for (int id = 1; id <= count; id++)
+        {
+            tables.topics.addDeleted(id + 1, "gone");
+            queue(0).lease(new Lease(id, id, 0, 0));
+            tables.topics.removeLeases(id / 2);
+        }
+
+        assertEquals(count + 1, tables.topics.all().length);
+        assertEquals(count / 2, queue(0).leases().length);
+        for (int id = 0; id <= count; id++)
+        {
+            assertEquals(id > count / 2 ? new Lease(id, id, 0, 0) : null, queue(0).lease(id));
+        }
     }
 
     @Test

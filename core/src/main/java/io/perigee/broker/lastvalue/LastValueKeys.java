@@ -1,5 +1,6 @@
 package io.perigee.broker.lastvalue;
 
+import io.perigee.broker.metadata.IdArray;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
@@ -17,8 +18,6 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
@@ -40,8 +39,9 @@ public final class LastValueKeys implements ReplicatedTable
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private final ArrayDeque<Change> freeChanges = new ArrayDeque<>();
     private final LongHashSet newHashes = new LongHashSet();
-    /** By topic id, up to the highest that keeps values. Replaced, never changed. */
-    private volatile TopicKeys[] topics = {};
+    private final IdArray<TopicKeys> topics = new IdArray<>();
+    /** 0 if no topic keeps values. */
+    private long reservedBytes;
     private LongSupplier commit = () -> 0;
     private int checkedCount;
 
@@ -60,9 +60,7 @@ public final class LastValueKeys implements ReplicatedTable
     /** Null if the topic keeps no values. Any agent. */
     public TopicKeys topic(final int topicId)
     {
-        final TopicKeys[] all = topics;
-
-        return topicId < all.length && topicId > 0 ? all[topicId] : null;
+        return topics.get(topicId);
     }
 
     /**
@@ -100,7 +98,7 @@ public final class LastValueKeys implements ReplicatedTable
      */
     public boolean fitsRun(final BrokerEvent run, final DirectBuffer entries, final int offset)
     {
-        if (0 == topics.length || run.stride > 0)
+        if (0 == reservedBytes || run.stride > 0)
         {
             return null == topic(run.topicId);
         }
@@ -124,7 +122,7 @@ public final class LastValueKeys implements ReplicatedTable
     /** The sequencer has appended a record with checked messages. */
     public void onAppended(final DirectBuffer buffer, final int offset, final long position)
     {
-        if (topics.length > 0)
+        if (reservedBytes > 0)
         {
             enter(buffer, offset, position, true);
         }
@@ -147,7 +145,7 @@ public final class LastValueKeys implements ReplicatedTable
     /** Bytes that the limits of all topics reserve. */
     public long reservedBytes()
     {
-        return Arrays.stream(topics).filter(Objects::nonNull).mapToLong((topic) -> topic.limits.reservedBytes()).sum();
+        return reservedBytes;
     }
 
     @Override
@@ -167,7 +165,7 @@ public final class LastValueKeys implements ReplicatedTable
         {
             limit(record.topicId(), LastValueLimits.NONE);
         }
-        else if (topics.length > 0)
+        else if (reservedBytes > 0)
         {
             enter(record.buffer(), record.offset(), position, false);
         }
@@ -241,15 +239,14 @@ public final class LastValueKeys implements ReplicatedTable
     private void limit(final int topicId, final LastValueLimits limits)
     {
         final TopicKeys known = topic(topicId);
+        reservedBytes += limits.reservedBytes() - (null == known ? 0 : known.limits.reservedBytes());
         if (null != known && limits.maxKeys() > 0)
         {
             known.limits = limits;
         }
         else if (null != known || limits.maxKeys() > 0)
         {
-            final TopicKeys[] copy = Arrays.copyOf(topics, Math.max(topics.length, topicId + 1));
-            copy[topicId] = null == known ? new TopicKeys(topicId, limits) : null;
-            topics = Arrays.stream(copy).anyMatch(Objects::nonNull) ? copy : new TopicKeys[0];
+            topics.set(topicId, null == known ? new TopicKeys(topicId, limits) : null);
         }
     }
 

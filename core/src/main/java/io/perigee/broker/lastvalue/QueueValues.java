@@ -8,7 +8,7 @@ import java.util.Arrays;
  */
 public final class QueueValues
 {
-    private static final int INITIAL_CAPACITY = 64;
+    private static final int INITIAL_CAPACITY = 4;
 
     final int queueId;
     long completeOffset;

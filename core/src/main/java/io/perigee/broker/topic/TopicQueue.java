@@ -3,15 +3,11 @@ package io.perigee.broker.topic;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.protocol.ErrorCode;
 
-import java.util.Arrays;
-
 /**
  * A queue of a topic, with the fields that each agent keeps for it.
  */
 public final class TopicQueue
 {
-    private static final Lease[] NO_LEASES = {};
-
     private final int topicId;
     private final int queueId;
     private final ConsumeQueue consumeQueue;
@@ -25,7 +21,7 @@ public final class TopicQueue
     /** Messages that were sent to consumers since the start. Written by delivery; others may read an older value. */
     public long sentMessages;
 
-    private volatile Lease[] leases = NO_LEASES;
+    private volatile QueueLeases leases = QueueLeases.NONE;
     private volatile ErrorCode readStatus = ErrorCode.OK;
     private ErrorCode writeStatus = ErrorCode.OK;
     /** Whether pulls wait for a message. Written by the delivery agent. */
@@ -76,44 +72,25 @@ public final class TopicQueue
     /** The last lease of each group that has had one. Any agent. */
     public Lease[] leases()
     {
-        return leases;
+        return leases.all();
     }
 
     /** The last lease of a group; null if it has never had one. Any agent. */
     public Lease lease(final int groupId)
     {
-        for (final Lease lease : leases)
-        {
-            if (groupId == lease.groupId())
-            {
-                return lease;
-            }
-        }
-
-        return null;
+        return leases.get(groupId);
     }
 
     /** A committed record gives the queue to a member of a group, or releases it. */
     public void lease(final Lease newLease)
     {
-        final Lease[] before = leases;
-        int index = 0;
-        while (index < before.length && newLease.groupId() != before[index].groupId())
-        {
-            index++;
-        }
-        final Lease[] after = Arrays.copyOf(before, Math.max(before.length, index + 1));
-        after[index] = newLease;
-        leases = after;
+        leases = leases.put(newLease);
     }
 
     /** The group was deleted. */
     void removeLease(final int groupId)
     {
-        if (null != lease(groupId))
-        {
-            leases = Arrays.stream(leases).filter((lease) -> groupId != lease.groupId()).toArray(Lease[]::new);
-        }
+        leases.remove(groupId);
     }
 
     public boolean hasWaiters()

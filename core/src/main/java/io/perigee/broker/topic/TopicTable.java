@@ -1,6 +1,7 @@
 package io.perigee.broker.topic;
 
 import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.metadata.IdArray;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowWriter;
@@ -20,8 +21,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Topics by id and name. One agent changes them; any agent may look them up by id, because the published array is never
- * changed, only replaced by a copy. A deleted topic keeps its id, and one that is created again gets a new one.
+ * Topics by id and name. One agent changes them; any agent may look them up by id. A deleted topic keeps its id and
+ * name, and one that is created again gets a new id.
  */
 public final class TopicTable implements ReplicatedTable
 {
@@ -32,7 +33,8 @@ public final class TopicTable implements ReplicatedTable
     private final MessageCursor cursor = new MessageCursor();
     private final Map<String, Topic> byName = new HashMap<>();
     private final Set<String> deletedNames = new HashSet<>();
-    private volatile Topic[] byId = new Topic[0];
+    private final IdArray<Topic> byId = new IdArray<>();
+    private volatile int lastId;
     private volatile long permissionVersion;
     private volatile int permission = Permission.READ_WRITE;
     private volatile long version;
@@ -70,8 +72,7 @@ public final class TopicTable implements ReplicatedTable
      */
     public Topic byId(final int topicId)
     {
-        final Topic[] topics = byId;
-        final Topic topic = topicId > 0 && topicId <= topics.length ? topics[topicId - 1] : null;
+        final Topic topic = byId.get(topicId);
         return null == topic || topic.isDeleted() ? null : topic;
     }
 
@@ -100,13 +101,15 @@ public final class TopicTable implements ReplicatedTable
      */
     public int lastId()
     {
-        return byId.length;
+        return lastId;
     }
 
     /** All topics in the order of their ids, also deleted ones. Any agent. */
     public Topic[] all()
     {
-        return byId.clone();
+        final Topic[] topics = new Topic[lastId];
+        Arrays.setAll(topics, (index) -> byId.get(index + 1));
+        return topics;
     }
 
     /** Rises with every change of a topic or of the broker's permission, after it. Any agent. */
@@ -222,7 +225,7 @@ public final class TopicTable implements ReplicatedTable
     /** Forget the leases of a group, which is deleted. The owner only. */
     public void removeLeases(final int groupId)
     {
-        for (final Topic topic : byId)
+        for (final Topic topic : byName.values())
         {
             for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
             {
@@ -322,9 +325,9 @@ public final class TopicTable implements ReplicatedTable
 
     private void checkNext(final int topicId)
     {
-        if (topicId != byId.length + 1)
+        if (topicId != lastId + 1)
         {
-            throw new IllegalStateException("topic id " + topicId + " does not follow " + byId.length);
+            throw new IllegalStateException("topic id " + topicId + " does not follow " + lastId);
         }
     }
 
@@ -352,11 +355,8 @@ public final class TopicTable implements ReplicatedTable
 
     private Topic put(final Topic topic)
     {
-        final Topic[] topics = byId;
-        final int index = topic.id() - 1;
-        final Topic[] copy = Arrays.copyOf(topics, Math.max(topics.length, topic.id()));
-        queueCount += topic.storedQueueCount() - (null == copy[index] ? 0 : copy[index].storedQueueCount());
-        copy[index] = topic;
+        final Topic before = byId.get(topic.id());
+        queueCount += topic.storedQueueCount() - (null == before ? 0 : before.storedQueueCount());
         if (topic.isDeleted())
         {
             byName.remove(topic.name());
@@ -367,7 +367,8 @@ public final class TopicTable implements ReplicatedTable
             topic.allow(permission);
             byName.put(topic.name(), topic);
         }
-        byId = copy;
+        byId.set(topic.id(), topic);
+        lastId = Math.max(lastId, topic.id());
         version = topic.version();
 
         return topic;

@@ -9,11 +9,11 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import static io.perigee.journal.JournalContext.DIRECTORY;
 import static io.perigee.journal.JournalContext.QUEUE_FILE_ENTRIES;
@@ -47,7 +47,9 @@ public final class ConsumeQueueStore implements AutoCloseable
     private final ConcurrentHashMap<String, ConsumeQueue> queues = new ConcurrentHashMap<>();
     private final ManyToOneConcurrentArrayQueue<ConsumeQueue> requests = new ManyToOneConcurrentArrayQueue<>(REQUESTS);
     private final ConsumeQueueEntry entry = new ConsumeQueueEntry();
-    private final AtomicReference<ConsumeQueue[]> list = new AtomicReference<>(new ConsumeQueue[0]);
+    /** New queues, on their way from any agent into the list of housekeeping. */
+    private final Queue<ConsumeQueue> added = new ConcurrentLinkedQueue<>();
+    private final List<ConsumeQueue> list = new ArrayList<>();
     private volatile long readiness;
     private volatile long rebuiltBlocks;
     private int nextToWrite;
@@ -109,7 +111,7 @@ public final class ConsumeQueueStore implements AutoCloseable
     }
 
     /**
-     * Find or create all queues of a topic, which costs less than one after the other.
+     * Find or create all queues of a topic.
      *
      * @param topic      name of the topic, as for {@link #queue(String, int, int)}, or its
      *                   {@link #laterDirectory(String, int)}.
@@ -263,14 +265,14 @@ public final class ConsumeQueueStore implements AutoCloseable
      */
     public boolean writeOpenPages(final int queueLimit)
     {
-        final ConsumeQueue[] all = list.get();
-        final int end = Math.min(all.length, nextToWrite + queueLimit);
+        final List<ConsumeQueue> all = list();
+        final int end = Math.min(all.size(), nextToWrite + queueLimit);
         while (nextToWrite < end)
         {
-            all[nextToWrite].writeOpen();
+            all.get(nextToWrite).writeOpen();
             nextToWrite++;
         }
-        final boolean isDone = end == all.length;
+        final boolean isDone = end == all.size();
         nextToWrite = isDone ? 0 : end;
         return isDone;
     }
@@ -304,7 +306,7 @@ public final class ConsumeQueueStore implements AutoCloseable
             nextToTrim = 0;
         }
         trimSome();
-        return list.get().length == nextToTrim;
+        return list().size() == nextToTrim;
     }
 
     /**
@@ -322,8 +324,7 @@ public final class ConsumeQueueStore implements AutoCloseable
             queue.delete();
             queues.remove(queue.name());
         }
-        list.updateAndGet((all) ->
-            Arrays.stream(all).filter((queue) -> !set.contains(queue)).toArray(ConsumeQueue[]::new));
+        list().removeIf(set::contains);
         nextToWrite = 0;
         nextToTrim = 0;
         final Path topic = directory.resolve(deleted.get(0).name()).getParent();
@@ -387,7 +388,6 @@ public final class ConsumeQueueStore implements AutoCloseable
     private ConsumeQueue[] findOrAdd(final String topic, final int topicId, final int fromId, final int toId)
     {
         final ConsumeQueue[] found = new ConsumeQueue[toId - fromId];
-        final List<ConsumeQueue> added = new ArrayList<>();
         for (int i = 0; i < found.length; i++)
         {
             final int queueId = fromId + i;
@@ -399,14 +399,16 @@ public final class ConsumeQueueStore implements AutoCloseable
                 return queue;
             });
         }
-        // At once, as each change copies the queues of all topics.
-        list.updateAndGet((all) ->
-        {
-            final ConsumeQueue[] longer = Arrays.copyOf(all, all.length + added.size());
-            System.arraycopy(added.toArray(new ConsumeQueue[0]), 0, longer, all.length, added.size());
-            return longer;
-        });
         return found;
+    }
+
+    private List<ConsumeQueue> list()
+    {
+        for (ConsumeQueue queue = added.poll(); null != queue; queue = added.poll())
+        {
+            list.add(queue);
+        }
+        return list;
     }
 
     private int serveRequests()
@@ -456,12 +458,12 @@ public final class ConsumeQueueStore implements AutoCloseable
 
     private int trimSome()
     {
-        final ConsumeQueue[] all = list.get();
+        final List<ConsumeQueue> all = list();
         final int from = nextToTrim;
-        nextToTrim = Math.min(all.length, from + TRIMS_PER_CYCLE);
+        nextToTrim = Math.min(all.size(), from + TRIMS_PER_CYCLE);
         for (int i = from; i < nextToTrim; i++)
         {
-            trim(all[i]);
+            trim(all.get(i));
         }
         return nextToTrim - from;
     }
