@@ -499,7 +499,7 @@ public final class Broker implements AutoCloseable
 
         return new Checkpointer(ctx, follower, task,
             new DurableMarks(checkpoints, ctx.positions().durable(), ctx.counters().durableMarks()),
-            checkpoints.current().checkpointPosition());
+            commitLog.retention(), checkpoints.current().checkpointPosition());
     }
 
     /**

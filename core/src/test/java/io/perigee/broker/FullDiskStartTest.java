@@ -64,7 +64,7 @@ class FullDiskStartTest
             store(full, 620);
             full.storage.kill();
             full.storage.capacityBytes(full.storage.usedSpaceBytes(Path.of("/data")));
-            length[0] = 1;
+            length[0] = full.positions().append().get() - BrokerFixture.SEGMENT_LENGTH / 2;
             full.start();
             assertEquals(1, full.counter(BrokerCounters.TYPE_SEGMENTS_REMOVED));
             full.storage.kill();

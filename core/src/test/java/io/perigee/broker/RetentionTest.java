@@ -234,7 +234,7 @@ class RetentionTest
             full.storage.kill();
             full.storage.lose(Path.of("/data/consumequeue/orders/0/00000000000000004000"));
             full.storage.capacityBytes(full.storage.usedSpaceBytes(Path.of("/data")));
-            length[0] = 1;
+            length[0] = full.positions().append().get() - BrokerFixture.SEGMENT_LENGTH / 2;
             full.start();
             assertEquals(1, full.counter(BrokerCounters.TYPE_SEGMENTS_REMOVED));
 

@@ -41,9 +41,9 @@ public final class JournalContext extends Settings<JournalContext> implements Fo
         "Longest log: beyond it the oldest segment is deleted, whatever its age; 0 for no bound.");
     public static final Setting<Long> RETENTION_INTERVAL = duration(
         "perigee.journal.retention.interval", "1s", "1ns", "1h",
-        "Time between two checks of the retention, each of which deletes at most one segment.");
+        "Longest time between two checks of the retention. Each full segment causes a check, too.");
     public static final Setting<Integer> DISK_HURRY_PERCENT = percent("perigee.journal.disk.hurry.percent", 75,
-        "Used part of the disk from which on expired segments are deleted ten times as fast.");
+        "Used part of the disk from which on retention checks it ten times as often.");
     public static final Setting<Integer> DISK_DELETE_PERCENT = percent("perigee.journal.disk.delete.percent", 85,
         "Used part of the disk from which on the oldest segment is deleted, whatever its age.");
     public static final Setting<Integer> DISK_REFUSE_PERCENT = percent("perigee.journal.disk.refuse.percent", 90,

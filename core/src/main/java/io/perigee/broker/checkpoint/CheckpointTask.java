@@ -84,6 +84,12 @@ public final class CheckpointTask
         return null != writer;
     }
 
+    /** Retention cannot pass this position before the next checkpoint. */
+    long olderSnapshotPosition()
+    {
+        return removablePosition;
+    }
+
     /**
      * Position of the older snapshot, or of the first record that a table needs: the log before it is not needed, even
      * if the newest snapshot is damaged.

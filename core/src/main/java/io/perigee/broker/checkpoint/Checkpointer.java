@@ -2,6 +2,7 @@ package io.perigee.broker.checkpoint;
 
 import io.perigee.broker.Housekeeping;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.log.LogRetention;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.pipeline.Duty;
 import org.agrona.ErrorHandler;
@@ -21,7 +22,7 @@ public final class Checkpointer implements Duty
 {
     /** The log is followed in stretches, so that the thread can rest in between. */
     private static final long FOLLOW_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
-    /** Least time between two checkpoints, however fast the log grows. */
+    /** Least time between two checkpoints, however fast the log grows, unless retention waits for them. */
     private static final long MIN_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
     /** Slices of the log that are followed between two forces of a checkpoint. */
     private static final int SLICES_PER_STEP = 64;
@@ -31,6 +32,7 @@ public final class Checkpointer implements Duty
     private final LogFollower follower;
     private final CheckpointTask task;
     private final DurableMarks marks;
+    private final LogRetention retention;
     private final ErrorHandler errorHandler;
     private final AtomicCounter checkpointPosition;
     private final AtomicCounter isRunning;
@@ -49,11 +51,13 @@ public final class Checkpointer implements Duty
         final LogFollower follower,
         final CheckpointTask task,
         final DurableMarks marks,
+        final LogRetention retention,
         final long startCheckpointPosition)
     {
         this.follower = follower;
         this.task = task;
         this.marks = marks;
+        this.retention = retention;
         this.errorHandler = ctx.errorHandler();
         this.checkpointPosition = ctx.counters().checkpointPosition();
         this.isRunning = ctx.counters().checkpointRunning();
@@ -190,6 +194,7 @@ public final class Checkpointer implements Duty
     {
         final long length = follower.position() - checkpointPosition.get();
         return !follower.isInBatch() && (nowNs - nextCheckpointNs >= 0 && length > 0 ||
-            length >= intervalLength && nowNs - (nextCheckpointNs - intervalNs + pauseNs) >= 0);
+            length >= intervalLength && (nowNs - (nextCheckpointNs - intervalNs + pauseNs) >= 0 ||
+            retention.wantedPosition() > task.olderSnapshotPosition()));
     }
 }

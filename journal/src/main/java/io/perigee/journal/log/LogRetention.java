@@ -30,6 +30,8 @@ import static io.perigee.journal.JournalContext.SEGMENT_LENGTH;
 public final class LogRetention
 {
     private static final int URGENT_DIVISOR = 10;
+    /** The age of a segment may have to be read from the disk. */
+    private static final int SEGMENTS_PER_CHECK = 64;
     private static final long UNKNOWN = -1;
 
     private final StorageIo storageIo;
@@ -57,7 +59,10 @@ public final class LogRetention
     private volatile long wantedPosition;
     private volatile long diskUsedBytes;
     private volatile long diskFreeBytes;
-    private boolean isAnnounced;
+    /** The segments before this position are being removed. */
+    private long announcedPosition;
+    /** Whether the last check has stopped before it came to a segment that stays. */
+    private boolean hasMore;
 
     LogRetention(
         final JournalContext context,
@@ -117,7 +122,7 @@ public final class LogRetention
         }
 
         final int workCount = deleteRemoved() + completeRemoval();
-        if (nowNs - nextCheckNs >= 0)
+        if (nowNs - nextCheckNs >= 0 || isCheckDue())
         {
             nextCheckNs = nowNs + intervalNs;
             return workCount + check(nowNs);
@@ -162,29 +167,21 @@ public final class LogRetention
     public boolean removeBelow(final long position)
     {
         final long end = segments.segments()[0].endPosition();
-        if (isAnnounced)
+        if (!isAnnounced() && end <= Math.min(position, removablePosition()) && end < appendPosition.getAcquire())
         {
-            return true;
-        }
-        final long removable = Math.min(limit.getAsLong(), checkpoints.current().checkpointPosition());
-        if (end > position || end > removable || end >= appendPosition.getAcquire())
-        {
-            return false;
+            announce(end);
         }
 
-        checkpoints.minPosition(end);
-        isAnnounced = true;
-        return true;
+        return isAnnounced();
     }
 
-    /** Remove the announced segment from the log if the listener is ready; the number of removed segments. */
+    /** Remove an announced segment from the log if the listener is ready; the number of removed segments. */
     public int completeRemoval()
     {
-        if (!isAnnounced || !listener.isReady(checkpoints.current().minPosition()))
+        if (!isAnnounced() || !listener.isReady(checkpoints.current().minPosition()))
         {
             return 0;
         }
-        isAnnounced = false;
         removed.add(segments.removeFirst());
         return 1;
     }
@@ -215,34 +212,73 @@ public final class LogRetention
         diskFreeBytes = availableBytes;
         refuses = policy.refuses(usedBytes, availableBytes);
 
-        if (isAnnounced)
-        {
-            // One after the other.
-            return 0;
-        }
-        final LogSegment first = segments.segments()[0];
-        final long lengthBytes = appendPosition.getAcquire() - first.startPosition();
-        final RetentionPolicy.Reason reason = first.endPosition() < appendPosition.getAcquire() ?
-            policy.reason(ageMs(first, nowNs), lengthBytes, usedBytes, availableBytes) : RetentionPolicy.Reason.NONE;
-        // Removing a segment gives room only when its file is deleted: the next one waits for that.
-        final boolean isDue = RetentionPolicy.Reason.NONE != reason &&
-            (RetentionPolicy.Reason.DISK != reason || 0 == removed.count());
-        final boolean isKept = isDue && !removeBelow(first.endPosition());
-        if (isKept && wantedPosition != first.endPosition())
-        {
-            // The records that keep it are copied in a moment.
-            nextCheckNs = nowNs + intervalNs / URGENT_DIVISOR;
-        }
-        wantedPosition = isKept ? first.endPosition() : 0;
-        if (!isDue || isKept)
-        {
-            return 0;
-        }
         if (policy.isUrgent(usedBytes, availableBytes))
         {
             nextCheckNs = nowNs + intervalNs / URGENT_DIVISOR;
         }
+        if (isAnnounced())
+        {
+            return 0;
+        }
+
+        final long minPosition = segments.minPosition();
+        final long dueEnd = dueEnd(nowNs);
+        final long end = Math.max(minPosition, Math.min(dueEnd, removablePosition() & -segmentLength));
+        wantedPosition = end < dueEnd ? end + segmentLength : 0;
+        hasMore = end - minPosition == (long)SEGMENTS_PER_CHECK * segmentLength;
+        if (end == minPosition)
+        {
+            return 0;
+        }
+
+        announce(end);
         return 1 + completeRemoval() + deleteRemoved();
+    }
+
+    /** Checks follow the growth of the log and its limit, so that retention keeps up with any rate. */
+    private boolean isCheckDue()
+    {
+        return !isAnnounced() && (hasMore || appendPosition.getAcquire() - unfilledPosition > segmentLength ||
+            0 != wantedPosition && wantedPosition <= removablePosition());
+    }
+
+    /** End of the first segments that the policy would remove. */
+    private long dueEnd(final long nowNs)
+    {
+        final long logEnd = appendPosition.getAcquire();
+        final LogSegment[] all = segments.segments();
+        final long fullEnd = Math.min(unfilledPosition, logEnd - 1);
+        int count = 0;
+        while (count < SEGMENTS_PER_CHECK && all[count].endPosition() <= fullEnd)
+        {
+            final RetentionPolicy.Reason reason = policy.reason(
+                ageMs(all[count], nowNs), logEnd - all[count].startPosition(), diskUsedBytes, diskFreeBytes);
+            // Removing a segment gives room only when its file is deleted: the next one waits for that.
+            if (RetentionPolicy.Reason.NONE == reason ||
+                RetentionPolicy.Reason.DISK == reason && count + removed.count() > 0)
+            {
+                break;
+            }
+            count++;
+        }
+
+        return all[count].startPosition();
+    }
+
+    private long removablePosition()
+    {
+        return Math.min(limit.getAsLong(), checkpoints.current().checkpointPosition());
+    }
+
+    private void announce(final long minPosition)
+    {
+        checkpoints.minPosition(minPosition);
+        announcedPosition = minPosition;
+    }
+
+    private boolean isAnnounced()
+    {
+        return announcedPosition > segments.minPosition();
     }
 
     /** Set the time of segments that were filled since the last check. */

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  * Decides whether the oldest segment is deleted, and whether messages are rejected. Immutable.
  * <pre>
  *   used / (used + available)     0 ────────── 75 ─────────── 85 ──────────── 90 ── 100 %
- *                                  expired goes │ ten times     │ oldest goes,   │ and messages
- *                                               │ as fast       │ expired or not │ are refused
+ *                                  expired goes │ checked ten   │ oldest goes,   │ and messages
+ *                                               │ times as often│ expired or not │ are refused
  * </pre>
  * These are the default percentages. One counts only when little is free as well: a tenth of a large disk is still a
  * lot of room.
@@ -73,7 +73,7 @@ final class RetentionPolicy
         return isReached(deletePercent, DELETE_RESERVES, usedBytes, availableBytes) ? Reason.DISK : Reason.NONE;
     }
 
-    /** Is the disk so full that expired segments should go faster? */
+    /** Is the disk so full that it should be checked more often? */
     boolean isUrgent(final long usedBytes, final long availableBytes)
     {
         return isReached(urgentPercent, URGENT_RESERVES, usedBytes, availableBytes);

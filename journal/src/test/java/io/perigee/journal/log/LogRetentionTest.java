@@ -47,7 +47,7 @@ class LogRetentionTest
         assertEquals(2 * SEGMENT_LENGTH, fixture.log.minPosition());
         run(TIME_MS);
         assertEquals(4 * SEGMENT_LENGTH, fixture.log.minPosition());
-        assertEquals(List.of(4096L, 8192L, 12288L, 16384L), removals);
+        assertEquals(List.of(8192L, 8192L, 16384L, 16384L), removals);
         assertFalse(storageIo.exists(file(3)));
         assertTrue(storageIo.exists(file(4)));
     }
@@ -159,25 +159,21 @@ class LogRetentionTest
     }
 
     @Test
-    void shouldRemoveOneSegmentPerCheck()
+    void shouldKeepUpWithTheLogBetweenTwoIntervals()
     {
-        fill(8);
-        final JournalContext context = keepingLength(1);
-        context.set(RETENTION_INTERVAL, ms(100));
-        restart(context);
-        fixture.log.retention().doWork(ms(nowMs));
-        fixture.log.retention().doWork(ms(nowMs));
-        assertEquals(1, removals.size());
-        fixture.log.retention().doWork(ms(nowMs + 99));
-        assertEquals(1, removals.size());
-        nowMs += 100;
-        fixture.log.retention().doWork(ms(nowMs));
-        assertEquals(2, removals.size());
+        fill(100);
+        restart(keepingLength(2 * SEGMENT_LENGTH).set(RETENTION_INTERVAL, ms(100)));
 
-        storageIo.capacityBytes(storageIo.usedSpaceBytes(LogFixture.DIRECTORY));
-        run(100);
-        run(100);
-        assertTrue(removals.size() > 4, removals.toString());
+        for (int segments = 100; segments < 120; segments += 5)
+        {
+            fill(segments);
+            for (int cycle = 0; cycle < 200; cycle++)
+            {
+                fixture.log.retention().doWork(ms(nowMs));
+            }
+            assertTrue(fixture.appender.appendPosition() - fixture.log.minPosition() <= 2 * SEGMENT_LENGTH);
+            assertFalse(storageIo.exists(file(segments - 3)));
+        }
     }
 
     @Test
@@ -233,7 +229,7 @@ class LogRetentionTest
         fixture.log.retention().listener((minPosition) -> nowMs > 1000);
         fill(3);
         run(2 * INTERVAL_MS);
-        assertEquals(SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
+        assertEquals(3 * SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
         storageIo.capacityBytes(storageIo.usedSpaceBytes(LogFixture.DIRECTORY) * 100 / 91);
         run(2 * INTERVAL_MS);
         assertTrue(fixture.log.retention().refusesMessages());
@@ -241,7 +237,7 @@ class LogRetentionTest
         run(2 * INTERVAL_MS);
         assertFalse(fixture.log.retention().refusesMessages());
         assertEquals(0, fixture.log.minPosition());
-        assertEquals(SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
+        assertEquals(3 * SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
 
         run(1000);
         assertEquals(3 * SEGMENT_LENGTH, fixture.log.minPosition());
@@ -257,7 +253,7 @@ class LogRetentionTest
         run(2 * TIME_MS);
         fill(4);
         run(TIME_MS - INTERVAL_MS);
-        assertEquals(SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
+        assertEquals(2 * SEGMENT_LENGTH, fixture.log.checkpoints().current().minPosition());
         run(INTERVAL_MS * 20);
         assertEquals(4 * SEGMENT_LENGTH, fixture.log.minPosition());
     }
@@ -272,10 +268,10 @@ class LogRetentionTest
             " " + storageIo.exists(file(0)) + " " + isReadable(0)) && seen.size() >= 3);
         fill(3);
         run(2 * INTERVAL_MS);
-        assertEquals("4096 0 4096 true true", seen.get(0));
+        assertEquals("12288 0 12288 true true", seen.get(0));
         assertEquals(seen.get(0), seen.get(1));
         assertEquals(seen.get(0), seen.get(2));
-        assertEquals("8192 4096 8192 false false", seen.get(3));
+        assertEquals("12288 4096 12288 false false", seen.get(3));
     }
 
     private JournalContext context()
