@@ -131,7 +131,7 @@ class SnapshotRowsTest
         final JournalException ex = assertThrows(JournalException.class, () -> decode(bytes));
         assertEquals(JournalException.Kind.INVALID, ex.kind());
         assertTrue(ex.getMessage().contains(
-            "the row at byte 0 has the type 99 in version 0, which this version of Perigee does not support"));
+            "the row at byte 64 has the type 99 in version 0, which this version of Perigee does not support"));
     }
 
     @Test
@@ -216,7 +216,7 @@ class SnapshotRowsTest
     private static Tables decode(final byte[] bytes)
     {
         final Tables tables = newTables();
-        new RowReader(new UnsafeBuffer(bytes), 0, bytes.length).readInto(tables.all);
+        new RowReader(tables.all, bytes.length).read(new UnsafeBuffer(bytes));
 
         return tables;
     }

@@ -88,7 +88,7 @@ public final class BrokerRecovery implements ReplayStart
 
         try
         {
-            new RowReader(snapshot.buffer(), Snapshot.HEADER_LENGTH, (int)snapshot.contentLength()).readInto(target);
+            snapshots.readRows(snapshot, new RowReader(target, (int)snapshot.contentLength())::read);
         }
         catch (final JournalException ex)
         {

@@ -1,5 +1,6 @@
 package io.perigee.broker.metadata;
 
+import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.storage.JournalException;
 import org.agrona.DirectBuffer;
 
@@ -14,34 +15,41 @@ public final class RowReader
 {
     private static final int MAX_NAME_LENGTH = 127;
 
-    private final DirectBuffer buffer;
+    private final Metadata metadata;
     private final int contentLength;
-    private final int contentEnd;
+    private DirectBuffer buffer;
+    /** Of the buffer in the file. */
+    private long sliceOffset = Snapshot.HEADER_LENGTH;
     private int row;
     private int next;
     private int end;
 
-    public RowReader(final DirectBuffer buffer, final int offset, final int length)
+    /**
+     * @param metadata      with empty tables.
+     * @param contentLength of all rows.
+     */
+    public RowReader(final Metadata metadata, final int contentLength)
     {
-        this.buffer = buffer;
-        contentLength = length;
-        contentEnd = offset + length;
-        end = offset;
+        this.metadata = metadata;
+        this.contentLength = contentLength;
     }
 
     /**
-     * Give all rows to empty tables.
+     * Give the next slice of whole rows to the tables.
      *
      * @throws JournalException of kind INVALID that names a row that is not valid, or that only a newer version knows.
      */
-    public void readInto(final Metadata metadata)
+    public void read(final DirectBuffer slice)
     {
-        while (end < contentEnd)
+        buffer = slice;
+        sliceOffset += end;
+        end = 0;
+        while (end < slice.capacity())
         {
             row = end;
-            check(contentEnd - row >= RowWriter.HEADER_LENGTH);
+            check(slice.capacity() - row >= RowWriter.HEADER_LENGTH);
             final int length = buffer.getInt(row, LITTLE_ENDIAN);
-            check(length >= RowWriter.HEADER_LENGTH && length <= contentEnd - row);
+            check(length >= RowWriter.HEADER_LENGTH && length <= slice.capacity() - row);
             next = row + RowWriter.HEADER_LENGTH;
             end = row + length;
 
@@ -49,7 +57,7 @@ public final class RowReader
             if (0 != version || !metadata.readRow(this))
             {
                 throw new JournalException(JournalException.Kind.INVALID,
-                    "the row at byte " + row + " has the type " + type() + " in version " + version +
+                    "the row at byte " + (sliceOffset + row) + " has the type " + type() + " in version " + version +
                     ", which this version of Perigee does not support: start the version that wrote it");
             }
             check(!hasMore());
@@ -110,7 +118,7 @@ public final class RowReader
         if (!isValid)
         {
             throw new JournalException(JournalException.Kind.INVALID,
-                "the row at byte " + row + " of the metadata is not valid");
+                "the row at byte " + (sliceOffset + row) + " of the metadata is not valid");
         }
     }
 

@@ -18,9 +18,7 @@ import io.perigee.raft.RaftLog;
 import io.perigee.transport.Lane;
 import io.perigee.transport.TransportException;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
-import java.util.Arrays;
 import java.util.function.IntSupplier;
 
 import static io.perigee.broker.config.BrokerContext.ADMIN_TOKEN;
@@ -57,8 +55,6 @@ public final class Fetch implements AutoCloseable
     private long diskLengthBytes;
     /** Whether this fetch has not reported those two yet. */
     private boolean isDiskReportDue;
-    private ExpandableArrayBuffer parts;
-    private int partsLength;
     private Origin origin;
 
     /** On the peer lane: of the current fetch, and the term in which its receiver leads. Otherwise 0. */
@@ -95,18 +91,16 @@ public final class Fetch implements AutoCloseable
     /** Ask for the {@link #origin()}, in a session that has just been opened. */
     void requestOrigin()
     {
-        parts = new ExpandableArrayBuffer();
-        partsLength = 0;
-        origin = null;
+        origin = new Origin();
         limitPosition = -1;
         request = () -> new SnapshotFetchEncoder().wrapAndApplyHeader(session.request(), 0, headerEncoder)
             .formatVersion(ctx.versions().format().version()).limit();
     }
 
-    /** Null until all of it has arrived. */
+    /** Null until its headers have arrived. */
     Origin origin()
     {
-        return origin;
+        return null != origin && origin.hasHeaders() ? origin : null;
     }
 
     /**
@@ -323,7 +317,7 @@ public final class Fetch implements AutoCloseable
         {
             onRefusal(new LogRefusalDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
-        else if (SnapshotPartDecoder.TEMPLATE_ID == templateId && null != parts)
+        else if (SnapshotPartDecoder.TEMPLATE_ID == templateId && null != origin)
         {
             onPart(new SnapshotPartDecoder().wrapAndApplyHeader(buffer, offset, headerDecoder));
         }
@@ -389,30 +383,9 @@ public final class Fetch implements AutoCloseable
 
     private void onPart(final SnapshotPartDecoder frame)
     {
-        final int length = frame.bytesLength();
-        final int identityLength = frame.identityLengthBytes();
-        parts.putBytes(partsLength, frame.buffer(), frame.limit() + SnapshotPartDecoder.bytesHeaderLength(), length);
-        partsLength += length;
-        if (partsLength > frame.totalLengthBytes() || identityLength < 0 || identityLength > frame.totalLengthBytes())
+        if (!origin.onPart(frame))
         {
             session.end(ErrorCode.FRAME_INVALID);
         }
-        else if (partsLength == frame.totalLengthBytes())
-        {
-            origin = new Origin(frame.minPosition(), Arrays.copyOf(parts.byteArray(), identityLength),
-                Arrays.copyOfRange(parts.byteArray(), identityLength, partsLength));
-            parts = null;
-        }
-    }
-
-    /**
-     * What a copy of the master's log starts from; not validated yet.
-     *
-     * @param minPosition start of the log.
-     * @param identity    of the log.
-     * @param snapshot    the newest; empty if there is none.
-     */
-    record Origin(long minPosition, byte[] identity, byte[] snapshot)
-    {
     }
 }

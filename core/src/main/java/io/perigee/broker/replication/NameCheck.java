@@ -4,7 +4,6 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Checks that no other master serves the name of a starting one, before its directory is changed. NameServers would
@@ -57,7 +56,7 @@ public final class NameCheck implements AutoCloseable
 
     private boolean isDecidedByPromotion()
     {
-        final LogIdentity other = LogIdentity.decode(new UnsafeBuffer(fetch.origin().identity()));
+        final LogIdentity other = fetch.origin().identity();
         final LogIdentity own =
             LogIdentity.read(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
         return null != own && (own.replaces(other) || other.replaces(own));

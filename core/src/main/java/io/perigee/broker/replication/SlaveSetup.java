@@ -4,7 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.Snapshot;
-import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.replica.LogCopy;
 import io.perigee.journal.replica.RecordStream;
@@ -13,8 +13,8 @@ import io.perigee.journal.storage.StorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
-import org.agrona.concurrent.UnsafeBuffer;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
@@ -46,6 +46,9 @@ public final class SlaveSetup implements AutoCloseable
     private final boolean hasAlternatives;
     /** The snapshot at which the copy ends; null before the copy starts. */
     private Snapshot snapshot;
+    /** Holds that snapshot until the log is copied; otherwise null. */
+    private SnapshotWriter snapshotWriter;
+    private boolean isLogRequested;
     private long nextReportNs;
 
     public SlaveSetup(final BrokerContext ctx)
@@ -84,16 +87,20 @@ public final class SlaveSetup implements AutoCloseable
             final int workCount = session.connect(nowNs);
             if (session.isOpen())
             {
-                snapshot = null;
+                abandonSnapshot();
                 fetch.requestOrigin();
             }
             return workCount;
         }
 
         final int workCount = fetch.poll(nowNs);
-        if (null != snapshot)
+        if (isLogRequested)
         {
             copyRecords(nowNs);
+        }
+        else if (null != snapshot)
+        {
+            copySnapshot(fetch.origin());
         }
         else if (null != fetch.origin())
         {
@@ -106,12 +113,12 @@ public final class SlaveSetup implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(fetch, copy);
+        CloseHelper.closeAll(fetch, copy, this::abandonSnapshot);
     }
 
-    private void onOrigin(final Fetch.Origin origin)
+    private void onOrigin(final Origin origin)
     {
-        final LogIdentity master = LogIdentity.decode(new UnsafeBuffer(origin.identity()));
+        final LogIdentity master = origin.identity();
         final LogIdentity own = LogIdentity.read(storageIo, directory);
         final StoredRole.State state = ctx.roleFile().state();
         if (null != own && (own.replaces(master) || REPLACED == state && own.logId() == master.logId()))
@@ -134,7 +141,17 @@ public final class SlaveSetup implements AutoCloseable
         else
         {
             prepareCopy(own, master);
-            beginCopy(origin, master);
+            snapshot = origin.snapshot();
+            if (null == snapshot)
+            {
+                copy.delete();
+                beginCopy(origin, master);
+            }
+            else
+            {
+                snapshotWriter = copy.beginSnapshot(snapshot);
+                copySnapshot(origin);
+            }
         }
     }
 
@@ -172,9 +189,34 @@ public final class SlaveSetup implements AutoCloseable
         }
     }
 
-    private void beginCopy(final Fetch.Origin origin, final LogIdentity master)
+    private void copySnapshot(final Origin origin)
     {
-        snapshot = 0 == origin.snapshot().length ? null : SnapshotStore.decode(origin.snapshot());
+        final ByteBuffer content = origin.takeContent();
+        if (content.hasRemaining())
+        {
+            snapshotWriter.write(content);
+        }
+        if (origin.isComplete())
+        {
+            snapshotWriter.verify(snapshot);
+            beginCopy(origin, origin.identity());
+        }
+    }
+
+    private void abandonSnapshot()
+    {
+        final SnapshotWriter abandoned = snapshotWriter;
+        snapshotWriter = null;
+        snapshot = null;
+        isLogRequested = false;
+        if (null != abandoned)
+        {
+            abandoned.abandon();
+        }
+    }
+
+    private void beginCopy(final Origin origin, final LogIdentity master)
+    {
         final long minPosition = origin.minPosition();
         final long endPosition = null == snapshot ? 0 : snapshot.position();
         if (minPosition < 0 || minPosition > endPosition || 0 != minPosition % master.segmentLength())
@@ -192,6 +234,7 @@ public final class SlaveSetup implements AutoCloseable
         else
         {
             fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
+            isLogRequested = true;
             fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(), 0);
         }
     }
@@ -209,6 +252,8 @@ public final class SlaveSetup implements AutoCloseable
         ctx.positions().append().reset(records.position());
         if (fetch.isAccepted() && records.position() >= snapshot.position())
         {
+            snapshotWriter.complete();
+            snapshotWriter = null;
             copy.complete(snapshot);
             ctx.roleFile().store(SLAVE);
             fetch.report("copied the log: building its consume queues");

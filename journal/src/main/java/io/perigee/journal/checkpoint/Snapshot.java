@@ -6,7 +6,7 @@ import org.agrona.MutableDirectBuffer;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
- * A snapshot that was read and verified. The file is a header, little-endian, and the content:
+ * The verified header of a snapshot. The file is this header, little-endian, and the content:
  * <pre>
  *    0  magic             i32
  *    4  version           i32
@@ -45,16 +45,6 @@ public final class Snapshot
     Snapshot(final DirectBuffer buffer)
     {
         this.buffer = buffer;
-    }
-
-    /**
-     * The bytes of the file.
-     *
-     * @return the buffer; the content starts at {@link #HEADER_LENGTH}.
-     */
-    public DirectBuffer buffer()
-    {
-        return buffer;
     }
 
     /**

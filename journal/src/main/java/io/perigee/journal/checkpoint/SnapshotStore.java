@@ -6,11 +6,14 @@ import io.perigee.journal.storage.PositionName;
 import io.perigee.journal.storage.StorageFile;
 import io.perigee.journal.storage.StorageIo;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,8 +22,8 @@ import java.util.zip.CRC32C;
  * <pre>
  *   create  20-digit.tmp      write, in slices      force      rename      force the directory
  * </pre>
- * The content is bytes with a checksum here. One owner: the thread that opens the log, then the housekeeping agent,
- * then the thread that closes the log.
+ * The content is rows with a checksum here, and is never in memory as a whole. One owner: the thread that opens the
+ * log, then the housekeeping agent, then the thread that closes the log.
  */
 public final class SnapshotStore
 {
@@ -67,31 +70,27 @@ public final class SnapshotStore
      * Read a snapshot and check it.
      *
      * @param position one of {@link #positions()}.
-     * @return the snapshot, all of it.
+     * @return its header.
      * @throws JournalException of kind INVALID if it is damaged or of a newer format; the message has the reason.
      */
     public Snapshot read(final long position)
     {
-        final Path path = file(position);
-        final StorageFile file = storageIo.openForReading(path);
-        try
+        try (StorageFile file = storageIo.openForReading(file(position)))
         {
-            final long length = file.lengthBytes();
-            if (length < Snapshot.HEADER_LENGTH || length > Integer.MAX_VALUE)
-            {
-                throw invalid(path, "has an impossible length of " + length + " bytes");
-            }
-
-            final ByteBuffer bytes = ByteBuffer.allocate((int)length);
-            if (length != file.read(0, bytes))
-            {
-                throw invalid(path, "could not be read completely");
-            }
-            return verify(path, position, bytes);
+            return verify(file, position);
         }
-        finally
+    }
+
+    /**
+     * Pass on the content of a snapshot that was checked, in slices of whole rows. A slice is valid during the call.
+     *
+     * @throws JournalException if the file was deleted or damaged since.
+     */
+    public void readRows(final Snapshot snapshot, final Consumer<DirectBuffer> handler)
+    {
+        try (StorageFile file = storageIo.openForReading(file(snapshot.position())))
         {
-            file.close();
+            readContent(file, snapshot, new RowSlices(snapshot.contentLength(), handler));
         }
     }
 
@@ -111,30 +110,39 @@ public final class SnapshotStore
         return new SnapshotWriter(storageIo, file(position), position, crc, term, storeTimestampMs);
     }
 
-    /**
-     * Check the bytes of a snapshot of another replica.
-     *
-     * @throws JournalException of kind INVALID if they are damaged or of a newer format.
-     */
-    public static Snapshot decode(final byte[] bytes)
+    /** Begin to write a snapshot of another directory. */
+    public SnapshotWriter beginCopy(final Snapshot original)
     {
-        final Path name = Path.of(DirectoryLayout.SNAPSHOTS);
-        if (bytes.length < Snapshot.HEADER_LENGTH)
-        {
-            throw invalid(name, "has an impossible length of " + bytes.length + " bytes");
-        }
-        return verify(name, new Snapshot(new UnsafeBuffer(bytes)).position(), ByteBuffer.wrap(bytes));
+        return begin(original.position(), original.crc(), original.term(), original.storeTimestampMs());
     }
 
-    /** Store a snapshot of another directory. */
-    public void copy(final Snapshot snapshot)
+    /**
+     * Check the header of a snapshot of another replica.
+     *
+     * @param length of the whole snapshot.
+     * @throws JournalException of kind INVALID if it is damaged or of a newer format.
+     */
+    public static Snapshot decodeHeader(final byte[] header, final long length)
     {
-        final SnapshotWriter writer =
-            begin(snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
-        final byte[] content = new byte[(int)snapshot.contentLength()];
-        snapshot.buffer().getBytes(Snapshot.HEADER_LENGTH, content);
-        writer.write(ByteBuffer.wrap(content));
-        writer.complete();
+        final byte[] bytes = Arrays.copyOf(header, Snapshot.HEADER_LENGTH);
+        return verifyHeader(Path.of(DirectoryLayout.SNAPSHOTS),
+            new Snapshot(new UnsafeBuffer(bytes)).position(), ByteBuffer.wrap(bytes), length);
+    }
+
+    /** Copy a snapshot of a running broker; false if it is damaged or a newer one has replaced it. */
+    public boolean tryCopy(final long position, final SnapshotStore target)
+    {
+        try (StorageFile file = tryOpen(position))
+        {
+            if (null != file)
+            {
+                final Snapshot snapshot = readHeader(file, position);
+                final SnapshotWriter writer = target.beginCopy(snapshot);
+                readContent(file, snapshot, writer::write);
+                writer.complete();
+            }
+            return null != file;
+        }
     }
 
     /** Read a snapshot of a running broker; null if it is damaged or a newer one has replaced it. */
@@ -161,18 +169,14 @@ public final class SnapshotStore
         try
         {
             file = storageIo.openForReading(file(position));
-            if (isIntact(file, position))
-            {
-                return file;
-            }
+            verify(file, position);
+            return file;
         }
         catch (final JournalException ignore)
         {
-            // As for a wrong checksum.
+            CloseHelper.close(file);
+            return null;
         }
-        CloseHelper.close(file);
-
-        return null;
     }
 
     /**
@@ -218,28 +222,54 @@ public final class SnapshotStore
         }
     }
 
-    private static boolean isIntact(final StorageFile file, final long position)
+    static void verifyContent(final Path path, final Snapshot snapshot, final CRC32C crc32c)
+    {
+        if ((int)crc32c.getValue() != snapshot.contentCrc())
+        {
+            throw invalid(path, "has content with a wrong checksum");
+        }
+    }
+
+    private static Snapshot verify(final StorageFile file, final long position)
+    {
+        final Snapshot snapshot = readHeader(file, position);
+        readContent(file, snapshot, (slice) -> {});
+        return snapshot;
+    }
+
+    private static Snapshot readHeader(final StorageFile file, final long position)
     {
         final ByteBuffer header = ByteBuffer.allocate(Snapshot.HEADER_LENGTH);
         file.read(0, header);
-        final long length = file.lengthBytes();
-        final Snapshot snapshot = verifyHeader(file.path(), position, header, length);
-
-        final ByteBuffer slice = ByteBuffer.allocate((int)Math.min(SLICE_LENGTH, length));
-        final CRC32C crc32c = new CRC32C();
-        for (long offset = Snapshot.HEADER_LENGTH; offset < length; offset += slice.capacity())
-        {
-            file.read(offset, slice.clear());
-            crc32c.update(slice.flip());
-        }
-
-        return (int)crc32c.getValue() == snapshot.contentCrc() && length <= Integer.MAX_VALUE;
+        return verifyHeader(file.path(), position, header, file.lengthBytes());
     }
 
-    /** @param length of the whole snapshot, of which the bytes may be the start. */
+    private static void readContent(final StorageFile file, final Snapshot snapshot, final Consumer<ByteBuffer> handler)
+    {
+        final ByteBuffer slice = ByteBuffer.allocate((int)Math.min(SLICE_LENGTH, snapshot.contentLength()));
+        final CRC32C crc32c = new CRC32C();
+        for (long offset = 0; offset < snapshot.contentLength(); offset += slice.capacity())
+        {
+            final int length = (int)Math.min(slice.capacity(), snapshot.contentLength() - offset);
+            if (length != file.read(Snapshot.HEADER_LENGTH + offset, slice.clear().limit(length)))
+            {
+                throw invalid(file.path(), "could not be read completely");
+            }
+            crc32c.update(slice.array(), 0, length);
+            handler.accept(slice.flip());
+        }
+        verifyContent(file.path(), snapshot, crc32c);
+    }
+
+    /** @param length of the whole snapshot. */
     private static Snapshot verifyHeader(
         final Path path, final long position, final ByteBuffer bytes, final long length)
     {
+        if (length < Snapshot.HEADER_LENGTH || length > Integer.MAX_VALUE)
+        {
+            throw invalid(path, "has an impossible length of " + length + " bytes");
+        }
+
         final UnsafeBuffer buffer = new UnsafeBuffer(bytes);
         final CRC32C crc32c = new CRC32C();
         crc32c.update(bytes.array(), 0, Snapshot.HEADER_CRC_OFFSET);
@@ -267,18 +297,6 @@ public final class SnapshotStore
                 (snapshot.contentLength() + Snapshot.HEADER_LENGTH));
         }
 
-        return snapshot;
-    }
-
-    private static Snapshot verify(final Path path, final long position, final ByteBuffer bytes)
-    {
-        final Snapshot snapshot = verifyHeader(path, position, bytes, bytes.capacity());
-        final CRC32C crc32c = new CRC32C();
-        crc32c.update(bytes.array(), Snapshot.HEADER_LENGTH, bytes.capacity() - Snapshot.HEADER_LENGTH);
-        if ((int)crc32c.getValue() != snapshot.contentCrc())
-        {
-            throw invalid(path, "has content with a wrong checksum");
-        }
         return snapshot;
     }
 

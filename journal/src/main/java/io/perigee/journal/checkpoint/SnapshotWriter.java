@@ -55,6 +55,16 @@ public final class SnapshotWriter
         contentLength += length;
     }
 
+    /**
+     * Check that the content so far is that of the snapshot which is copied.
+     *
+     * @throws JournalException of kind INVALID if it is not.
+     */
+    public void verify(final Snapshot original)
+    {
+        SnapshotStore.verifyContent(path, original, crc32c);
+    }
+
     /** Force the content and rename the file. */
     public void complete()
     {

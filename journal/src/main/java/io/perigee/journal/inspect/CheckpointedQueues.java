@@ -1,6 +1,7 @@
 package io.perigee.journal.inspect;
 
-import io.perigee.journal.checkpoint.Snapshot;
+import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.storage.JournalException;
 import org.agrona.DirectBuffer;
 
 import java.util.HashMap;
@@ -22,6 +23,9 @@ final class CheckpointedQueues
     private static final int CONTENT_OFFSET = 16;
     private static final int QUEUE_LENGTH = 2 * Long.BYTES;
 
+    private final Map<String, Queue> queues = new HashMap<>();
+    private String topic = "";
+
     record Queue(int topicId, int queueId, long minOffset, long maxOffset)
     {
     }
@@ -30,13 +34,24 @@ final class CheckpointedQueues
     {
     }
 
-    /** The queues by {@code topic/queueId}. Safe for arbitrary content. */
-    static Map<String, Queue> of(final Snapshot snapshot)
+    /** The queues by {@code topic/queueId}; none if the snapshot is damaged or gone. Safe for arbitrary content. */
+    static Map<String, Queue> of(final SnapshotStore snapshots, final long position)
     {
-        final DirectBuffer buffer = snapshot.buffer();
-        final Map<String, Queue> queues = new HashMap<>();
-        String topic = "";
-        int row = Snapshot.HEADER_LENGTH;
+        try
+        {
+            final CheckpointedQueues found = new CheckpointedQueues();
+            snapshots.readRows(snapshots.read(position), found::addRows);
+            return found.queues;
+        }
+        catch (final JournalException ignore)
+        {
+            return Map.of();
+        }
+    }
+
+    private void addRows(final DirectBuffer buffer)
+    {
+        int row = 0;
         while (buffer.capacity() - row >= CONTENT_OFFSET)
         {
             final int length = buffer.getInt(row, LITTLE_ENDIAN);
@@ -60,7 +75,5 @@ final class CheckpointedQueues
             }
             row += length;
         }
-
-        return queues;
     }
 }

@@ -1,7 +1,6 @@
 package io.perigee.journal.inspect;
 
 import io.perigee.journal.checkpoint.Checkpoint;
-import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.inspect.CheckpointedQueues.Queue;
 import io.perigee.journal.log.LogScanner;
@@ -70,9 +69,8 @@ final class ConsumeQueueInspection
         this.isLogWhole = isLogWhole;
         scanner = new LogScanner(logFiles);
         final Checkpoint checkpoint = CheckpointInspection.read(storageIo, directory, new ArrayList<>());
-        final Snapshot snapshot = new SnapshotStore(storageIo, directory).tryRead(checkpoint.checkpointPosition());
         isClean = checkpoint.isClean() && checkpoint.checkpointPosition() == checkpoint.durablePosition();
-        queues = null == snapshot ? Map.of() : CheckpointedQueues.of(snapshot);
+        queues = CheckpointedQueues.of(new SnapshotStore(storageIo, directory), checkpoint.checkpointPosition());
     }
 
     /** Check the file that a file of checksums belongs to. */

@@ -115,12 +115,7 @@ public final class JournalBackup
         {
             for (final long position : store.positions())
             {
-                final Snapshot snapshot = store.tryRead(position);
-                isCopied |= null != snapshot;
-                if (null != snapshot)
-                {
-                    new SnapshotStore(storageIo, to).copy(snapshot);
-                }
+                isCopied |= store.tryCopy(position, new SnapshotStore(storageIo, to));
             }
         }
     }

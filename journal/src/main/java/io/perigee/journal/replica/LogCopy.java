@@ -5,6 +5,7 @@ import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.CheckpointWriter;
 import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.LogIdentity;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -79,13 +80,18 @@ public final class LogCopy implements AutoCloseable
     /** Delete the log and all that is derived from it. The identity stays. */
     public void delete()
     {
+        deleteAllButSnapshots();
+        clear(directory.resolve(DirectoryLayout.SNAPSHOTS), 1);
+    }
+
+    private void deleteAllButSnapshots()
+    {
         close();
         // First, so that a copy never continues after segments that are gone.
         storageIo.delete(directory.resolve(DirectoryLayout.CHECKPOINT_FILE));
         storageIo.delete(directory.resolve(DirectoryLayout.WINDOW_FILE));
         storageIo.forceDirectory(directory);
         clear(segments, 1);
-        clear(directory.resolve(DirectoryLayout.SNAPSHOTS), 1);
         clear(directory.resolve(DirectoryLayout.KEY_INDEX), 1);
         clear(directory.resolve(DirectoryLayout.TIMERS), 1);
         clear(directory.resolve(DirectoryLayout.CONSUME_QUEUES), QUEUE_DEPTH);
@@ -108,7 +114,7 @@ public final class LogCopy implements AutoCloseable
         final long position = progress.checkpointPosition();
         if (0 == progress.term() || 0 != position % segmentLength || position < minPosition || position > endPosition)
         {
-            delete();
+            deleteAllButSnapshots();
             progress = new Checkpoint(minPosition, minPosition, minPosition, 0, 0, 0, Checkpoint.NO_TRUNCATION, true);
         }
         storageIo.createDirectories(segments, true);
@@ -147,10 +153,16 @@ public final class LogCopy implements AutoCloseable
         }
     }
 
-    /** Make the directory ready for a start; all records before the snapshot are appended. */
+    /** Start to store the snapshot at which the copy ends. It replaces those of earlier attempts. */
+    public SnapshotWriter beginSnapshot(final Snapshot snapshot)
+    {
+        clear(directory.resolve(DirectoryLayout.SNAPSHOTS), 1);
+        return new SnapshotStore(storageIo, directory).beginCopy(snapshot);
+    }
+
+    /** Make the directory ready for a start; the snapshot is complete, and all records before it are appended. */
     public void complete(final Snapshot snapshot)
     {
-        new SnapshotStore(storageIo, directory).copy(snapshot);
         store(snapshot.position(), snapshot.crc(), snapshot.term(), snapshot.storeTimestampMs());
     }
 

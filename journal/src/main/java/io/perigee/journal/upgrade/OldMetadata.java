@@ -93,7 +93,7 @@ final class OldMetadata
             final Snapshot snapshot = newest(snapshots);
             snapshotPosition = snapshot.position();
             snapshotFile = snapshots.file(snapshotPosition);
-            applyRows(snapshot.buffer());
+            snapshots.readRows(snapshot, this::applyRows);
             snapshotFile = null;
         }
     }
@@ -196,7 +196,7 @@ final class OldMetadata
 
     private void applyRows(final DirectBuffer buffer)
     {
-        int row = Snapshot.HEADER_LENGTH;
+        int row = 0;
         while (row < buffer.capacity())
         {
             final int available = buffer.capacity() - row;

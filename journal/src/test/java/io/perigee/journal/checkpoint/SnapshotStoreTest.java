@@ -9,9 +9,12 @@ import org.junit.jupiter.api.Test;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -51,8 +54,33 @@ class SnapshotStoreTest
         assertEquals(17, snapshot.crc());
         assertEquals(3, snapshot.term());
         assertEquals(1_700_000_000_000L, snapshot.storeTimestampMs());
-        assertEquals("first, second", content(snapshot));
+        assertEquals("first, second", content(store, 4096));
         assertArrayEquals(new long[]{4096}, store.positions());
+    }
+
+    @Test
+    void shouldCopyAndReadWholeRowsInBoundedSlices()
+    {
+        final List<Integer> lengths = IntStream.range(0, 2_000).mapToObj((i) -> 700 == i ? 150_000 : 4 + i).toList();
+        final SnapshotWriter writer = store.begin(8, 0, 0, 0);
+        lengths.forEach((length) -> writer.write(ByteBuffer.allocate(length).order(LITTLE_ENDIAN).putInt(0, length)));
+        writer.complete();
+        final SnapshotStore copy = new SnapshotStore(storage, DATA.resolve("copy"));
+        assertTrue(store.tryCopy(8, copy));
+
+        final List<Integer> read = new ArrayList<>();
+        copy.readRows(copy.read(8), (rows) ->
+        {
+            int row = 0;
+            for (; row < rows.capacity(); row += rows.getInt(row, LITTLE_ENDIAN))
+            {
+                read.add(rows.getInt(row, LITTLE_ENDIAN));
+            }
+            assertEquals(rows.capacity(), row);
+            assertTrue(row < 256 * 1024);
+        });
+
+        assertEquals(lengths, read);
     }
 
     @Test
@@ -72,7 +100,7 @@ class SnapshotStoreTest
         write(8, "old");
         write(8, "new");
 
-        assertEquals("new", content(store.read(8)));
+        assertEquals("new", content(store, 8));
     }
 
     @Test
@@ -152,7 +180,7 @@ class SnapshotStoreTest
                 storage.flipBit(store.file(8), position, bit);
             }
         }
-        assertEquals("some content", content(store.read(8)));
+        assertEquals("some content", content(store, 8));
     }
 
     @Test
@@ -175,7 +203,7 @@ class SnapshotStoreTest
             }
             io.crash(random);
 
-            assertEquals("the older one", content(crashing.read(8)));
+            assertEquals("the older one", content(crashing, 8));
             final boolean isThere = crashing.positions().length > 1;
             assertEquals(isComplete, isThere, "run " + run);
             if (isThere)
@@ -200,7 +228,7 @@ class SnapshotStoreTest
         storage.capacityBytes(Long.MAX_VALUE);
         write(16, "b");
 
-        assertEquals("b", content(store.read(16)));
+        assertEquals("b", content(store, 16));
     }
 
     @Test
@@ -233,11 +261,12 @@ class SnapshotStoreTest
         writer.complete();
     }
 
-    private static String content(final Snapshot snapshot)
+    private static String content(final SnapshotStore store, final long position)
     {
-        final byte[] content = new byte[(int)snapshot.contentLength()];
-        snapshot.buffer().getBytes(Snapshot.HEADER_LENGTH, content);
-        return new String(content, StandardCharsets.US_ASCII);
+        final StringBuilder content = new StringBuilder();
+        store.readRows(
+            store.read(position), (rows) -> content.append(rows.getStringWithoutLengthAscii(0, rows.capacity())));
+        return content.toString();
     }
 
     private static ByteBuffer bytes(final String text)

@@ -1,7 +1,6 @@
 package io.perigee.journal.inspect;
 
 import io.perigee.journal.checkpoint.Checkpoint;
-import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.DataDirectoryCheck;
@@ -144,7 +143,9 @@ class JournalBackupTest
             assertEquals(fixture.log.checkpoints().current().crc(), copied.crc());
             final SnapshotStore copiedStore = new SnapshotStore(storageIo, COPY);
             assertEquals(2, copiedStore.positions().length);
-            assertEquals(30, copiedStore.read(fixture.positions.get(30)).buffer().getByte(Snapshot.HEADER_LENGTH));
+            final List<Byte> content = new ArrayList<>();
+            copiedStore.readRows(copiedStore.read(fixture.positions.get(30)), (rows) -> content.add(rows.getByte(0)));
+            assertEquals(List.of((byte)30), content);
             assertEquals(fixture.positions.get(30),
                 new JournalInspector(storageIo, COPY).verify(false, InspectionListener.NONE).log().checkedPosition());
         }

@@ -69,8 +69,9 @@ class UpgradeRepairTest
             List.of(), new JournalInspector(storage, DIRECTORY).verify(true, InspectionListener.NONE).defects());
         final SnapshotStore snapshots = new SnapshotStore(storage, DIRECTORY);
         final Snapshot snapshot = snapshots.read(snapshots.positions()[0]);
-        final long groupOffset = snapshot.buffer().getLong(snapshot.buffer().capacity() - Long.BYTES);
-        assertEquals(FIRST_RETAINED == damaged ? MESSAGES : damaged, groupOffset, "the end of the queue");
+        final long[] groupOffset = {-1};
+        snapshots.readRows(snapshot, (rows) -> groupOffset[0] = rows.getLong(rows.capacity() - Long.BYTES));
+        assertEquals(FIRST_RETAINED == damaged ? MESSAGES : damaged, groupOffset[0], "the end of the queue");
     }
 
     @Test
