@@ -5,6 +5,8 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import org.agrona.MutableDirectBuffer;
 
+import static io.perigee.protocol.LastValueBounds.MOST_KEYS;
+import static io.perigee.protocol.LastValueBounds.MOST_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 /**
@@ -17,8 +19,6 @@ public record LastValueLimits(int maxKeys, int maxLengthBytes)
 {
     static final LastValueLimits NONE = new LastValueLimits(0, 0);
     static final int BODY_LENGTH = 2 * Integer.BYTES;
-    static final int MOST_KEYS = 10_000_000;
-    static final int MOST_LENGTH = 64 * 1024;
     static final int MOST_RECORD_LENGTH = RecordLayout.maxRecordLength(MOST_LENGTH);
 
     /** Counted for each value besides its length: its header, and its place in the table. */

@@ -160,8 +160,8 @@ final class AccessRequests extends RequestProxy
         admin.awaitSession();
         if (session.handshake().schemaVersion() < SCHEMA_VERSION)
         {
-            throw new PerigeeException(
-                ErrorCode.VERSION_UNSUPPORTED, "broker " + session.handshake().brokerName() + " has no access control");
+            throw new PerigeeException(ErrorCode.VERSION_UNSUPPORTED,
+                "broker " + session.handshake().brokerName() + " has no access control; it needs version 0.3");
         }
     }
 

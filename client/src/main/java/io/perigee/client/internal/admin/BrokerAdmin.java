@@ -23,6 +23,7 @@ import io.perigee.client.internal.session.ConnectionHandler;
 import io.perigee.client.internal.session.Deadline;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.LastValueBounds;
 import io.perigee.protocol.MemberState;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.ReplicaAction;
@@ -55,6 +56,7 @@ import static io.perigee.client.internal.admin.PendingRequest.check;
 public final class BrokerAdmin implements Admin, ConnectionHandler
 {
     private static final int FRAME_LIMIT = 16;
+    private static final int LAST_VALUES_SCHEMA_VERSION = 12;
     private static final long CONNECTED_SILENCE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientContext context;
@@ -122,7 +124,8 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     {
         if (maxKeys < 0)
         {
-            throw new PerigeeException(ErrorCode.LAST_VALUE_LIMITS_INVALID, topic);
+            throw new PerigeeException(
+                ErrorCode.LAST_VALUE_LIMITS_INVALID, LastValueBounds.explain(topic, maxKeys, maxLengthBytes, 0));
         }
         return lastValues(topic, maxKeys, maxLengthBytes);
     }
@@ -484,8 +487,18 @@ public final class BrokerAdmin implements Admin, ConnectionHandler
     private LastValueInfo lastValues(final String topic, final int maxKeys, final int maxLengthBytes)
     {
         final String name = Names.checkTopic(topic);
-        return await(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes))
-            .ifDenied(connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, name)), topic).lastValues();
+        awaitSession();
+        if (session.handshake().schemaVersion() < LAST_VALUES_SCHEMA_VERSION)
+        {
+            throw new PerigeeException(ErrorCode.VERSION_UNSUPPORTED,
+                "broker " + session.handshake().brokerName() + " has no last values; they need version 0.3");
+        }
+
+        final PendingRequest request = awaitDone(add(() -> requests.lastValues(name, maxKeys, maxLengthBytes))
+            .ifDenied(connection.needs(UNCHANGED == maxKeys ? Right.READ : Right.MANAGE, name)));
+        final String detail = ErrorCode.LAST_VALUE_LIMITS_INVALID != request.status() ? topic :
+            LastValueBounds.explain(topic, maxKeys, maxLengthBytes, request.lastValues().keyCount());
+        return check(request, detail).lastValues();
     }
 
     private void resetAllQueues(final String group, final String topic, final IntToLongFunction offsetOfQueue)
