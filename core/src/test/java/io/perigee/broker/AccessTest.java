@@ -125,7 +125,7 @@ class AccessTest extends AccessFixture
     void shouldHoldPolicyBehindTheVersionGate()
     {
         settings = (ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 4);
-        restart(true);
+        fixture.startWithNewLog();
         fixture.pass(7 * SECOND_NS);
         expect(ErrorCode.POLICY_UNSUPPORTED, ADMIN, (admin) -> admin.sendPolicy(Policy.EMPTY.encode()));
     }

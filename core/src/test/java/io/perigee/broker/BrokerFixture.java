@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.journal.JournalContext;
+import io.perigee.journal.replica.LogCopy;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.protocol.ErrorCode;
@@ -137,6 +138,14 @@ public final class BrokerFixture implements AutoCloseable
     void killAndStart()
     {
         storage.kill();
+        start();
+    }
+
+    /** Start again without data, so that the current settings create the log. */
+    void startWithNewLog()
+    {
+        stop();
+        new LogCopy(context.journal()).delete();
         start();
     }
 

@@ -9,6 +9,7 @@ import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import java.nio.file.Path;
@@ -26,11 +27,22 @@ class LongRetryTest extends RetryFixture
     private static final int MAX_PAYLOAD_LENGTH = MAX_MESSAGE_LENGTH + 1024;
     private static final String ID = "ORIGIN_MESSAGE_ID";
 
+    private boolean isUpgraded;
+
     /** With timers, every retry raises the version. */
     @Override
     int maxRecordVersion()
     {
-        return 3;
+        return isUpgraded ? 3 : RecordFormat.FIRST_VERSION;
+    }
+
+    @BeforeEach
+    void upgrade()
+    {
+        isUpgraded = true;
+        fixture.stop();
+        fixture.start();
+        join();
     }
 
     @Test

@@ -262,11 +262,11 @@ class TransactionTest
     void shouldRefuseHalfMessagesWhileTheRecordVersionIsHeld()
     {
         maxRecordVersion = 3;
-        fixture.killAndStart();
+        fixture.startWithNewLog();
         fixture.pause(SECONDS.toNanos(10));
 
         assertEquals(ErrorCode.TRANSACTIONS_UNSUPPORTED, shop.prepare("new", null));
-        assertEquals(1, fixture.broker().monitor().recordVersion());
+        assertEquals(3, fixture.broker().monitor().recordVersion());
     }
 
     /** Send so many kilobytes to another queue. */

@@ -235,6 +235,12 @@ public abstract class ClientFixture implements ClientTransport, IdleStrategy
             restartFrom(disk.copy());
         }
 
+        void restartEmpty(final Consumer<BrokerContext> newSettings)
+        {
+            settings = newSettings;
+            restartFrom(new SimulatedStorageIo());
+        }
+
         void restartFrom(final SimulatedStorageIo newDisk)
         {
             cutAll();

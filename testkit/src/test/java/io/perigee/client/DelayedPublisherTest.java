@@ -77,7 +77,7 @@ class DelayedPublisherTest extends ClientFixture implements AckHandler
     @Test
     void shouldRefuseDelaysWhileTheRecordVersionIsHeldBack()
     {
-        broker.restart((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
+        broker.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
         connect();
         passMs(7_000, publisher::poll);
 

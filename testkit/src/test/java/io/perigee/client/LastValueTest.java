@@ -215,6 +215,10 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
             assertCode(ErrorCode.LAST_VALUE_LIMITS_INVALID, () -> admin.keepLastValues("orders", limits[0], limits[1]));
         }
         assertCode(ErrorCode.LAST_VALUE_LIMITS_INVALID, () -> admin.keepLastValues("%DLQ%g", 1, 0));
+        assertTrue(assertCode(ErrorCode.LAST_VALUE_LIMITS_INVALID, () -> admin.keepLastValues("orders", 1, 0))
+            .getMessage().contains("orders has 2 keys, more than 1"));
+        assertTrue(assertCode(ErrorCode.LAST_VALUE_LIMITS_INVALID, () -> admin.keepLastValues("orders", 5, 65_537))
+            .getMessage().contains("1 to 65536 bytes, not 65537"));
         assertCode(ErrorCode.TOPIC_NOT_FOUND, () -> admin.keepLastValues("none", 1, 0));
         assertCode(ErrorCode.CONFIGURATION_INVALID, () -> queue0().conflate(0));
         assertCode(ErrorCode.CONFIGURATION_INVALID, () -> subscribe(queue0().sql("a = 1").conflate()));
@@ -227,7 +231,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     void shouldRefuseLastValuesWhileTheRecordVersionIsHeldBack()
     {
         final Server held = new Server(1);
-        held.restart((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
+        held.restartEmpty((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, 3));
 
         assertCode(ErrorCode.LAST_VALUES_UNSUPPORTED, () -> held.admin().keepLastValues("orders", 1, 0));
     }

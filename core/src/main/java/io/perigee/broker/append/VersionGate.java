@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Holds back the records of a new version until a committed record has raised the log to it. That record is appended
  * when the version is first needed and every replica supports it, so older programs can open a log that needs nothing
- * new. Part of the sequencer.
+ * new. A new log starts at the highest version that its founders support. Part of the sequencer.
  */
 public final class VersionGate
 {
@@ -20,6 +20,9 @@ public final class VersionGate
     {
         /** The highest version that all members and learners support; that of the log while one is not connected. */
         int commonVersion();
+
+        /** The version that every member must support. */
+        int requiredVersion();
 
         /** Exclude members of older versions from now on. Returns a negative result of the writer, or any other. */
         long require(int version);
@@ -34,6 +37,7 @@ public final class VersionGate
     /** Null without a Raft group. */
     private Group group;
     private long connectEndNs;
+    private boolean isLogNew;
 
     VersionGate(final BrokerContext ctx, final RecordWriter writer)
     {
@@ -42,7 +46,7 @@ public final class VersionGate
         replica = ctx.replica();
         nanoClock = ctx.nanoClock();
         final int setting = ctx.get(BrokerContext.MAX_RECORD_VERSION);
-        maxVersion = 0 == setting ? versions.format().version() : setting;
+        maxVersion = 0 == setting ? versions.format().version() : Math.min(setting, versions.format().version());
         connectNs = connectTimeNs(ctx);
     }
 
@@ -55,6 +59,26 @@ public final class VersionGate
     public void group(final Group members)
     {
         group = members;
+    }
+
+    /** The highest version that this broker may write. */
+    public int maxVersion()
+    {
+        return maxVersion;
+    }
+
+    /**
+     * Raise a new log among the first records of a term. A group has agreed on the version in a record of its members,
+     * so any later leader completes that raise.
+     *
+     * @return false if it must be called again.
+     */
+    public boolean beginTerm()
+    {
+        final int agreed = null != group ? group.requiredVersion() : isLogNew ? maxVersion : 0;
+        final int version = Math.min(agreed, Math.min(maxVersion, versions.ofSlaves()));
+
+        return version <= versions.required() || RecordWriter.NOT_READY != writer.appendVersion(version);
     }
 
     /** {@link #admitVersion(int)} for the version that has introduced a record type. */
@@ -77,6 +101,7 @@ public final class VersionGate
     /** An empty log has no replicas yet. */
     void onTerm(final boolean isLogEmpty)
     {
+        isLogNew = isLogEmpty;
         connectEndNs = nanoClock.nanoTime() + (isLogEmpty || replica.wasAlone ? 0 : connectNs);
     }
 

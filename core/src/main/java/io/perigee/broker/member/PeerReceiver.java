@@ -26,6 +26,7 @@ import io.perigee.transport.Lane;
 import io.perigee.transport.Link;
 import io.perigee.transport.LinkAcceptor;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2IntHashMap;
 
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
     private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final RaftMessage.Type[] TYPES = RaftMessage.Type.values();
 
+    private final Int2IntHashMap founderVersions = new Int2IntHashMap(0);
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final PeerMessageDecoder messageDecoder = new PeerMessageDecoder();
     private final RaftMessage message = new RaftMessage();
@@ -111,6 +113,12 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         final PeerSession session = find(memberId);
 
         return null == session ? 0 : session.formatVersion;
+    }
+
+    /** The same for a member that has connected while the log was empty, also if it has left since. */
+    int founderVersion(final int memberId)
+    {
+        return founderVersions.get(memberId);
     }
 
     void close()
@@ -235,6 +243,11 @@ final class PeerReceiver extends SessionReceiver<PeerSession>
         if (null != difference)
         {
             return refuse(sender, difference);
+        }
+
+        if (0 == raft.log().endPosition() && null != raft.log().members().find(sender.id()))
+        {
+            founderVersions.put(sender.id(), session.formatVersion);
         }
 
         final PeerSession older = find(sender.id());

@@ -178,7 +178,22 @@ public final class RaftReplica implements RaftNode.Effects, VersionGate.Group, A
         return records.append(members, replica.brokerId());
     }
 
+    /** The members for the first record of a term. In an empty log they get the highest version that all support. */
+    Members firstMembers(final int maxVersion)
+    {
+        final Members members = log.members();
+        if (positions.append().get() > 0)
+        {
+            return members;
+        }
+
+        final int version = members.all().stream().filter((member) -> member.id() != replica.brokerId())
+            .mapToInt((member) -> receiver.founderVersion(member.id())).reduce(maxVersion, Math::min);
+        return new Members(members.all(), members.lastId(), Math.max(members.version(), version));
+    }
+
     /** The version of the records that a member needs for the whole log, with its uncommitted end. */
+    @Override
     public int requiredVersion()
     {
         return records.requiredVersion();

@@ -72,7 +72,8 @@ final class KnownSlaves
         storageIo = ctx.journal().storageIo();
         path = ctx.journal().get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ASIDE).resolve(FILE_NAME);
         absenceNs = ctx.get(BrokerContext.SLAVE_ABSENCE);
-        reportedVersion = versions.committed();
+        // No older program has used a new log.
+        reportedVersion = 0 == ctx.positions().append().get() ? versions.format().version() : versions.committed();
         final long nowNs = ctx.nanoClock().nanoTime();
         nextWriteNs = nowNs;
         nextReportNs = nowNs;
@@ -203,7 +204,8 @@ final class KnownSlaves
             lowest = Math.min(lowest, slaves.get(i).version);
         }
 
-        return lowest;
+        // Older replicas are refused.
+        return Math.max(lowest, versions.committed());
     }
 
     private void reportRefusal(final FetchSession fetch, final long nowNs)

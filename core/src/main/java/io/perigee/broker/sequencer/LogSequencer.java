@@ -169,7 +169,8 @@ public final class LogSequencer
     {
         writer.readClock();
         hasTermRecord = hasTermRecord || writer.appendMetadata(RecordType.TERM, 0, termBody, termBody.capacity()) >= 0;
-        if (hasTermRecord && Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
+        if (hasTermRecord && writer.gate().beginTerm() &&
+            Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
         {
             term.begin(writer.appendPosition());
         }

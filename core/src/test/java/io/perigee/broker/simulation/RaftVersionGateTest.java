@@ -7,8 +7,8 @@ import io.perigee.protocol.AckLevel;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.protocol.ReplicaRole;
 import org.junit.jupiter.api.Test;
-
-import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.perigee.broker.append.RecordWriter.NOT_READY;
 import static io.perigee.broker.append.RecordWriter.TOO_OLD;
@@ -54,6 +54,21 @@ class RaftVersionGateTest extends RaftFixture
         awaitInvented();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void shouldStartAtTheNewestVersionOfAllFounders(final int upgradedCount)
+    {
+        create(3, AckLevel.DURABLE);
+        set.settings = versions;
+        set.members.subList(0, upgradedCount).forEach(versions::upgrade);
+        settle();
+
+        kill(leader);
+        set.await(() -> null != set.leader(), "there is no leader");
+
+        assertEquals(3 == upgradedCount ? NEXT : NEXT - 1, version(set.leader()));
+    }
+
     @Test
     void shouldLeaveALogForTheFirstVersionWhileTheSettingHoldsIt()
     {
@@ -70,10 +85,13 @@ class RaftVersionGateTest extends RaftFixture
     void shouldGoBackAfterARaiseWasCutOff()
     {
         create(3, AckLevel.DURABLE);
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST);
+        settle();
         // A sampled message starts a run, so no batch record raises the version.
         set.settings = versions.andThen((ctx) -> ctx.set(BrokerContext.TRACE_INTERVAL, 1));
         set.members.forEach(versions::upgrade);
         settle();
+        set.pass(2 * SECOND_NS);
         final SimulatedReplica deposed = leader;
         set.isolate(deposed, 2 * SECOND_NS);
         assertEquals(NOT_READY, append(deposed));
@@ -160,8 +178,12 @@ class RaftVersionGateTest extends RaftFixture
         create(3, AckLevel.DURABLE);
         set.settings = versions;
         set.tap = versions;
-        (isUpgraded ? set.members : List.<SimulatedReplica>of()).forEach(versions::upgrade);
         settle();
+        if (isUpgraded)
+        {
+            set.members.forEach(versions::upgrade);
+            settle();
+        }
     }
 
     private void rollBack()

@@ -43,6 +43,10 @@ class TransactionReplicaTest extends ReplicationFixture implements ClientProcess
     @Test
     void shouldRefuseAHalfMessageWhileASlaveIsTooOld()
     {
+        set.settings = (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST);
+        set.await(master::isReady, "the master does not start");
+        set.settings = (ctx) -> {};
+        master.close();
         set.add(ReplicaRole.SLAVE, (ctx) -> ctx.journal().set(JournalContext.RECORD_FORMAT, RecordFormat.FIRST));
         set.awaitEqualLogs();
         prepare();

@@ -51,8 +51,7 @@ class VersionGateTest extends ReplicationFixture
     @Test
     void shouldWriteANewTypeOnlyAfterTheRaiseIsCommitted()
     {
-        versions.upgrade(master);
-        set.await(master::isReady, "the master does not start");
+        upgrade(master);
         master.stall(RaftSet.FLUSHER, SECOND_NS);
         assertEquals(NOT_READY, append(master));
         final long endPosition = master.endPosition();
@@ -142,6 +141,7 @@ class VersionGateTest extends ReplicationFixture
     @Test
     void shouldGiveUnknownSlavesTimeToConnectAfterAStart()
     {
+        set.settings = versions.andThen((ctx) -> ctx.set(BrokerContext.MAX_RECORD_VERSION, RecordFormat.FIRST_VERSION));
         upgrade(master);
         // This run keeps no list of its slaves.
         versions.downgrade(master);
@@ -159,12 +159,9 @@ class VersionGateTest extends ReplicationFixture
     void shouldNotWaitAfterAStartIfTheLastRunHadNoSlave()
     {
         send(10);
-        for (int i = 0; i < 2; i++)
-        {
-            versions.upgrade(master);
-            set.await(master::isReady, "the master does not start");
-            set.pass(SECOND_NS / 10);
-        }
+        upgrade(master);
+        master.close();
+        set.await(master::isReady, "the master does not start");
 
         assertEquals(NOT_READY, append(master));
     }
@@ -218,7 +215,7 @@ class VersionGateTest extends ReplicationFixture
         slave.isHeld = false;
 
         assertRefused(slave);
-        assertEquals(RecordFormat.FIRST_VERSION, version(master));
+        assertEquals(NEXT - 1, version(master));
     }
 
     @Test
@@ -241,8 +238,27 @@ class VersionGateTest extends ReplicationFixture
         awaitInvented(slave);
     }
 
+    @Test
+    void shouldNotWaitAfterAPromotionInANewLog()
+    {
+        versions.upgrade(master);
+        final SimulatedReplica slave = set.add(ReplicaRole.SLAVE, (ctx) -> {});
+        upgrade(slave);
+        set.awaitEqualLogs();
+        assertFalse(master.notices.toString().contains("has records of version"));
+
+        stop(master);
+        set.master = slave;
+        slave.context().replica().isPromoted = true;
+        set.await(() -> slave.isMaster() && slave.isReady(), "the promotion has failed");
+
+        assertTrue(append(slave) > 0);
+    }
+
     private void upgrade(final SimulatedReplica replica)
     {
+        // The log is created by the older version.
+        set.await(() -> master != replica || replica.isReady(), "the master does not start");
         versions.upgrade(replica);
         set.await(replica::isReady, "the replica does not start");
         set.pass(SETTLED_NS);
