@@ -61,6 +61,24 @@ class MovedHostSystemTest
         subscriber.awaitLine("two");
     }
 
+    @Test
+    @Tag("long")
+    void shouldStartBeforeItsNameServerHasAnAddress() throws Exception
+    {
+        final Path hosts = Files.writeString(directory.resolve("hosts"), "");
+        final ChildCommand broker = ChildCommand.start(
+            Files.createDirectory(directory.resolve("broker")),
+            List.of("jdk.net.hosts.file=" + hosts, "perigee.journal.segment.length=8m"),
+            "broker", "--port", "" + port, "--data", directory + "/data", "--idle", "backoff",
+            "-n", nameServer.address().replace("127.0.0.1", "ns.test"));
+        children.add(broker);
+        broker.awaitLine("ready");
+
+        Files.writeString(hosts, "127.0.0.1 ns.test\n");
+
+        awaitSuccess("topics", "create", "orders");
+    }
+
     private ChildCommand startMasterAt(final String address) throws IOException
     {
         Files.move(Files.writeString(directory.resolve("hosts.new"), address + " master.test\n"),
