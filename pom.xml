@@ -520,7 +520,7 @@
               <doclint>all,-missing</doclint>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>
-              <excludePackageNames>*.jmh_generated:io.perigee.client.internal:io.perigee.client.internal.*</excludePackageNames>
+              <excludePackageNames>*.jmh_generated:net.jpountz.*:io.perigee.client.internal:io.perigee.client.internal.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

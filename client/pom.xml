@@ -48,6 +48,12 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <!-- For the compiler only: see BodyCompression. -->
+            <exclude>net/**</exclude>
+          </excludes>
+        </configuration>
         <executions>
           <execution>
             <id>test-fixtures</id>

@@ -5,6 +5,8 @@ import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import io.perigee.common.compression.CompressionType;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameInputStream;
+import net.jpountz.lz4.Lz4Codecs;
+import net.jpountz.xxhash.Lz4Hashes;
 import net.jpountz.xxhash.XXHashFactory;
 
 import java.io.ByteArrayInputStream;
@@ -148,6 +150,16 @@ public final class BodyCompression
         {
             throw new LinkageError("lz4-java is incomplete", error);
         }
+    }
+
+    /**
+     * Never called. The signatures of these calls name the classes that lz4-java loads by name, so a minimized jar
+     * keeps them. Class literals cannot, as they are not public; a service file would break the module path.
+     */
+    private static void keepLz4Classes()
+    {
+        Lz4Codecs.name(null, null, null, null);
+        Lz4Hashes.name(null, null, null, null);
     }
 
     /** Returns as many bytes as the body has if they do not become fewer. */

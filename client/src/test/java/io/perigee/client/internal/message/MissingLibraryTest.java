@@ -2,12 +2,15 @@ package io.perigee.client.internal.message;
 
 import io.perigee.common.compression.CompressionType;
 import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.xxhash.XXHashFactory;
 import org.junit.jupiter.api.Test;
 
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -49,13 +52,15 @@ class MissingLibraryTest
     }
 
     @Test
-    void shouldListExistingClassesForMinimizedJars() throws Exception
+    void shouldReferToTheClassesThatLz4LoadsByName() throws Exception
     {
-        final String anchor = Class.forName(CompressionType.class.getPackageName() + ".package-info").getName();
-        final Path list = Path.of(getClass().getResource("/META-INF/services/" + anchor).toURI());
-        for (final String name : Files.readAllLines(list).stream().filter((line) -> !line.startsWith("#")).toList())
+        final String classFile = Files.readString(
+            Path.of(BodyCompression.class.getResource("BodyCompression.class").toURI()), StandardCharsets.ISO_8859_1);
+        final LZ4Factory codecs = LZ4Factory.safeInstance();
+        for (final Object loaded : List.of(codecs.fastCompressor(), codecs.highCompressor(), codecs.safeDecompressor(),
+            XXHashFactory.safeInstance().hash32(), XXHashFactory.safeInstance().hash64()))
         {
-            Class.forName(name);
+            assertTrue(classFile.contains(loaded.getClass().descriptorString()), loaded.toString());
         }
     }
 
