@@ -2,6 +2,7 @@ package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
+import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogRepairs;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ErrorCode;
@@ -176,6 +177,11 @@ public final class DamageRepairs implements LogRepairs, Duty
         final long end = Math.max(ended.position(), start + 1);
         damages.subMap(start + 1, end).clear();
         lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
+        if (!damage.isReported && isDamagedInWindow(start))
+        {
+            damage.isReported = true;
+            report("its readers wait until it leaves the tail window: restart this broker, and check its memory");
+        }
         damage.isRequested = false;
         damage.dueNs = nowNs + timeoutNs;
         damage = null;
@@ -212,6 +218,15 @@ public final class DamageRepairs implements LogRepairs, Duty
     {
         ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state + " (" +
             ErrorCode.CORRUPT.label() + ")");
+    }
+
+    /** A repair writes only to the segments. */
+    private boolean isDamagedInWindow(final long position)
+    {
+        try (LogReader reader = log.newReader())
+        {
+            return reader.isInWindow(position) && LogReader.DAMAGED == reader.verifiedAt(position);
+        }
     }
 
     private boolean isLost(final long position)

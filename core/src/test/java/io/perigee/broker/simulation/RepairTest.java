@@ -101,6 +101,19 @@ class RepairTest extends WaitingFixture
         expect("plain", "delayed");
     }
 
+    @Test
+    void shouldReportDamageInTheTailWindow()
+    {
+        start(true);
+        final long position = send("delayed", 2_000);
+        fill(0);
+        writer.storage.flipBit(SimulatedReplica.DIRECTORY.resolve(DirectoryLayout.WINDOW_FILE), position + 97, 0);
+
+        set.await(() -> writer.notices.toString().contains("restart this broker"), "there is no report");
+        writer.close();
+        expect("delayed");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldReportRecordsThatNoReplicaHasAndGoOn(final boolean isRaft)
