@@ -41,7 +41,6 @@ class ExpiredOriginalTest extends ConsumerFixture
 
     private void expectDeadLetter(final DefaultMQPushConsumer consumer) throws Exception
     {
-        admin((admin) -> admin.createTopic("%DLQ%g", 1));
         consumer.setMaxReconsumeTimes(1);
         consumer.start();
         consumer.suspend();
