@@ -46,6 +46,20 @@ class RecreatedTopicTest extends ConsumerFixture
     }
 
     @Test
+    void shouldReportTheQueuesAsGoneAndNew() throws Exception
+    {
+        final DefaultMQPushConsumer consumer = member("a", calls::add);
+        consumer.setMessageQueueListener((topic, all, own) -> calls.add(own.size() + " queues"));
+        consumer.start();
+        awaitCall("2 queues");
+
+        recreate(2);
+        cluster.advance(Duration.ofSeconds(3));
+
+        assertEquals(List.of("2 queues", "0 queues", "2 queues"), calls);
+    }
+
+    @Test
     void shouldSendToTheNewTopicInOrder() throws Exception
     {
         member("a", calls::add).start();

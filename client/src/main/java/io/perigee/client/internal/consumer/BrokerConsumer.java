@@ -317,6 +317,11 @@ public final class BrokerConsumer
         return topics;
     }
 
+    int topicId(final String topic)
+    {
+        return subscriber.topicId(topic);
+    }
+
     boolean isConnected()
     {
         return subscriber.isConnected();

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * Calls a {@link MessageQueueListener} when a member reads other queues of a topic. Queues come and go one at a time,
@@ -25,6 +26,8 @@ final class QueueReports
     private final Function<String, Set<MessageQueue>> allQueues;
     private final Executor callbacks;
     private final Map<String, Set<MessageQueue>> reported = new HashMap<>();
+    /** Of the reported queues. */
+    private final Map<MessageQueue, Integer> reportedIds = new HashMap<>();
     private Map<String, Set<MessageQueue>> lastFound = Map.of();
 
     /**
@@ -40,18 +43,23 @@ final class QueueReports
     /**
      * Report changes.
      *
-     * @param queues that the member reads now.
+     * @param queues   that the member reads now.
+     * @param topicIds of those. A queue of a recreated topic is reported as gone, and then as new.
      */
-    void check(final Set<MessageQueue> queues, final MessageQueueListener listener)
+    void check(
+        final Set<MessageQueue> queues, final ToIntFunction<MessageQueue> topicIds, final MessageQueueListener listener)
     {
         final Map<String, Set<MessageQueue>> found = new TreeMap<>();
         reported.keySet().forEach((topic) -> found.put(topic, new TreeSet<>()));
         queues.stream().filter((queue) -> !queue.getTopic().startsWith(Subscription.RETRY_TOPIC_PREFIX))
+            .filter((queue) -> !reportedIds.containsKey(queue) || reportedIds.get(queue) == topicIds.applyAsInt(queue))
             .forEach((queue) -> found.computeIfAbsent(queue.getTopic(), (topic) -> new TreeSet<>()).add(queue));
         found.forEach((topic, own) ->
         {
             if (own.equals(lastFound.get(topic)) && !own.equals(reported.put(topic, own)))
             {
+                reportedIds.keySet().removeIf((queue) -> topic.equals(queue.getTopic()));
+                own.forEach((queue) -> reportedIds.put(queue, topicIds.applyAsInt(queue)));
                 final Set<MessageQueue> all = allQueues.apply(topic);
                 // A broker reports new queues before the NameServers do.
                 all.addAll(own);

@@ -516,7 +516,8 @@ public final class RunningConsumer implements Agent, AutoCloseable
         final MessageQueueListener listener = settings.getMessageQueueListener();
         if (null != listener && !group.isAssigned())
         {
-            reports.check(readQueues(), listener);
+            reports.check(
+                readQueues(), (queue) -> consumers.broker(queue.getBrokerName()).topicId(queue.getTopic()), listener);
         }
     }
 

@@ -89,7 +89,8 @@ class QueueAllocationTest
             Set.of(), Set.of(first), Set.of(first, second), Set.of(first, second, retries), Set.of(first, second),
             Set.of(), Set.of(), Set.of()))
         {
-            reports.check(queues, (topic, all, own) -> calls.add(topic + " " + own.size() + " of " + all.size()));
+            reports.check(
+                queues, (queue) -> 1, (topic, all, own) -> calls.add(topic + " " + own.size() + " of " + all.size()));
         }
 
         assertEquals(List.of("t 2 of 2", "t 0 of 2"), calls);
