@@ -64,7 +64,7 @@ class AccessTest extends AccessFixture
         fixture.pass(SECOND_NS / 4);
         assertEquals(1, fixture.counter(BrokerCounters.TYPE_PLAIN_SESSIONS));
         assertTrue(expect(OK, BOB, (bob) -> bob.send(bob.begin(new AccessQueryEncoder()))).answers
-            .contains("mode=1|plainSessions=1|secureSessions=1|nextExpiryPrincipal='user ann'"));
+            .contains("mode=1|plainSessions=1|secureSessions=1|autoQueues=1|nextExpiryPrincipal='user ann'"));
     }
 
     @ParameterizedTest

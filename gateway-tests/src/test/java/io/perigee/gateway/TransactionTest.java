@@ -7,6 +7,7 @@ import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.protocol.HalfSend;
+import io.perigee.testkit.process.Await;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
@@ -81,6 +82,9 @@ class TransactionTest implements TransactionListener
                 .with("tranStateTableOffset", raw.nextRequest().text("tranStateTableOffset"));
             assertEquals(ResultCode.SYSTEM_ERROR,
                 raw.call(end.with("producerGroup", "other").with("commitOrRollback", 12)).code());
+            assertEquals(0, fixture.admin((admin) -> admin.listTransactions(topic, 1)).get(0).checkCount());
+            raw.call(end.with("producerGroup", topic).with("commitOrRollback", 0).with("fromTransactionCheck", true));
+            Await.until(() -> 1 == fixture.admin((admin) -> admin.listTransactions(topic, 1)).get(0).checkCount());
             raw.call(end.with("producerGroup", topic).with("commitOrRollback", 8));
 
             assertEquals(topic, fixture.readNatively(topic, 1).get(0).getProperty(HalfSend.GROUP));
