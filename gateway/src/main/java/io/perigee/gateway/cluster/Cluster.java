@@ -6,7 +6,9 @@ import io.perigee.client.PerigeeException;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.protocol.ClusterName;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.HostNames;
 
+import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -139,9 +141,16 @@ public final class Cluster
             {
                 lastResult = code;
                 loop.notice("NameServers " + client.context().nameServers() + ": " + (ErrorCode.OK == code ?
-                    "brokers found" : code.sentence() + " (" + code.label() + "). " + code.hint()));
+                    "brokers found" : code.sentence() + " (" + code.label() + "). " + hint(code)));
             }
         });
+    }
+
+    private String hint(final ErrorCode code)
+    {
+        return client.context().nameServerAddresses().stream().map(InetSocketAddress::getHostString)
+            .filter((host) -> ErrorCode.NAMESERVER_UNREACHABLE == code && null == HostNames.SYSTEM.lastAddress(host))
+            .findFirst().map((host) -> "For " + host + ", " + HostNames.SYSTEM.explain(host) + ".").orElse(code.hint());
     }
 
     private List<BrokerInfo> served(final List<BrokerInfo> route)
