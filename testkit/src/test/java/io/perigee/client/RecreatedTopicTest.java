@@ -72,7 +72,7 @@ class RecreatedTopicTest extends ConsumerFixture
         {
             sent.add("m" + i);
             producer.sendOneway(new Message("orders", ("m" + i).getBytes()), FIRST);
-            cluster.advance(Duration.ofNanos(50_000));
+            cluster.advance(Duration.ofNanos(i < 10 ? 0 : 50_000));
         }
 
         awaitCall("m49");
