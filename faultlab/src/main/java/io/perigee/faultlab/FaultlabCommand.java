@@ -68,6 +68,7 @@ import picocli.CommandLine.Spec;
         ReplicationCommand.class,
         CorruptionCommand.class,
         ScaleCommand.class,
+        EverythingCommand.class,
         SimulationCommand.class,
         SteadyCommand.class,
         TransactionsCommand.class,

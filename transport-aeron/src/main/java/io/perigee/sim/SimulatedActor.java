@@ -19,6 +19,8 @@ public final class SimulatedActor
     private final int id;
     private long idleNs = BUSY_NS;
     private long idleMaxNs = IDLE_MAX_NS;
+    private long busyNs = BUSY_NS;
+    private int backOffFactor = 2;
     private long dueNs;
     private long pausedUntilNs;
     private long generation;
@@ -31,7 +33,7 @@ public final class SimulatedActor
         this.name = name;
         this.duty = duty;
         random = simulation.random(name + '#' + id);
-        scheduleStep(random.nextLong(1, BUSY_NS));
+        scheduleStep(random.nextLong(1, busyNs));
     }
 
     /** Number in the trace, in the order of creation. */
@@ -52,14 +54,22 @@ public final class SimulatedActor
         return this;
     }
 
+    /** Take fewer steps: react ten times as slowly, and back off faster. */
+    public SimulatedActor coarse()
+    {
+        busyNs = 10 * BUSY_NS;
+        backOffFactor = 16;
+        return this;
+    }
+
     /** Step soon, because something has arrived. */
     public void wake()
     {
-        idleNs = BUSY_NS;
+        idleNs = busyNs;
         final long nowNs = simulation.nowNs();
-        if (!isStopped && dueNs > nowNs + BUSY_NS && nowNs >= pausedUntilNs)
+        if (!isStopped && dueNs > nowNs + busyNs && nowNs >= pausedUntilNs)
         {
-            scheduleStep(random.nextLong(1, BUSY_NS));
+            scheduleStep(random.nextLong(1, busyNs));
         }
     }
 
@@ -114,7 +124,7 @@ public final class SimulatedActor
 
         if (stepGeneration == generation && !isStopped)
         {
-            idleNs = workCount > 0 ? BUSY_NS : Math.min(idleNs * 2, idleMaxNs);
+            idleNs = workCount > 0 ? busyNs : Math.min(idleNs * backOffFactor, idleMaxNs);
             scheduleStep(random.nextLong(1, idleNs));
         }
     }

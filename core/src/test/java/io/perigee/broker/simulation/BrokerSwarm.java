@@ -65,7 +65,7 @@ import static io.perigee.journal.JournalContext.RETENTION_LENGTH;
  * @param trustedTailLength  of the broker.
  * @param keepAliveIntervalNs of brokers and clients.
  */
-record BrokerSwarm(
+public record BrokerSwarm(
     NetworkSettings network,
     FlushMode flushMode,
     int segmentLength,
@@ -101,7 +101,7 @@ record BrokerSwarm(
     /** More than what stands in a frame beside a body. */
     private static final int FRAME_OVERHEAD = 256;
 
-    static BrokerSwarm draw(final RandomGenerator random)
+    public static BrokerSwarm draw(final RandomGenerator random)
     {
         final NetworkSettings network = NetworkSettings.swarm(random);
         final int segmentLength = MIN_SEGMENT_LENGTH << random.nextInt(3);
@@ -208,7 +208,7 @@ record BrokerSwarm(
             .set(HOT_TAIL_LENGTH, trustedTailLength);
     }
 
-    boolean isSync()
+    public boolean isSync()
     {
         return FlushMode.SYNC == flushMode;
     }

@@ -192,7 +192,7 @@ class RaftRun extends SeedRunner.Run
             // A member that an earlier fault keeps away can fall behind the retention, and then does not count.
             set.pass(2 * MAX_FAULT_NS);
         }
-        if (old == set.leader() || weakenedCount() > 0)
+        if (old == set.leader() || set.weakenedCount() > 0)
         {
             return;
         }
@@ -223,13 +223,7 @@ class RaftRun extends SeedRunner.Run
 
     private boolean mayLoseData()
     {
-        return weakenedCount() < set.members.size() / 2;
-    }
-
-    private long weakenedCount()
-    {
-        // The end of a recovery counts when it is stored.
-        return set.members.stream().filter((each) -> null == each.view() || RaftRules.isRecovering(each)).count();
+        return set.weakenedCount() < set.members.size() / 2;
     }
 
     private <T> T any(final List<T> choices)

@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** The members of a Raft group, NameServers and clients in one simulation. */
-final class RaftSet extends SimulatedSet
+public final class RaftSet extends SimulatedSet
 {
     static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Numbers of agents, in the order in which a broker starts them. */
     static final int SEQUENCER = 1;
-    static final int FLUSHER = 5;
+    public static final int FLUSHER = 5;
     static final int HOUSEKEEPING = 6;
 
     final RaftRules rules;
@@ -41,7 +41,7 @@ final class RaftSet extends SimulatedSet
     private final Map<Integer, SimulatedReplica> byActor = new HashMap<>();
     private final AckLevel level;
 
-    RaftSet(final Simulation simulation, final BrokerSwarm swarm, final int count, final AckLevel level)
+    public RaftSet(final Simulation simulation, final BrokerSwarm swarm, final int count, final AckLevel level)
     {
         super(simulation, swarm, 5, 30);
         this.level = level;
@@ -52,13 +52,13 @@ final class RaftSet extends SimulatedSet
         }
     }
 
-    static String address(final SimulatedReplica member)
+    public static String address(final SimulatedReplica member)
     {
         return member.address() + ":" + SimulatedReplica.PORT;
     }
 
     /** Start a process with the next id. */
-    SimulatedReplica add()
+    public SimulatedReplica add()
     {
         final int id = byActor.size() + 1;
         final SimulatedReplica member = addReplica(id, (ctx) ->
@@ -87,7 +87,7 @@ final class RaftSet extends SimulatedSet
     }
 
     /** The one with the highest term; null if there is none. */
-    SimulatedReplica leader()
+    public SimulatedReplica leader()
     {
         return members.stream().filter(SimulatedReplica::isLeader)
             .max(Comparator.comparing((member) -> member.view().node().term())).orElse(null);
@@ -103,7 +103,13 @@ final class RaftSet extends SimulatedSet
         others(member).forEach((other) -> network.partition(member.address(), other.address(), durationNs));
     }
 
-    void replaceDisk(final SimulatedReplica member)
+    /** Members that are down or recovering. The end of a recovery counts when it is stored. */
+    public long weakenedCount()
+    {
+        return members.stream().filter((each) -> null == each.view() || RaftRules.isRecovering(each)).count();
+    }
+
+    public void replaceDisk(final SimulatedReplica member)
     {
         member.record(TraceKind.DISK_REPLACED);
         member.die(false, ELECTION_NS);
@@ -133,7 +139,7 @@ final class RaftSet extends SimulatedSet
 
     /** Wait until all members count, and have committed the whole log of the leader, byte for byte. */
     @Override
-    SimulatedReplica awaitEqualLogs()
+    public SimulatedReplica awaitEqualLogs()
     {
         await(() ->
         {

@@ -16,19 +16,19 @@ import java.util.function.Consumer;
 /**
  * A master, its slaves, NameServers and clients in one simulation, and the rules that hold after each event.
  */
-final class ReplicaSet extends SimulatedSet
+public final class ReplicaSet extends SimulatedSet
 {
-    SimulatedReplica master;
-    int requiredSlaves;
+    public SimulatedReplica master;
+    public int requiredSlaves;
 
-    ReplicaSet(final Simulation simulation, final BrokerSwarm swarm, final int requiredSlaves)
+    public ReplicaSet(final Simulation simulation, final BrokerSwarm swarm, final int requiredSlaves)
     {
         super(simulation, swarm, 20, 20);
         this.requiredSlaves = requiredSlaves;
         master = add(ReplicaRole.MASTER, (ctx) -> {});
     }
 
-    SimulatedReplica add(final ReplicaRole role, final Consumer<BrokerContext> ownSettings)
+    public SimulatedReplica add(final ReplicaRole role, final Consumer<BrokerContext> ownSettings)
     {
         return addReplica(replicas.size() + 1, (ctx) ->
         {
@@ -39,7 +39,7 @@ final class ReplicaSet extends SimulatedSet
         });
     }
 
-    List<SimulatedReplica> slaves()
+    public List<SimulatedReplica> slaves()
     {
         return replicas.stream().filter((replica) -> master != replica).toList();
     }
@@ -61,7 +61,7 @@ final class ReplicaSet extends SimulatedSet
     }
 
     @Override
-    SimulatedReplica awaitEqualLogs()
+    public SimulatedReplica awaitEqualLogs()
     {
         await(() -> master.isReady() && slaves().stream().allMatch((slave) -> slave.isFollowing() &&
             slave.durablePosition() == master.endPosition() &&
@@ -69,7 +69,7 @@ final class ReplicaSet extends SimulatedSet
         return master;
     }
 
-    private void check(final SimulatedReplica replica)
+    public void check(final SimulatedReplica replica)
     {
         if (!replica.isReady())
         {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /**
  * The process of a replica, with its faults, restarts and changes of role.
  */
-final class SimulatedReplica extends SimulatedServer
+public final class SimulatedReplica extends SimulatedServer
 {
     private static final Map<String, TraceKind> NOTICES = Map.of(
         "copying", TraceKind.SLAVE_COPYING, "has deleted", TraceKind.SLAVE_OUTDATED,
@@ -43,17 +43,19 @@ final class SimulatedReplica extends SimulatedServer
         "has restarted with", TraceKind.MEMORY_LOST,
         "vote is damaged", TraceKind.VOTE_DAMAGED);
 
-    final List<String> notices = new ArrayList<>();
-    SimulatedStorageIo storage = new SimulatedStorageIo();
+    public final List<String> notices = new ArrayList<>();
+    public SimulatedStorageIo storage = new SimulatedStorageIo();
     /** Why the master has refused it; it stays down then. */
-    TransportException refusal;
+    public TransportException refusal;
     /** Whether its next start waits. */
-    boolean isHeld;
+    public boolean isHeld;
     /** Whether its storage has had faults, which it may report. */
-    boolean hasBadDisk;
+    public boolean hasBadDisk;
+    /** Positions of damaged records without another copy, which it may report as lost. */
+    public final List<Long> lostPositions = new ArrayList<>();
     /** Runs after each step of an agent that may have changed something. */
-    Runnable afterAgent = () -> {};
-    final int number;
+    public Runnable afterAgent = () -> {};
+    public final int number;
 
     private final Consumer<BrokerContext> settings;
     private FaultyStorageIo faultyStorage;
@@ -75,12 +77,12 @@ final class SimulatedReplica extends SimulatedServer
         this.number = number;
     }
 
-    boolean isMaster()
+    public boolean isMaster()
     {
         return null != context() && !context().replica().isSlave();
     }
 
-    boolean isFollowing()
+    public boolean isFollowing()
     {
         return isReady() && !isMaster() && context().replica().peerCount > 0;
     }
@@ -92,7 +94,7 @@ final class SimulatedReplica extends SimulatedServer
     }
 
     /** Whether it serves clients as a leader. */
-    boolean isLeader()
+    public boolean isLeader()
     {
         return isReady() && null != view.node().leadership() && !context().positions().term().isFollowing();
     }
@@ -104,42 +106,42 @@ final class SimulatedReplica extends SimulatedServer
     }
 
     /** Let one agent stand still, as behind a slow disk. */
-    void stall(final int agent, final long durationNs)
+    public void stall(final int agent, final long durationNs)
     {
         record(TraceKind.AGENT_STALLED);
         stalledAgent = agent;
         stallEndNs = simulation.nowNs() + durationNs;
     }
 
-    long logId()
+    public long logId()
     {
         return broker().logId();
     }
 
     /** Start of the next record. */
-    long endPosition()
+    public long endPosition()
     {
         return next(context().positions().append().get());
     }
 
-    long durablePosition()
+    public long durablePosition()
     {
         return next(context().positions().durable().get());
     }
 
     /** Up to which it has ever had the log. */
-    long highestPosition()
+    public long highestPosition()
     {
-        return highestPosition;
+        return null == broker() ? highestPosition : Math.max(highestPosition, endPosition());
     }
 
-    LogComparison log()
+    public LogComparison log()
     {
         return new LogComparison(storage, DIRECTORY, context().journal().get(JournalContext.SEGMENT_LENGTH));
     }
 
     /** Die, and start again after a time. */
-    void die(final boolean isPowerLoss, final long downNs)
+    public void die(final boolean isPowerLoss, final long downNs)
     {
         if (isAlive())
         {
@@ -157,7 +159,7 @@ final class SimulatedReplica extends SimulatedServer
     }
 
     /** Die in the middle of one of the next accesses to the storage. */
-    void dieInStorage(final boolean isPowerLoss)
+    public void dieInStorage(final boolean isPowerLoss)
     {
         dieAt(isAlive() ? random.nextLong(1, 60) : 0, isPowerLoss);
     }
@@ -174,7 +176,7 @@ final class SimulatedReplica extends SimulatedServer
         }
     }
 
-    void close()
+    public void close()
     {
         if (null != broker())
         {
@@ -186,13 +188,13 @@ final class SimulatedReplica extends SimulatedServer
     }
 
     /** Flip a bit that a checksum covers, in a full segment; while it runs, only where it has verified the log. */
-    void rot(final boolean isRestarted)
+    public void rot(final boolean isRestarted)
     {
         rot(isRestarted, random.nextInt(1, 4));
     }
 
     /** A start restores the last full segment from the window, as far as that still holds it. */
-    void rot(final boolean isRestarted, final int segmentsBack)
+    public void rot(final boolean isRestarted, final int segmentsBack)
     {
         final int segmentLength = log().segmentLength();
         final long count = (isRestarted ? durablePosition() : context().counters().checkpointPosition().get()) /
@@ -217,7 +219,7 @@ final class SimulatedReplica extends SimulatedServer
     }
 
     /** Let the next start of a dead replica read its whole log. */
-    void deleteSnapshots()
+    public void deleteSnapshots()
     {
         final SnapshotStore snapshots = new SnapshotStore(storage, DIRECTORY);
         LongStream.of(snapshots.positions()).mapToObj(snapshots::file).forEach(storage::delete);
@@ -325,6 +327,7 @@ final class SimulatedReplica extends SimulatedServer
     private boolean isExpected(final Throwable error)
     {
         return hasBadDisk && error instanceof JournalException fault && (JournalException.Kind.FULL == fault.kind() ||
-            fault.getMessage().contains("built again") || fault.getMessage().contains("not served"));
+            fault.getMessage().contains("built again") || fault.getMessage().contains("not served") ||
+            lostPositions.stream().anyMatch((position) -> fault.getMessage().contains("position " + position + " ")));
     }
 }

@@ -22,18 +22,18 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Replicas of one log, NameServers and clients in one simulation. */
-abstract class SimulatedSet
+public abstract class SimulatedSet
 {
     final Simulation simulation;
-    final SimulatedNetwork network;
+    public final SimulatedNetwork network;
     final BrokerSwarm swarm;
     final History history;
-    final List<SimulatedNameServer> nameServers;
-    final List<SimulatedReplica> replicas = new ArrayList<>();
+    public final List<SimulatedNameServer> nameServers;
+    public final List<SimulatedReplica> replicas = new ArrayList<>();
     final List<SimulatedPublisher> publishers = new ArrayList<>();
     final List<ReplicaReader> readers = new ArrayList<>();
     /** Of all replicas, from their next start on. */
-    Consumer<BrokerContext> settings = (ctx) -> {};
+    public Consumer<BrokerContext> settings = (ctx) -> {};
     int nextClient = 1;
 
     private final long[] groupOffsets;
@@ -57,7 +57,7 @@ abstract class SimulatedSet
     abstract void pass(long durationNs);
 
     /** Wait until all replicas have the same log, byte for byte, and return the one that writes it. */
-    abstract SimulatedReplica awaitEqualLogs();
+    public abstract SimulatedReplica awaitEqualLogs();
 
     abstract void onFrame(int senderId, int receiverId, DirectBuffer buffer, int offset, int length);
 

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 /**
  * Maps the window in the simulated storage of a broker, for one subscriber.
  */
-final class SimulatedWindowMapper implements WindowMapper
+public final class SimulatedWindowMapper implements WindowMapper
 {
     private final Supplier<SimulatedStorageIo> storages;
     private SimulatedStorageIo storage;
@@ -28,7 +28,7 @@ final class SimulatedWindowMapper implements WindowMapper
     /**
      * @param storages gives the storage of the subscriber's broker.
      */
-    SimulatedWindowMapper(final Supplier<SimulatedStorageIo> storages)
+    public SimulatedWindowMapper(final Supplier<SimulatedStorageIo> storages)
     {
         this.storages = storages;
     }
@@ -57,7 +57,7 @@ final class SimulatedWindowMapper implements WindowMapper
     }
 
     /** The storage copies its files when a process ends. A real mapping shows what the next broker writes. */
-    void followRestart()
+    public void followRestart()
     {
         if (null != mapping && hasFile(mapping.capacity()) && node != storage.nodeOf(path) && epoch != storedEpoch())
         {

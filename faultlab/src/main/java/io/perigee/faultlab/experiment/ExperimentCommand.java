@@ -224,7 +224,13 @@ public abstract class ExperimentCommand implements Callable<Integer>
         }
         out.println(passedAndFailed(progress, firstRun));
         out.flush();
-        return 0 == progress.failed() ? ExitCode.OK : ExitCode.FAILED;
+        return 0 == progress.failed() && isSufficient(progress.counts()) ? ExitCode.OK : ExitCode.FAILED;
+    }
+
+    /** Whether the runs together have covered what they must. */
+    protected boolean isSufficient(final Counts counts)
+    {
+        return true;
     }
 
     private static String passedAndFailed(final ExperimentProgress progress, final long firstRun)

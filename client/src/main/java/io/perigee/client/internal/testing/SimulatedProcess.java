@@ -18,6 +18,12 @@ public interface SimulatedProcess extends NanoClock
     /** Run a task soon, outside the cycles of the agents. */
     void execute(Runnable task);
 
+    /** Whether the next task of a pool may start while an earlier one waits, as with several threads. */
+    default boolean overlapsTasks()
+    {
+        return false;
+    }
+
     /** The client has set a timer, which must not be skipped. */
     void onTimer(long delayNs);
 

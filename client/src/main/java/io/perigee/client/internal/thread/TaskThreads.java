@@ -161,7 +161,7 @@ public final class TaskThreads implements Executor
     {
         if (clock instanceof SimulatedProcess process)
         {
-            process.execute(this::runSimulated);
+            process.execute(process.overlapsTasks() ? this::runOverlapping : this::runSimulated);
             return;
         }
 
@@ -194,6 +194,25 @@ public final class TaskThreads implements Executor
         {
             threadCount.decrementAndGet();
             endSearch();
+        }
+    }
+
+    /** One simulated task, which others overtake while it waits. */
+    private void runOverlapping()
+    {
+        final Runnable task = tasks.poll();
+        endSearch();
+        try
+        {
+            if (null != task)
+            {
+                task.run();
+            }
+        }
+        finally
+        {
+            threadCount.decrementAndGet();
+            wakeOne();
         }
     }
 

@@ -1,0 +1,36 @@
+package io.perigee.broker.everything;
+
+import io.perigee.broker.everything.fault.FaultKind;
+import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.world.Topology;
+import org.junit.jupiter.api.Test;
+
+import java.util.EnumSet;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class EverythingReplayTest
+{
+    @Test
+    void shouldRepeatARunOfAllFeaturesExactlyAlsoWhenItsEventsArePrinted()
+    {
+        final Plan plan = new Plan(1, Topology.ONE_BROKER, EnumSet.allOf(Feature.class),
+            EnumSet.of(FaultKind.POWER_LOSS, FaultKind.SLOW_LISTENER, FaultKind.CLIENT_LEAVES));
+        final EverythingRun first = new EverythingRun(plan, null);
+        final EverythingRun second = new EverythingRun(plan, (line) -> {});
+
+        first.run();
+        second.run();
+
+        assertEquals(first.traceHash(), second.traceHash());
+    }
+
+    @Test
+    void shouldNameThePairsThatHaveNeverMet()
+    {
+        final String pair = Coverage.pair(Feature.DELAY, FaultKind.DAMAGE);
+
+        assertEquals(List.of(pair), new Coverage((each) -> pair.equals(each) ? 0 : 1).missing());
+    }
+}

@@ -1,0 +1,34 @@
+package io.perigee.broker.everything;
+
+import io.perigee.sim.Seeds;
+import org.junit.jupiter.api.Test;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class EverythingSimulationTest
+{
+    @Test
+    void shouldKeepItsPromisesUnderFaults()
+    {
+        final Map<String, Long> pairs = new HashMap<>();
+        final long[] seeds = Seeds.all(Seeds.count(40, Coverage.SEEDS_FOR_ALL_PAIRS)).toArray();
+        for (final long seed : seeds)
+        {
+            final EverythingRun run = new EverythingRun(Plan.draw(seed, List.of()), null);
+            assertDoesNotThrow(run::run, "replay: scripts/faultlab everything --events --seeds 1 --seed " + seed);
+            run.pairs().forEach((pair) -> pairs.merge(pair, 1L, Long::sum));
+        }
+
+        if (seeds.length >= Coverage.SEEDS_FOR_ALL_PAIRS)
+        {
+            final Coverage coverage = new Coverage((pair) -> pairs.getOrDefault(pair, 0L));
+            System.out.println(coverage);
+            assertEquals(List.of(), coverage.missing());
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.perigee.broker.everything;
+
+import io.perigee.broker.everything.fault.FaultKind;
+import io.perigee.broker.everything.workload.Feature;
+import io.perigee.broker.everything.world.Topology;
+import io.perigee.sim.Simulation;
+
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** What a seed has drawn. */
+public record Plan(long seed, Topology topology, Set<Feature> features, Set<FaultKind> faults)
+{
+    private static final double FEATURE_SHARE = 0.14;
+
+    /** The topologies, features and faults of a list with commas. */
+    public static List<Enum<?>> parse(final String names)
+    {
+        final List<Enum<?>> known =
+            Stream.of(Topology.values(), Feature.values(), FaultKind.values()).<Enum<?>>flatMap(Stream::of).toList();
+        return Stream.of(names.split(",")).filter((name) -> !name.isEmpty())
+            .<Enum<?>>map((name) -> known.stream().filter((each) -> name.equalsIgnoreCase(each.name())).findAny()
+            .orElseThrow(() -> new IllegalArgumentException("'" + name + "' is none of " + known))).toList();
+    }
+
+    /**
+     * Each choice has its own random numbers, so a new feature or fault does not change the others of a seed.
+     *
+     * @param wanted are drawn in any case.
+     */
+    public static Plan draw(final long seed, final List<Enum<?>> wanted)
+    {
+        final Simulation source = new Simulation(seed);
+
+        final ToDoubleFunction<Enum<?>> lot =
+            (each) -> wanted.contains(each) ? 0 : source.random(each.name()).nextDouble();
+        final Topology topology = Stream.of(Topology.values()).min(Comparator.comparingDouble(lot)).orElseThrow();
+        final Set<Feature> features = EnumSet.allOf(Feature.class);
+        features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= FEATURE_SHARE);
+        final Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
+        faults.removeIf((each) -> lot.applyAsDouble(each) >= each.share(topology));
+        return new Plan(seed, topology, features, faults.isEmpty() ? EnumSet.of(FaultKind.CRASH) : faults);
+    }
+}

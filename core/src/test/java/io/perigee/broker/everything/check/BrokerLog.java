@@ -1,0 +1,150 @@
+package io.perigee.broker.everything.check;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The committed records of one broker and its replicas, and the rules for what may enter and leave them. */
+public final class BrokerLog
+{
+    /** Clocks and due times are rounded to milliseconds. */
+    private static final long ROUNDING_MS = 2;
+
+    public final String broker;
+    public final List<Stored> records = new ArrayList<>();
+    public long endPosition;
+    public int takeBackCount;
+
+    private final Checker checker;
+    private final Map<Integer, StoredTopic> topics = new TreeMap<>();
+    /** By the time of a start or election: how wrong a clock could be then. */
+    private final TreeMap<Long, Long> termErrorsMs = new TreeMap<>();
+    private int removedCount;
+    private long clockErrorMs;
+
+    BrokerLog(final Checker checker, final String broker)
+    {
+        this.checker = checker;
+        this.broker = broker;
+    }
+
+    public void onTerm()
+    {
+        termErrorsMs.merge(checker.nowMs(), clockErrorMs, Long::sum);
+    }
+
+    public void onClockStep(final long stepMs)
+    {
+        clockErrorMs += Math.abs(stepMs);
+    }
+
+    public void onTopic(final int topicId, final String name, final long position)
+    {
+        topics.put(topicId, new StoredTopic(this, name, position));
+    }
+
+    public void onTopicDeleted(final int topicId, final long position)
+    {
+        topics.get(topicId).deletePosition = position;
+    }
+
+    public void onLastValues(final int topicId, final long position)
+    {
+        final StoredTopic topic = topics.get(topicId);
+        topic.lastValuesPosition = Math.min(topic.lastValuesPosition, position);
+    }
+
+    public void onRecord(final Sent sent, final int topicId, final int queueId, final long offset, final long position)
+    {
+        final Stored record = new Stored(sent, topics.get(topicId), queueId, offset, position);
+        checker.note(() -> "stored " + sent.id + " of " + sent.sender + " in " + record);
+        if (!record.isWaiting() && record.topic.exists())
+        {
+            final List<Stored> queue = record.topic.queue(queueId);
+            checker.require(queue.size() == offset, Verdict.MISPLACED, () -> record + " follows " + queue.size());
+            if (sent.topic.equals(record.topic.name))
+            {
+                checkPlace(record, queue);
+                checkIntent(sent);
+            }
+            queue.add(record);
+        }
+        sent.records.add(record);
+        records.add(record);
+    }
+
+    /** Retention has removed the records before a position. */
+    public void onRemoved(final long position)
+    {
+        while (removedCount < records.size() && records.get(removedCount).position < position)
+        {
+            records.get(removedCount++).isRemoved = true;
+        }
+    }
+
+    /** The only copy of a record is damaged. */
+    public void onDamaged(final long position)
+    {
+        records.forEach((record) -> record.isDamaged |= position == record.position);
+    }
+
+    /**
+     * The broker continues with a shorter log.
+     *
+     * @param safePosition before which the fault may not take a message that was acknowledged or delivered.
+     */
+    public void onTakenBack(final long position, final long safePosition)
+    {
+        checker.note(() -> broker + " is taken back from " + endPosition + " to " + position);
+        for (final Stored record : records)
+        {
+            record.isTakenBack = record.position >= position;
+            checker.require(!record.isTakenBack || !record.isPromised || record.position >= safePosition,
+                Verdict.LOST, () -> "the log has dropped " + record.sent);
+            record.mayBeLost = record.position >= safePosition;
+            record.sent.recallPosition = record.sent.recallPosition > position ? 0 : record.sent.recallPosition;
+        }
+        records.removeIf((record) -> record.isTakenBack);
+        removedCount = Math.min(removedCount, records.size());
+        topics.values().forEach((topic) -> topic.takeBack(position));
+        endPosition = position;
+        takeBackCount++;
+    }
+
+    /** The entries of a queue; none if its topic does not exist. */
+    public List<Stored> queue(final String name, final int queueId)
+    {
+        return topic(name).map((topic) -> topic.queue(queueId)).orElse(List.of());
+    }
+
+    Optional<StoredTopic> topic(final String name)
+    {
+        return topics.values().stream().filter((topic) -> topic.exists() && name.equals(topic.name)).findAny();
+    }
+
+    private void checkPlace(final Stored record, final List<Stored> queue)
+    {
+        final Sent sent = record.sent;
+        final Stored earlier = sent.current();
+        checker.require(null == earlier || earlier.isWaiting(), Verdict.DOUBLED, () -> sent + " and " + record);
+        checker.require(null == sent.place || sent.isDeferred() || sent.place.equals(record.place),
+            Verdict.MISPLACED, () -> sent + " for " + sent.place + " is in " + record);
+        checker.require(null == sent.previous || !queue.isEmpty() && sent.previous == queue.get(queue.size() - 1).sent,
+            Verdict.TORN, () -> sent + " does not follow " + sent.previous);
+    }
+
+    private void checkIntent(final Sent sent)
+    {
+        checker.require(null == sent.refusal, Verdict.UNWANTED, () -> "refused with " + sent.refusal + ": " + sent);
+        checker.require(0 == sent.recallPosition, Verdict.UNWANTED, () -> "recalled: " + sent);
+        checker.require(!sent.isTransactional || Boolean.TRUE.equals(sent.isCommitted),
+            Verdict.UNWANTED, () -> "not committed: " + sent);
+
+        // A wrong clock counts only across a start or an election.
+        final long earlyMs = sent.sentMs + sent.delayMs - checker.nowMs();
+        checker.require(earlyMs <= termErrorsMs.tailMap(sent.sentMs).values().stream().reduce(ROUNDING_MS, Long::sum),
+            Verdict.EARLY, () -> "by " + earlyMs + " ms: " + sent);
+    }
+}

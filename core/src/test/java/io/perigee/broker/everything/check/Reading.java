@@ -1,0 +1,122 @@
+package io.perigee.broker.everything.check;
+
+import io.perigee.client.Admin;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The messages of a topic that a group or a single reader must consume, and those that it has consumed. */
+public final class Reading
+{
+    public final String name;
+
+    final Checker checker;
+    final String topic;
+    final Predicate<Sent> filter;
+
+    private final Set<Sent> seen = new HashSet<>();
+    /** Failed messages that the only member has in its memory, so that it needs no record of them. */
+    private final Set<Sent> held = new HashSet<>();
+    private final Set<Stored> waived = new HashSet<>();
+    /** The number of the last event in which a message was consumed. */
+    private final Map<Sent, Long> consumed = new HashMap<>();
+    private final Map<Stored, Repeat> repeats = new HashMap<>();
+    private long eventCount;
+    private int firstId;
+    private int riskCount;
+
+    /** A reset demands a message again after an event, unless the log loses the reset. */
+    private record Repeat(long event, int takeBackCount)
+    {
+    }
+
+    public Reading(final Checker checker, final String name, final String topic, final Predicate<Sent> filter)
+    {
+        this.checker = checker;
+        this.name = name;
+        this.topic = topic;
+        this.filter = filter;
+    }
+
+    /** The group need not get the messages that were sent so far. */
+    public void startNow()
+    {
+        firstId = checker.sends.count() + 1;
+    }
+
+    public void onFailed(final Sent sent)
+    {
+        held.add(sent);
+    }
+
+    /** A member may give its queues up, with the messages in its memory. */
+    public void onQueuesAtRisk()
+    {
+        riskCount++;
+    }
+
+    /** The application is done with a message. */
+    public void onConsumed(final Sent sent)
+    {
+        consumed.put(sent, ++eventCount);
+    }
+
+    /**
+     * An operator starts to move the group to an offset.
+     *
+     * @return to be run if the reset succeeds.
+     */
+    public Runnable onReset(final BrokerLog log, final int queueCount, final long offset)
+    {
+        final Repeat repeat = new Repeat(eventCount, log.takeBackCount);
+        final List<Stored> records = IntStream.range(0, queueCount).boxed()
+            .flatMap((queueId) -> log.queue(topic, queueId).stream()).toList();
+        records.stream().filter((record) -> record.offset < offset).forEach(waived::add);
+        onQueuesAtRisk();
+        return () -> records.forEach((record) -> repeats.put(record, repeat));
+    }
+
+    public Stream<Violation> debts()
+    {
+        return checker.topics(topic).flatMap((stored) -> stored.queues.values().stream()).flatMap(List::stream)
+            .filter((record) -> wants(record) && isOwed(record))
+            .map((record) -> new Violation(Verdict.UNREAD, name + (consumed.containsKey(record.sent) ?
+                " after a reset" : seen.contains(record.sent) ? " again" : "") + " lacks " + record.sent));
+    }
+
+    void onSeen(final Sent sent)
+    {
+        seen.add(sent);
+    }
+
+    boolean lacks(final Stored record)
+    {
+        return !seen.contains(record.sent) && wants(record);
+    }
+
+    private boolean wants(final Stored record)
+    {
+        return record.sent.id >= firstId && filter.test(record.sent) && !waived.contains(record);
+    }
+
+    private boolean isOwed(final Stored record)
+    {
+        final Long event = consumed.get(record.sent);
+        final Stored copy = record.sent.last((each) -> each.topic.name.endsWith("%" + name));
+        if (null != copy)
+        {
+            return null == event && !copy.isGone() && !copy.topic.name.startsWith(Admin.DEAD_LETTER_TOPIC_PREFIX);
+        }
+
+        final Repeat repeat = repeats.get(record);
+        final boolean isHeld = null == event && 1 == riskCount && held.contains(record.sent);
+        return isHeld || !record.isGone() && (null == event ||
+            null != repeat && event <= repeat.event && repeat.takeBackCount == record.topic.log.takeBackCount);
+    }
+}

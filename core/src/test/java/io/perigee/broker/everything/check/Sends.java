@@ -1,0 +1,128 @@
+package io.perigee.broker.everything.check;
+
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The messages of all senders, and the rules for their answers. */
+public final class Sends
+{
+    /** Stands for a queue offset that the answer does not have. */
+    public static final long NO_OFFSET = -1;
+
+    private static final Set<ErrorCode> UNCERTAIN =
+        Set.of(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.SLAVE_NOT_AVAILABLE, ErrorCode.NO_REPLY);
+
+    private final Checker checker;
+    private final List<Sent> messages = new ArrayList<>();
+
+    Sends(final Checker checker)
+    {
+        this.checker = checker;
+    }
+
+    /** @param sender names one life of a client, whose messages to one queue keep their order. */
+    public Sent create(final String sender, final String topic, final int length)
+    {
+        messages.add(new Sent(messages.size() + 1, sender, topic, length, checker.nowMs()));
+        return messages.get(messages.size() - 1);
+    }
+
+    public int count()
+    {
+        return messages.size();
+    }
+
+    public Sent identify(final RecordView record)
+    {
+        final byte[] body = new byte[record.bodyLength()];
+        record.buffer().getBytes(record.bodyOffset(), body);
+        return identify(record.userFlag(), body);
+    }
+
+    public Sent identify(final int id, final byte[] body)
+    {
+        checker.require(id > 0 && id <= messages.size() && Arrays.equals(body, messages.get(id - 1).body()),
+            Verdict.INVENTED, () -> "message " + id + " was not sent with these " + body.length + " bytes");
+        return messages.get(id - 1);
+    }
+
+    public void onAcknowledged(final Sent sent, final long offset)
+    {
+        checker.note(() -> "acknowledged " + sent.id);
+        final Predicate<Stored> counts =
+            (each) -> sent.topic.equals(each.topic.name) && (!each.isTakenBack || each.mayBeLost);
+        checker.require(null != sent.last(counts), Verdict.LOST, () -> "acknowledged, and not committed: " + sent);
+        final Stored record = sent.records.stream().filter(counts)
+            .filter((each) -> NO_OFFSET == offset || offset == each.offset).findFirst().orElse(null);
+        checker.require(null != record, Verdict.MISPLACED, () -> "acknowledged at " + offset + ": " + sent);
+        record.isPromised = true;
+        sent.isAcknowledged = true;
+        if (isOrdered(sent) && !record.isTakenBack)
+        {
+            for (final Stored other : record.topic.queue(record.place.queueId()))
+            {
+                checker.require(other.sent.id < sent.id == other.offset < record.offset || !isOrdered(other.sent) ||
+                    !sent.sender.equals(other.sent.sender), Verdict.REORDERED, () -> sent + " and " + other.sent);
+            }
+        }
+    }
+
+    public void onFailed(final Sent sent, final ErrorCode code)
+    {
+        checker.note(() -> "failed " + sent.id + " of " + sent.sender + ": " + code);
+        if (!UNCERTAIN.contains(code))
+        {
+            checker.onRefused(sent.sender, code);
+            sent.refusal = code;
+            checker.require(null == sent.current(), Verdict.UNWANTED, () -> "refused with " + code + ": " + sent);
+        }
+    }
+
+    public void onRecallSent(final Sent sent)
+    {
+        sent.mayBeRecalled = true;
+    }
+
+    public void onRecalled(final Sent sent)
+    {
+        checker.note(() -> "recalled " + sent.id);
+        final Stored record = sent.current();
+        if (null != record)
+        {
+            checker.require(record.isWaiting(), Verdict.UNWANTED, () -> "recalled after its delivery: " + sent);
+            sent.recallPosition = record.topic.log.endPosition;
+        }
+    }
+
+    Stream<Violation> debts()
+    {
+        return messages.stream().map(Sends::debt).filter(Objects::nonNull);
+    }
+
+    private static Violation debt(final Sent sent)
+    {
+        final Stored record = sent.current();
+        if (null == record)
+        {
+            return null == sent.previous || null == sent.previous.current() ?
+                null : new Violation(Verdict.TORN, "the batch ends with " + sent.previous);
+        }
+
+        final boolean isWanted = sent.isTransactional ? Boolean.TRUE.equals(sent.isCommitted) : !sent.mayBeRecalled;
+        return isWanted && record.isWaiting() && !record.isGone() ?
+            new Violation(Verdict.LOST, "never enters its queue: " + sent) : null;
+    }
+
+    private static boolean isOrdered(final Sent sent)
+    {
+        return sent.isAcknowledged && null != sent.place && !sent.isDeferred();
+    }
+}

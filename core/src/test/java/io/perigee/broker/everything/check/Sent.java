@@ -1,0 +1,95 @@
+package io.perigee.broker.everything.check;
+
+import io.perigee.broker.history.MessageContent;
+import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A message, with the intent of its sender and its records. The user flag is its id, which decides body and tag. */
+public final class Sent
+{
+    public final int id;
+    public final String topic;
+    /** 0 for the marker that deletes a key. */
+    public final int length;
+    public String key;
+    /** The queue that the sender has named; null if the client or the broker may choose. */
+    public Place place;
+    public long delayMs;
+    public boolean isTransactional;
+    /** The outcome of the local transaction; null while it has none. */
+    public Boolean isCommitted;
+    /** The preceding message of its batch. */
+    public Sent previous;
+
+    final String sender;
+    final long sentMs;
+    final List<Stored> records = new ArrayList<>();
+    ErrorCode refusal;
+    boolean isAcknowledged;
+    boolean mayBeRecalled;
+    /** The log has a confirmed recall before this position; 0 without one. */
+    long recallPosition;
+
+    Sent(final int id, final String sender, final String topic, final int length, final long sentMs)
+    {
+        this.id = id;
+        this.sender = sender;
+        this.topic = topic;
+        this.length = length;
+        this.sentMs = sentMs;
+        key = "k" + id;
+    }
+
+    public String tag()
+    {
+        return "tag-" + id % 3;
+    }
+
+    public byte[] body()
+    {
+        final byte[] body = new byte[length];
+        if (length > 0)
+        {
+            MessageContent.writeBody(new UnsafeBuffer(body), 0, id, length);
+        }
+        return body;
+    }
+
+    public boolean isStored()
+    {
+        return null != current();
+    }
+
+    public boolean isDeferred()
+    {
+        return delayMs > 0 || isTransactional;
+    }
+
+    @Override
+    public String toString()
+    {
+        return "message " + id + " of " + sender + " at " + sentMs + " ms " + records;
+    }
+
+    /** The newest record in its own topic that was not taken back; null without one. */
+    Stored current()
+    {
+        return last((record) -> !record.isTakenBack && topic.equals(record.topic.name));
+    }
+
+    Stored last(final Predicate<Stored> condition)
+    {
+        for (int i = records.size() - 1; i >= 0; i--)
+        {
+            if (condition.test(records.get(i)))
+            {
+                return records.get(i);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,73 @@
+package io.perigee.broker.everything.fault;
+
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.ReplicaSet;
+import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.sim.server.SimulatedServer;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/** The master dies, the slave with the longest log takes its place, and the old master returns. */
+final class Promotion extends Fault
+{
+    private static final long TIMEOUT_NS = SECONDS.toNanos(3);
+
+    private final ReplicaSet set;
+
+    Promotion(final Scene scene)
+    {
+        super(scene);
+        set = (ReplicaSet)cluster.set;
+    }
+
+    @Override
+    public boolean inject()
+    {
+        final SimulatedReplica old = set.master;
+        final List<SimulatedReplica> slaves = set.slaves();
+        if (!old.isReady() || !replicas.stream().allMatch(Promotion::hasSpace) || !slaves.stream().allMatch(
+            (slave) -> slave.isFollowing() && slave.endPosition() >= Math.max(1, slave.highestPosition())))
+        {
+            return false;
+        }
+
+        old.isHeld = true;
+        old.die(false, 0);
+        final boolean isLost = world.await(() -> slaves.stream().allMatch(
+            (slave) -> slave.isReady() && !slave.isFollowing() && slave.context().replica().isMasterLost), TIMEOUT_NS);
+        if (isLost)
+        {
+            promote(Collections.max(slaves, Comparator.comparing(SimulatedReplica::endPosition)), slaves);
+        }
+        old.isHeld = false;
+        return isLost;
+    }
+
+    private void promote(final SimulatedReplica chosen, final List<SimulatedReplica> slaves)
+    {
+        world.note(() -> "of " + chosen);
+        set.master = chosen;
+        if (0 == set.requiredSlaves)
+        {
+            cluster.observer(chosen).mayLoseFrom(chosen.endPosition());
+        }
+        final boolean isDone = world.await(() ->
+        {
+            chosen.context().replica().isPromoted = !chosen.isMaster();
+            return chosen.isMaster() && chosen.isReady() &&
+                slaves.stream().allMatch((slave) -> slave.isReady() && slave.logId() == chosen.logId());
+        }, 5 * TIMEOUT_NS);
+        world.checker.require(isDone, Verdict.STUCK, () -> "the promotion does not end: " + replicas);
+        // The NameServers must have seen it before the old master returns.
+        world.pass(MAX_DURATION_NS / 3);
+    }
+
+    private static boolean hasSpace(final SimulatedReplica replica)
+    {
+        return replica.storage.usableSpaceBytes(SimulatedServer.DIRECTORY) > Integer.MAX_VALUE;
+    }
+}

@@ -1,0 +1,74 @@
+package io.perigee.broker.everything.fault;
+
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.journal.inspect.BackupReport;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalBackup;
+import io.perigee.journal.storage.SimulatedStorageIo;
+import io.perigee.journal.storage.StorageFile;
+import io.perigee.sim.server.SimulatedServer;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/** A backup of a running broker later replaces its directory. */
+final class Restore extends Fault
+{
+    private static final Path BACKUP = Path.of("/sim/backup");
+
+    private boolean isPending;
+
+    Restore(final Scene scene)
+    {
+        super(scene);
+    }
+
+    @Override
+    public boolean inject()
+    {
+        final SimulatedReplica replica = drawReplica();
+        if (isPending || !replica.isReady())
+        {
+            return false;
+        }
+        final SimulatedStorageIo source = replica.storage.copy();
+        source.capacityBytes(Long.MAX_VALUE);
+        final long forcedPosition = replica.durablePosition();
+        final BackupReport report =
+            new JournalBackup(source, SimulatedServer.DIRECTORY, BACKUP, InspectionListener.NONE).run();
+        if (!report.verification().isWhole())
+        {
+            world.checker.require(scene.has(FaultKind.DAMAGE), Verdict.LOST, () -> "the backup is damaged: " + report);
+            return false;
+        }
+
+        isPending = true;
+        scene.later(() ->
+        {
+            world.note(() -> "RESTORE of " + replica.address() + " to " + report.endPosition());
+            isPending = false;
+            replica.die(false, drawDurationNs());
+            replica.storage = diskWithBackup(source);
+            cluster.observer(replica).mayLoseFrom(forcedPosition);
+        });
+        return true;
+    }
+
+    private static SimulatedStorageIo diskWithBackup(final SimulatedStorageIo source)
+    {
+        final SimulatedStorageIo disk = new SimulatedStorageIo();
+        for (final Path file : source.files().stream().filter((each) -> each.startsWith(BACKUP)).toList())
+        {
+            final Path target = SimulatedServer.DIRECTORY.resolve(BACKUP.relativize(file));
+            disk.createDirectories(target.getParent(), true);
+            try (StorageFile copy = disk.create(target))
+            {
+                copy.write(0, ByteBuffer.wrap(source.content(file)));
+                copy.force(0, copy.lengthBytes());
+            }
+            disk.forceDirectory(target.getParent());
+        }
+        return disk;
+    }
+}

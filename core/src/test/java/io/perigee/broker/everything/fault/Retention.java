@@ -1,0 +1,26 @@
+package io.perigee.broker.everything.fault;
+
+import io.perigee.broker.LogAccess;
+import io.perigee.journal.JournalContext;
+
+/** The logs are limited to a few segments, and a flood pushes old messages out. */
+final class Retention extends Fault
+{
+    private final long length;
+
+    Retention(final Scene scene)
+    {
+        super(scene);
+        length = random.nextLong(3, 8) * cluster.swarm.segmentLength();
+        cluster.addSettings((ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, length));
+        replicas.forEach((replica) -> cluster.observer(replica).mayRemove = true);
+        world.operator.requireTopic(Flood.TOPIC, 1);
+    }
+
+    @Override
+    public boolean inject()
+    {
+        Flood.send(world, world.any(cluster.brokers), random.nextLong(length / 2, 2 * length), MAX_DURATION_NS / 4);
+        return replicas.stream().anyMatch((each) -> each.isReady() && LogAccess.of(each.broker()).minPosition() > 0);
+    }
+}

@@ -1,0 +1,56 @@
+package io.perigee.broker.everything.fault;
+
+import io.perigee.broker.everything.check.BrokerLog;
+import io.perigee.broker.everything.check.Stored;
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.server.SimulatedServer;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/** The followers get smaller disks than the leader. The log must still grow past their size while messages wait. */
+final class UnequalDisks extends Fault
+{
+    private static final int FREE_SEGMENTS = 24;
+
+    private boolean isDrawn;
+
+    UnequalDisks(final Scene scene)
+    {
+        super(scene);
+        world.operator.requireTopic(Flood.TOPIC, 1);
+    }
+
+    @Override
+    public boolean inject()
+    {
+        isDrawn = true;
+        return true;
+    }
+
+    @Override
+    public void afterOthers()
+    {
+        if (!isDrawn)
+        {
+            return;
+        }
+        final BrokerLog log = world.checker.log(cluster.brokers.get(0));
+        // The manual asks for five times the length of the waiting messages.
+        final long freeBytes = (long)FREE_SEGMENTS * cluster.swarm.segmentLength() + 5 * log.records.stream()
+            .filter(Stored::isWaiting).map((each) -> each.sent).distinct().mapToLong((sent) -> sent.length + 256).sum();
+        final SimulatedReplica leader = cluster.set.awaitEqualLogs();
+        world.note(() -> "FAULT the followers have " + freeBytes + " bytes free");
+        world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
+        cluster.observer(leader).mayRemove = true;
+        for (final SimulatedReplica replica : replicas.stream().filter((each) -> leader != each).toList())
+        {
+            replica.hasBadDisk = true;
+            replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + freeBytes);
+        }
+        world.checker.require(Flood.send(world, log.broker, 3 * freeBytes / 2, SECONDS.toNanos(8)),
+            Verdict.STUCK, () -> "the followers have no space: " + replicas);
+        replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
+    }
+}

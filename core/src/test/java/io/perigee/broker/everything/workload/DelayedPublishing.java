@@ -1,0 +1,70 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.Sent;
+import io.perigee.broker.everything.world.World;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Publishes delayed messages, and recalls some. */
+final class DelayedPublishing extends Publishing
+{
+    private final Map<Long, Sent> sends = new HashMap<>();
+    private final Map<Long, Sent> recalls = new HashMap<>();
+    private final List<Handle> handles = new ArrayList<>();
+
+    private record Handle(Sent sent, long dueTime, long position)
+    {
+    }
+
+    DelayedPublishing(final World world)
+    {
+        super(world, World.ORDERS, true);
+    }
+
+    @Override
+    void connect()
+    {
+        recalls.clear();
+        super.connect();
+    }
+
+    @Override
+    void send()
+    {
+        final Sent sent = create();
+        sent.delayMs = drawDelayMs();
+        sends.put(offer(sent, random.nextInt(World.QUEUES)), sent);
+        if (!handles.isEmpty() && 0 == random.nextInt(5))
+        {
+            final Handle handle = world.any(handles);
+            final long sequence = publisher.recall(handle.dueTime, handle.position);
+            if (sequence > 0)
+            {
+                checker.sends.onRecallSent(handle.sent);
+                recalls.put(sequence, handle.sent);
+            }
+        }
+    }
+
+    @Override
+    void onAck(final long sequence, final ErrorCode code, final long offset, final long position)
+    {
+        final Sent recalled = recalls.remove(sequence);
+        if (null == recalled)
+        {
+            super.onAck(sequence, code, offset, position);
+            if (ErrorCode.OK == code)
+            {
+                handles.add(new Handle(sends.get(sequence), offset, position));
+            }
+        }
+        else if (ErrorCode.OK == code)
+        {
+            checker.sends.onRecalled(recalled);
+        }
+    }
+}

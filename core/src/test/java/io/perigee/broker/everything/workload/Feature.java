@@ -1,0 +1,70 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.world.World;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The features that a seed draws from, each with its processes. */
+public enum Feature
+{
+    PUBLISH((world) -> List.of(new Publishing(world, World.ORDERS, false))),
+    IDEMPOTENT((world) -> List.of(new Publishing(world, World.ORDERS, true))),
+    CLAIM((world) -> List.of(new Claiming(world))),
+    BATCH((world) -> List.of(new BatchPublishing(world))),
+    LARGE((world) -> List.of(new LargePublishing(world))),
+    DELAY((world) -> List.of(new DelayedPublishing(world))),
+    TRANSACTION((world) -> List.of(new TransactionPublishing(world))),
+    REQUEST((world) -> List.of(new Requesting(world))),
+    RIGHTS((world) -> List.of(new Restricted(world))),
+    SYNC((world) -> List.of(new SyncProducing(world, false))),
+    ASYNC((world) -> List.of(new AsyncProducing(world, false))),
+    KEYED((world) -> List.of(new AsyncProducing(world, true))),
+    ONE_WAY((world) -> List.of(new OneWayProducing(world))),
+    CLASSIC_BATCH((world) -> List.of(new SyncProducing(world, true))),
+    CLASSIC_DELAY((world) -> List.of(new DelayedProducing(world))),
+    CLASSIC_TRANSACTION((world) -> List.of(new TransactionProducing(world))),
+    CLASSIC_REQUEST((world) -> List.of(new RequestProducing(world))),
+    SUBSCRIBE((world) -> List.of(new Subscribing(world, Selection.ALL, false))),
+    DIRECT((world) -> List.of(new DirectSubscribing(world))),
+    GROUP((world) -> members(world, () -> new Subscribing(world, Selection.ALL, true))),
+    TAGS((world) -> List.of(new Subscribing(world, Selection.TAGS, world.random.nextBoolean()))),
+    SQL((world) -> List.of(new Subscribing(world, Selection.SQL, world.random.nextBoolean()))),
+    LAST_VALUES((world) -> List.of(new ValueSubscribing(world, false), new ValuePublishing(world))),
+    CONFLATION((world) -> List.of(new ValueSubscribing(world, true), new ValuePublishing(world))),
+    CLASSIC_LAST_VALUES((world) -> List.of(new ValuePushing(world), new ValuePublishing(world))),
+    CONCURRENT((world) -> members(world, () -> new ConcurrentPushing(world, Selection.ALL))),
+    CLASSIC_TAGS((world) -> members(world, () -> new ConcurrentPushing(world, Selection.TAGS))),
+    CLASSIC_SQL((world) -> members(world, () -> new ConcurrentPushing(world, Selection.SQL))),
+    ORDERLY((world) -> members(world, () -> new OrderlyPushing(world))),
+    RETRIES((world) -> members(world, () -> new Retrying(world, 16))),
+    DEAD_LETTERS((world) -> members(world, () -> new Retrying(world, 1))),
+    NEW_GROUP((world) -> List.of(new LateJoining(world))),
+    BROADCAST((world) -> List.of(new Broadcasting(world))),
+    LITE_PULL((world) -> members(world, () -> new LitePulling(world, false))),
+    MANUAL_COMMIT((world) -> members(world, () -> new LitePulling(world, true))),
+    SEARCH((world) -> List.of(new Searching(world)));
+
+    private final Function<World, List<Workload>> factory;
+
+    Feature(final Function<World, List<Workload>> factory)
+    {
+        this.factory = factory;
+    }
+
+    /** The progress of the first workload counts as a use of the feature. */
+    public List<Workload> create(final World world)
+    {
+        final List<Workload> workloads = factory.apply(world);
+        workloads.forEach((workload) -> workload.name = name().toLowerCase(Locale.ROOT));
+        return workloads;
+    }
+
+    private static List<Workload> members(final World world, final Supplier<Workload> member)
+    {
+        return Stream.generate(member).limit(world.random.nextInt(1, 3)).toList();
+    }
+}

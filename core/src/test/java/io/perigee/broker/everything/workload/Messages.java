@@ -1,0 +1,40 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.Sent;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.common.message.Message;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+/** A message of the history in the forms of both APIs. */
+final class Messages
+{
+    static final String SHARD = "shard";
+
+    static int shard(final Sent sent)
+    {
+        return sent.id % 5;
+    }
+
+    static OutgoingMessage outgoing(final Sent sent)
+    {
+        final OutgoingMessage message = new OutgoingMessage().queueId(null == sent.place ? 0 : sent.place.queueId())
+            .userFlag(sent.id).tagHash(sent.tag().hashCode()).body(new UnsafeBuffer(sent.body()), 0, sent.length)
+            .keys(new UnsafeBuffer(sent.key.getBytes(US_ASCII)), 0, sent.key.length())
+            .property(SHARD, Integer.toString(shard(sent)));
+        return sent.delayMs > 0 ? message.delayMs(sent.delayMs) : message;
+    }
+
+    static Message classic(final Sent sent)
+    {
+        final Message message = new Message(sent.topic, sent.tag(), sent.key, sent.body());
+        message.setFlag(sent.id);
+        message.putUserProperty(SHARD, Integer.toString(shard(sent)));
+        if (sent.delayMs > 0)
+        {
+            message.setDelayTimeMs(sent.delayMs);
+        }
+        return message;
+    }
+}

@@ -1,0 +1,57 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.Place;
+import io.perigee.broker.everything.check.ReaderCursor;
+import io.perigee.broker.everything.check.Reading;
+import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.everything.world.Application;
+import io.perigee.broker.everything.world.World;
+import io.perigee.client.consumer.DefaultMQPushConsumer;
+import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
+import io.perigee.client.consumer.listener.MessageListenerOrderly;
+import io.perigee.common.message.MessageExt;
+
+import java.util.stream.Stream;
+
+/** A member of a group with an orderly listener, which fails now and then. */
+final class OrderlyPushing extends Pushing
+{
+    private Reading reading;
+
+    OrderlyPushing(final World world)
+    {
+        super(world, World.ORDERS, Selection.ALL.selector());
+    }
+
+    @Override
+    public Stream<Violation> debts()
+    {
+        return reading.debts();
+    }
+
+    @Override
+    void configure(final DefaultMQPushConsumer consumer)
+    {
+        reading = checker.group(name, World.ORDERS, Selection.ALL);
+        final Application life = process;
+        final ReaderCursor cursor = new ReaderCursor(reading, life.name, ReaderCursor.Order.ASCENDING);
+        consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
+        {
+            final Place place = Place.of(context.getMessageQueue());
+            cursor.onOrderlyCall(place);
+            world.onListenerCall();
+            cursor.onOrderlyReturn(place);
+            if (!life.isAlive() || 0 == random.nextInt(20))
+            {
+                return ConsumeOrderlyStatus.SUSPEND_CURRENT_QUEUE_A_MOMENT;
+            }
+            for (final MessageExt message : messages)
+            {
+                cursor.onMessage(identify(message), place, message.getQueueOffset());
+                reading.onConsumed(identify(message));
+            }
+            progress++;
+            return ConsumeOrderlyStatus.SUCCESS;
+        });
+    }
+}

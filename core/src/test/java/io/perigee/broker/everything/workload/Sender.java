@@ -1,0 +1,116 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.Sends;
+import io.perigee.broker.everything.check.Sent;
+import io.perigee.broker.everything.world.World;
+import io.perigee.protocol.ErrorCode;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Sends while the faults last, and then until a send succeeds. Each send must be answered. */
+abstract class Sender extends Workload
+{
+    final String topic;
+    final Set<Sent> unanswered = new LinkedHashSet<>();
+
+    private int lastFaultyId;
+    private boolean hasRecovered;
+    private ErrorCode lastFailure;
+
+    Sender(final World world, final String topic)
+    {
+        super(world);
+        this.topic = topic;
+    }
+
+    @Override
+    public void burst()
+    {
+        if (isActive() && process.isRunning())
+        {
+            for (int i = random.nextInt(1, 6); i > 0; i--)
+            {
+                send();
+            }
+            process.actor.wake();
+        }
+    }
+
+    @Override
+    public Stream<String> waiting()
+    {
+        return hasRecovered ? unanswered.stream().map((sent) -> "no answer for " + sent) :
+            Stream.of("no send of " + process.name + " succeeds: " + lastFailure);
+    }
+
+    @Override
+    final void open()
+    {
+        unanswered.clear();
+        connect();
+        process.repeat(500, this::burst);
+    }
+
+    abstract void connect();
+
+    /** Try to send once, without waiting. */
+    abstract void send();
+
+    boolean isActive()
+    {
+        return !hasRecovered;
+    }
+
+    Sent create()
+    {
+        return create(random.nextInt(Long.BYTES, 300));
+    }
+
+    Sent create(final int length)
+    {
+        final Sent sent = checker.sends.create(process.name, topic, length);
+        lastFaultyId = world.isHealed ? lastFaultyId : sent.id;
+        return sent;
+    }
+
+    List<Sent> createBatch()
+    {
+        final List<Sent> batch = Stream.generate(this::create).limit(random.nextInt(2, 4)).toList();
+        IntStream.range(1, batch.size()).forEach((i) -> batch.get(i).previous = batch.get(i - 1));
+        return batch;
+    }
+
+    /** Some are due among the faults, and others wait on the disk until their end. */
+    long drawDelayMs()
+    {
+        return random.nextLong(1, world.isHealed ? 50 : random.nextBoolean() ? 1_500 : 30_000);
+    }
+
+    void onAnswer(final Sent sent, final ErrorCode code, final long offset)
+    {
+        if (!process.isAlive() || !unanswered.remove(sent))
+        {
+            return;
+        }
+        if (ErrorCode.OK == code)
+        {
+            checker.sends.onAcknowledged(sent, sent.isDeferred() ? Sends.NO_OFFSET : offset);
+            onSuccess(sent);
+        }
+        else
+        {
+            lastFailure = code;
+            checker.sends.onFailed(sent, code);
+        }
+    }
+
+    void onSuccess(final Sent sent)
+    {
+        progress++;
+        hasRecovered |= sent.id > lastFaultyId;
+    }
+}

@@ -1,0 +1,76 @@
+package io.perigee.broker.everything.workload;
+
+import io.perigee.broker.everything.check.Checker;
+import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.everything.world.Application;
+import io.perigee.broker.everything.world.World;
+
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** A program that uses one feature, over all the lives of its process. */
+public abstract class Workload
+{
+    /** Null before the first start. */
+    public Application process;
+    /** Counts successful uses of the feature. */
+    public int progress;
+
+    final World world;
+    final Checker checker;
+    final RandomGenerator random;
+    String name;
+
+    Workload(final World world)
+    {
+        this.world = world;
+        checker = world.checker;
+        random = world.random;
+    }
+
+    /** Start the process if it is down, and make the calls that wait. */
+    public void attend()
+    {
+        if (null == process || !process.isAlive())
+        {
+            process = world.launch(name);
+            world.note(() -> process.name + " starts");
+            open();
+        }
+        else if (process.isRunning())
+        {
+            act();
+        }
+    }
+
+    /** Start work that the next fault can meet on its way. Never waits. */
+    public void burst()
+    {
+    }
+
+    /** Whether faults may end the process. */
+    public boolean mayEnd()
+    {
+        return true;
+    }
+
+    /** Describes the calls that have not ended or succeeded since the faults. */
+    public Stream<String> waiting()
+    {
+        return Stream.empty();
+    }
+
+    /** The messages that it must still get. */
+    public Stream<Violation> debts()
+    {
+        return Stream.empty();
+    }
+
+    /** Create the clients of a new process. */
+    abstract void open();
+
+    /** Make calls that wait. */
+    void act()
+    {
+    }
+}

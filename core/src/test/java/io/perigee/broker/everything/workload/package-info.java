@@ -1,0 +1,2 @@
+/** Applications that use one feature each, through the public APIs. */
+package io.perigee.broker.everything.workload;

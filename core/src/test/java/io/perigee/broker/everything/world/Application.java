@@ -1,0 +1,260 @@
+package io.perigee.broker.everything.world;
+
+import io.perigee.client.ClientConfig;
+import io.perigee.client.ClientContext;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.sim.SimulatedActor;
+import io.perigee.sim.SimulatedClock;
+import io.perigee.sim.SimulatedHost;
+import io.perigee.sim.server.SimulatedNameServer;
+import io.perigee.sim.server.SimulatedServer;
+import org.agrona.concurrent.IdleStrategy;
+import org.junit.jupiter.api.function.Executable;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/** One life of a process with clients of either API. Events take the place of its threads. */
+public final class Application implements SimulatedProcess, IdleStrategy
+{
+    private static final long ALERT_NS = MILLISECONDS.toNanos(8);
+    private static final long REST_NS = MILLISECONDS.toNanos(40);
+
+    public final String name;
+    public final String address;
+    public final SimulatedActor actor;
+
+    private final World world;
+    private final SimulatedHost host;
+    private final SimulatedClock clock;
+    private final RandomGenerator random;
+    private final List<IntSupplier> duties = new ArrayList<>();
+    private final List<BooleanSupplier> wishes = new ArrayList<>();
+    private final List<Runnable> killActions = new ArrayList<>();
+    private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
+    private boolean isWanted;
+    private int clientCount;
+    private long deadNs;
+
+    Application(final World world, final String name, final int number)
+    {
+        this.world = world;
+        this.name = name + "." + number;
+        address = "10.1." + (number >> 8) + "." + (number & 0xFF);
+        actor = world.simulation.actor(this.name, this::step).coarse();
+        host = world.network.host(address, actor);
+        clock = world.simulation.clock(address);
+        random = world.simulation.random(address);
+    }
+
+    public PerigeeClient connect()
+    {
+        return PerigeeClient.connect(configure(new ClientContext().transport(host.clientTransport())));
+    }
+
+    /** Run the start of a client of the classic API, which then belongs to this process. */
+    public void start(final ClientConfig client, final Executable start, final Runnable shutdown)
+    {
+        client.setNamesrvAddr(SimulatedNameServer.ADDRESSES);
+        client.setMqClientApiTimeout(300);
+        client.setPersistConsumerOffsetInterval(random.nextInt(20, 1_000));
+        world.starting = this;
+        onExit(shutdown);
+        try
+        {
+            start.execute();
+        }
+        catch (final Throwable failure)
+        {
+            throw new AssertionError(name + " does not start", failure);
+        }
+    }
+
+    /** Step a duty that never waits. */
+    public void poll(final IntSupplier duty)
+    {
+        duties.add(duty);
+    }
+
+    /** Repeat a task after random pauses. */
+    public void repeat(final long maxPauseMs, final Runnable task)
+    {
+        schedule(random.nextLong(MILLISECONDS.toNanos(maxPauseMs)), () ->
+        {
+            task.run();
+            repeat(maxPauseMs, task);
+        });
+    }
+
+    public void onExit(final Runnable action)
+    {
+        exitActions.push(action);
+    }
+
+    public boolean isAlive()
+    {
+        return !actor.isStopped();
+    }
+
+    public boolean isRunning()
+    {
+        return isAlive() && !actor.isPaused();
+    }
+
+    /** Close the clients, which may wait, and end. */
+    public void exit()
+    {
+        while (!exitActions.isEmpty())
+        {
+            exitActions.pop().run();
+        }
+        kill();
+    }
+
+    public void kill()
+    {
+        if (isAlive())
+        {
+            actor.stop();
+            host.crash();
+            killActions.forEach(Runnable::run);
+        }
+    }
+
+    @Override
+    public void add(final IntSupplier agent, final BooleanSupplier wantsCycle)
+    {
+        duties.add(agent);
+        wishes.add(wantsCycle);
+    }
+
+    @Override
+    public void execute(final Runnable task)
+    {
+        schedule(random.nextLong(1, 100_000), task);
+    }
+
+    @Override
+    public boolean overlapsTasks()
+    {
+        return true;
+    }
+
+    @Override
+    public void onTimer(final long delayNs)
+    {
+    }
+
+    @Override
+    public void onKill(final Runnable action)
+    {
+        killActions.add(action);
+    }
+
+    @Override
+    public void onClose()
+    {
+    }
+
+    @Override
+    public long nanoTime()
+    {
+        return clock.nanoTime() + deadNs;
+    }
+
+    @Override
+    public void idle(final int workCount)
+    {
+        idle();
+    }
+
+    /** The clients of a dead process are closed only to free their memory, so their timeouts pass at once. */
+    @Override
+    public void idle()
+    {
+        if (isAlive())
+        {
+            world.block(MILLISECONDS.toNanos(1));
+        }
+        else
+        {
+            deadNs += SECONDS.toNanos(1);
+        }
+    }
+
+    @Override
+    public void reset()
+    {
+    }
+
+    ClientContext configure(final ClientContext context)
+    {
+        return context.nameServers(SimulatedNameServer.ADDRESSES).transportLauncher(host::clientTransport)
+            .datagrams(host.datagramTransport()).nanoClock(this).epochClock(clock).random(random)
+            .idleStrategy(() -> this).clientId(name + "-" + ++clientCount)
+            .maxInFlight(random.nextInt(4, 100)).creditBytes(random.nextInt(4_096, 32_768))
+            .set(ClientContext.ADMIN_TOKEN, SimulatedServer.ADMIN_TOKEN)
+            .set(ClientContext.KEEP_ALIVE_INTERVAL, Cluster.KEEP_ALIVE_NS)
+            .set(ClientContext.LONG_POLL, SECONDS.toNanos(1))
+            .set(ClientContext.SESSION_TIMEOUT, MILLISECONDS.toNanos(700))
+            .set(ClientContext.CONNECT_TIMEOUT, MILLISECONDS.toNanos(400))
+            .set(ClientContext.NAMESERVER_TIMEOUT, MILLISECONDS.toNanos(200))
+            .set(ClientContext.NAMESERVER_RESEND, MILLISECONDS.toNanos(50))
+            .set(ClientContext.ROUTE_INTERVAL, MILLISECONDS.toNanos(700))
+            .set(ClientContext.RECONNECT_MIN, MILLISECONDS.toNanos(20))
+            .set(ClientContext.RECONNECT_MAX, MILLISECONDS.toNanos(200))
+            .set(ClientContext.COMMIT_INTERVAL, MILLISECONDS.toNanos(100))
+            .set(ClientContext.CLOSE_TIMEOUT, MILLISECONDS.toNanos(200));
+    }
+
+    /** Step soon if an agent has been woken. */
+    void checkWishes()
+    {
+        final boolean wasWanted = isWanted;
+        isWanted = false;
+        for (final BooleanSupplier wish : wishes)
+        {
+            isWanted |= wish.getAsBoolean();
+        }
+        actor.idleMaxNs(isWanted ? ALERT_NS : REST_NS);
+        if (isWanted && !wasWanted)
+        {
+            actor.wake();
+        }
+    }
+
+    private void schedule(final long delayNs, final Runnable task)
+    {
+        world.simulation.queue().schedule(delayNs, () ->
+        {
+            if (isRunning())
+            {
+                task.run();
+                checkWishes();
+            }
+            else if (isAlive())
+            {
+                schedule(random.nextLong(REST_NS), task);
+            }
+        });
+    }
+
+    private int step()
+    {
+        int workCount = 0;
+        for (int i = 0; i < duties.size(); i++)
+        {
+            workCount += duties.get(i).getAsInt();
+        }
+        checkWishes();
+        return workCount;
+    }
+}

@@ -1,0 +1,147 @@
+package io.perigee.broker.everything.world;
+
+import io.perigee.broker.BrokerMonitor;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.everything.check.Checker;
+import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.simulation.BrokerSwarm;
+import io.perigee.broker.simulation.RaftSet;
+import io.perigee.broker.simulation.ReplicaSet;
+import io.perigee.broker.simulation.SimulatedReplica;
+import io.perigee.broker.simulation.SimulatedSet;
+import io.perigee.journal.JournalContext;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.sim.NetworkSettings;
+import io.perigee.sim.Simulation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/** The brokers of a run in any topology, each with an observer of its log. */
+public final class Cluster
+{
+    static final long KEEP_ALIVE_NS = MILLISECONDS.toNanos(200);
+
+    /** Any start, election or lost link can cause these refusals. They must end with the faults. */
+    private static final ErrorCode[] PASSING =
+    {
+        ErrorCode.BROKER_UNREACHABLE, ErrorCode.NAMESERVER_UNREACHABLE, ErrorCode.NO_BROKER, ErrorCode.ROUTE_INCOMPLETE,
+        ErrorCode.SESSION_EXPIRED, ErrorCode.SHUTTING_DOWN, ErrorCode.TERM_ENDED, ErrorCode.NOT_MASTER,
+        ErrorCode.NOT_LEADER, ErrorCode.SLAVES_BEHIND, ErrorCode.MESSAGE_UNFINISHED
+    };
+
+    public final Topology topology;
+    public final BrokerSwarm swarm;
+    public final SimulatedSet set;
+    public final List<String> brokers;
+
+    private final Simulation simulation;
+    private final Map<String, LogObserver> observers = new TreeMap<>();
+
+    Cluster(final Simulation simulation, final Checker checker, final Topology topology)
+    {
+        final RandomGenerator random = simulation.random("cluster");
+        this.simulation = simulation;
+        this.topology = topology;
+        // A page of a list of topics needs a frame of the usual length.
+        swarm = Stream.generate(() -> BrokerSwarm.draw(random))
+            .filter((drawn) -> NetworkSettings.ETHERNET_FRAME_LENGTH == drawn.network().maxFrameLengthBytes())
+            .findFirst().orElseThrow();
+        set = topology.create(simulation, swarm, random);
+        set.network.settings(swarm.network().healed());
+        set.settings = this::configure;
+        set.nameServers.forEach((server) -> server.actor().coarse().idleMaxNs(KEEP_ALIVE_NS / 2));
+        brokers = Topology.THREE_BROKERS == topology ? List.of("b0", "b1", "b2") : List.of("b0");
+        brokers.forEach((name) -> observers.put(name, new LogObserver(checker, name)));
+        set.replicas.forEach(this::watch);
+        checker.explain(PASSING);
+    }
+
+    public String nameOf(final SimulatedReplica replica)
+    {
+        return brokers.get((replica.number - 1) % brokers.size());
+    }
+
+    public LogObserver observer(final SimulatedReplica replica)
+    {
+        return observers.get(nameOf(replica));
+    }
+
+    /** Whether a replica is the master or a leader. */
+    public boolean isWriter(final SimulatedReplica replica)
+    {
+        return set instanceof RaftSet ? replica.isLeader() :
+            replica.isMaster() && (!(set instanceof ReplicaSet pair) || pair.master == replica);
+    }
+
+    /** Change the settings of all later starts. */
+    public void addSettings(final Consumer<BrokerContext> settings)
+    {
+        set.settings = set.settings.andThen(settings);
+    }
+
+    /** Check the rules of the topology, and observe the log, after each step of a new replica. */
+    public void watch(final SimulatedReplica replica)
+    {
+        final Runnable rules = set instanceof ReplicaSet pair ? () -> pair.check(replica) : replica.afterAgent;
+        final LogObserver observer = observer(replica);
+        replica.actor().coarse().idleMaxNs(MILLISECONDS.toNanos(12));
+        replica.afterAgent = () ->
+        {
+            rules.run();
+            if (null != replica.broker() && (isWriter(replica) || replica.number == replica.broker().leaderId()))
+            {
+                observer.follow(replica, set instanceof RaftSet, swarm.segmentLength());
+            }
+        };
+    }
+
+    /** Describes the replicas that are down. */
+    public Stream<String> waiting()
+    {
+        return set.replicas.stream().filter((replica) -> !replica.isReady())
+            .map((replica) -> "does not run: " + replica + " " + replica.refusal);
+    }
+
+    /** In the end no replica may count a delayed message or an open transaction. */
+    public Stream<Violation> debts()
+    {
+        return set.replicas.stream().filter(SimulatedReplica::isReady).flatMap((replica) ->
+        {
+            final BrokerMonitor monitor = replica.broker().monitor();
+            return 0 == monitor.delayedMessages() && 0 == monitor.openTransactions() ? Stream.empty() :
+                Stream.of(new Violation(Verdict.STUCK, monitor.delayedMessages() + " timers and " +
+                monitor.openTransactions() + " transactions wait at " + replica));
+        });
+    }
+
+    private void configure(final BrokerContext ctx)
+    {
+        ctx.journal().set(JournalContext.RETENTION_LENGTH, 0L)
+            .set(JournalContext.RETENTION_INTERVAL, MILLISECONDS.toNanos(10))
+            .set(JournalContext.KEY_INDEX_MEMORY, 1L << 20)
+            .set(JournalContext.SCRUB_INTERVAL, SECONDS.toNanos(simulation.random("scrub").nextInt(1, 9)));
+        ctx.set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
+            .set(BrokerContext.KEEP_ALIVE_INTERVAL, KEEP_ALIVE_NS)
+            .set(BrokerContext.MAX_LONG_POLL, SECONDS.toNanos(1))
+            .set(BrokerContext.SLAVE_ABSENCE, SECONDS.toNanos(1))
+            .set(BrokerContext.CHECKPOINT_INTERVAL, 8 * swarm.checkpointIntervalNs())
+            .set(BrokerContext.CHECKPOINT_LENGTH, Math.max(8_192, swarm.checkpointLength()))
+            .set(BrokerContext.MAX_MESSAGE_LENGTH, swarm.segmentLength() / 2)
+            .set(BrokerContext.MAX_ATTRIBUTES_LENGTH, 512)
+            .set(BrokerContext.MAX_SESSIONS, 128)
+            .set(BrokerContext.MAX_TOPICS, 32)
+            .set(BrokerContext.DELAY_LEVELS, Stream.of(1, 1, 50, 20_000).map(MILLISECONDS::toNanos).toList())
+            .set(BrokerContext.TRANSACTION_TIMEOUT, MILLISECONDS.toNanos(300))
+            .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, MILLISECONDS.toNanos(700))
+            .set(BrokerContext.TRANSACTION_MAX_CHECKS, 1_000);
+    }
+}

@@ -1,0 +1,158 @@
+package io.perigee.broker.everything.world;
+
+import io.perigee.broker.everything.check.Checker;
+import io.perigee.sim.SimulatedNetwork;
+import io.perigee.sim.Simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+/** The processes and the time of one run. A call that waits runs the events of all processes on its stack. */
+public final class World
+{
+    public static final String ORDERS = "orders";
+    public static final String PRICES = "prices";
+    public static final int QUEUES = 2;
+
+    public final Simulation simulation;
+    public final RandomGenerator random;
+    public final Checker checker;
+    public final Cluster cluster;
+    public final SimulatedNetwork network;
+    public final Operator operator;
+    /** Whether the faults have ended. */
+    public boolean isHealed;
+    /** Runs inside the next call of a listener, which is slow therefore; null for none. */
+    public Runnable slowCall;
+
+    final List<Application> applications = new ArrayList<>();
+    Application starting;
+    boolean isEnded;
+
+    private final Consumer<String> out;
+    private Throwable failure;
+    private int blockedCount;
+
+    /** @param out gets a line for each event; null for none. */
+    public World(final Simulation simulation, final Topology topology, final Consumer<String> out)
+    {
+        this.simulation = simulation;
+        this.out = out;
+        random = simulation.random("world");
+        checker = new Checker(this::nowMs, this::note);
+        cluster = new Cluster(simulation, checker, topology);
+        network = cluster.set.network;
+        operator = new Operator(this);
+    }
+
+    /** Includes skipped time. */
+    public long nowMs()
+    {
+        return NANOSECONDS.toMillis(simulation.nowNs() + simulation.queue().skippedNs());
+    }
+
+    public Application launch(final String name)
+    {
+        applications.add(new Application(this, name, applications.size() + 1));
+        return applications.get(applications.size() - 1);
+    }
+
+    public <T> T any(final List<T> choices)
+    {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    public void pass(final long durationNs)
+    {
+        await(() -> false, durationNs);
+    }
+
+    /** Returns false if the condition does not hold in time. */
+    public boolean await(final BooleanSupplier isDone, final long timeoutNs)
+    {
+        final long endNs = simulation.nowNs() + timeoutNs;
+        simulation.queue().schedule(timeoutNs, () -> {});
+        while (!isDone.getAsBoolean())
+        {
+            if (simulation.nowNs() >= endNs)
+            {
+                return false;
+            }
+            step();
+        }
+        return true;
+    }
+
+    /** Called by listeners before they apply a message. None is slow on top of a call that waits for its end. */
+    public void onListenerCall()
+    {
+        final Runnable call = slowCall;
+        if (null != call && 0 == blockedCount)
+        {
+            slowCall = null;
+            try
+            {
+                call.run();
+            }
+            catch (final RuntimeException | AssertionError ex)
+            {
+                fail(ex);
+            }
+        }
+    }
+
+    public void note(final Supplier<String> text)
+    {
+        if (null != out && !isEnded)
+        {
+            cluster.set.replicas.forEach((replica) ->
+            {
+                replica.notices.forEach((notice) -> out.accept("  " + replica.address() + " " + notice));
+                replica.notices.clear();
+            });
+            out.accept(nowMs() + " " + text.get());
+        }
+    }
+
+    /** A call of a client waits. */
+    void block(final long durationNs)
+    {
+        blockedCount++;
+        applications.forEach(Application::checkWishes);
+        pass(durationNs);
+        blockedCount--;
+    }
+
+    void fail(final Throwable cause)
+    {
+        failure = null == failure ? cause : failure;
+    }
+
+    /** The first failure; null without one. */
+    Throwable failure()
+    {
+        return null == checker.violation() ? failure : new AssertionError(checker.violation());
+    }
+
+    private void step()
+    {
+        try
+        {
+            simulation.queue().runNext();
+        }
+        catch (final RuntimeException | AssertionError ex)
+        {
+            fail(ex);
+        }
+        if (null != failure())
+        {
+            throw new AssertionError("the run has failed", failure());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.perigee.broker.simulation;
+
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.sim.Simulation;
+import org.agrona.DirectBuffer;
+
+import java.util.stream.IntStream;
+
+/** Brokers without replicas, which are named b0, b1 and so on, and NameServers in one simulation. */
+public final class BrokerSet extends SimulatedSet
+{
+    public BrokerSet(final Simulation simulation, final BrokerSwarm swarm, final int count)
+    {
+        super(simulation, swarm, 20, 20);
+        IntStream.range(0, count).forEach((i) -> addReplica(i + 1, (ctx) -> settings.accept(
+            ctx.set(BrokerContext.NAME, "b" + i).set(BrokerContext.FLUSH_MODE, swarm.flushMode()))));
+    }
+
+    @Override
+    void pass(final long durationNs)
+    {
+        simulation.runUntil(() -> false, durationNs);
+    }
+
+    @Override
+    public SimulatedReplica awaitEqualLogs()
+    {
+        return replicas.get(0);
+    }
+
+    @Override
+    void onFrame(
+        final int senderId, final int receiverId, final DirectBuffer buffer, final int offset, final int length)
+    {
+    }
+}
