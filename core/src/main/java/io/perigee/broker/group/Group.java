@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.topic.Topic;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;
 
@@ -9,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A consumer group and its offsets. One owner.
@@ -25,17 +28,20 @@ public final class Group
     private final Collection<CommittedOffset> sharedOffsets = new ConcurrentLinkedQueue<>();
     private final Map<Integer, GroupStart> starts = new TreeMap<>();
     private final MutableInteger offsetCount;
+    private final MutableInteger startCount;
 
     /**
      * Create.
      *
      * @param offsetCount of all groups together, to be kept up to date.
+     * @param startCount  the same for starts.
      */
-    Group(final int id, final String name, final MutableInteger offsetCount)
+    Group(final int id, final String name, final MutableInteger offsetCount, final MutableInteger startCount)
     {
         this.id = id;
         this.name = name;
         this.offsetCount = offsetCount;
+        this.startCount = startCount;
     }
 
     public int id()
@@ -114,18 +120,27 @@ public final class Group
         if (replacedId == (null == stored ? GroupStart.NONE : stored.id()))
         {
             starts.put(start.topicId(), start);
+            startCount.addAndGet(null == stored ? 1 : 0);
         }
     }
 
-    /** Whether a committed record holds an offset in a topic. */
-    public boolean hasCommittedIn(final int topicId)
+    /** Whether a committed record holds an offset in a topic, which is null if it was deleted. */
+    public boolean hasCommittedIn(final Topic topic)
     {
-        return offsets.stream().anyMatch((offset) -> topicId == offset.topicId() && offset.isCommitted());
+        if (null == topic)
+        {
+            return false;
+        }
+
+        // Of the group's offsets and the topic's queues, the fewer are searched.
+        final Stream<CommittedOffset> candidates = offsets.size() <= topic.storedQueueCount() ? offsets.stream() :
+            IntStream.range(0, topic.storedQueueCount()).mapToObj((queueId) -> offset(topic.id(), queueId));
+        return candidates.anyMatch((it) -> null != it && topic.id() == it.topicId() && it.isCommitted());
     }
 
     void removeOffsets(final int topicId)
     {
-        starts.remove(topicId);
+        startCount.addAndGet(null == starts.remove(topicId) ? 0 : -1);
         sharedOffsets.removeIf((offset) -> topicId == offset.topicId());
         offsets.removeIf((offset) ->
         {

@@ -59,7 +59,7 @@ final class GroupStartRequest extends QueueRequest
         coordinator.writer.readClock();
         nowMs = coordinator.writer.storeTimestampMs();
         stored = null == group ? null : group.start(topicId);
-        hasOffsets = null != group && group.hasCommittedIn(topicId);
+        hasOffsets = null != group && group.hasCommittedIn(coordinator.topics.byId(topicId));
         if (GroupStartAction.READ == action)
         {
             return true;

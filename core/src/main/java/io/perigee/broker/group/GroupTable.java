@@ -32,6 +32,7 @@ public final class GroupTable implements ReplicatedTable
     private final Collection<Group> shared = new ConcurrentLinkedQueue<>();
     private final Map<Integer, String> sharedNames = new ConcurrentHashMap<>();
     private final MutableInteger offsetCount = new MutableInteger();
+    private final MutableInteger startCount = new MutableInteger();
     private final CreatedNames created = new CreatedNames();
     private final TopicTable topics;
     private final GroupRows rows;
@@ -109,7 +110,7 @@ public final class GroupTable implements ReplicatedTable
     /** How many starts all groups have together. */
     public int startCount()
     {
-        return byName.values().stream().mapToInt((group) -> group.starts().size()).sum();
+        return startCount.get();
     }
 
     /**
@@ -122,7 +123,7 @@ public final class GroupTable implements ReplicatedTable
     public Group add(final int groupId, final String name)
     {
         checkNext(groupId);
-        final Group group = new Group(groupId, name, offsetCount);
+        final Group group = new Group(groupId, name, offsetCount, startCount);
         byId.add(group);
         byName.put(name, group);
         shared.add(group);
@@ -154,13 +155,14 @@ public final class GroupTable implements ReplicatedTable
         shared.remove(group);
         sharedNames.remove(groupId);
         offsetCount.set(offsetCount.get() - group.offsets().size());
+        startCount.set(startCount.get() - group.starts().size());
         topics.removeLeases(groupId);
     }
 
     /** How many groups have a committed offset in a topic. */
     public long countIn(final int topicId)
     {
-        return byName.values().stream().filter((group) -> group.hasCommittedIn(topicId)).count();
+        return byName.values().stream().filter((group) -> group.hasCommittedIn(topics.byId(topicId))).count();
     }
 
     /**
@@ -175,7 +177,7 @@ public final class GroupTable implements ReplicatedTable
     {
         for (final Group group : byName.values())
         {
-            if (firstQueueId < queueCount && group.hasCommittedIn(topicId))
+            if (firstQueueId < queueCount && group.hasCommittedIn(topics.byId(topicId)))
             {
                 for (int queueId = firstQueueId; queueId < queueCount; queueId++)
                 {
