@@ -110,7 +110,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "perigee.broker.max.groups", 10_000, 1, 1 << 20, "Consumer groups.");
     public static final Setting<Integer> MAX_OFFSETS = count(
         "perigee.broker.max.offsets", 250_000, 1, 1 << 30,
-        "Offsets of all groups, one for each queue that a group has read. Each takes 200 bytes of the heap.");
+        "Offsets of all groups, one for each queue that a group has read. Each takes 750 bytes of the heap.");
     public static final Setting<Integer> MAX_LAST_VALUES_LENGTH = size(
         "perigee.broker.max.last.values.length", "48m", "0", "1g",
         "Bytes that all topics may reserve for last values. Full topics take four times that of the heap.");
@@ -130,7 +130,7 @@ public class BrokerContext extends Settings<BrokerContext>
         "Delays of the levels of delayed messages and retries. The first retry has the third one.");
     public static final Setting<Integer> MAX_TRANSACTIONS = count(
         "perigee.broker.max.transactions", 50_000, 1, 1 << 20,
-        "Open transactions; a group gets half of the places that others leave. Each takes 700 bytes of the heap.");
+        "Open transactions; a group gets half of the places that others leave. Each takes 900 bytes of the heap.");
     public static final Setting<Long> TRANSACTION_TIMEOUT = duration(
         "perigee.broker.transaction.timeout", "6s", "1ms", "24h",
         "Time from a half message until its first check, unless the message has its own.");

@@ -60,7 +60,7 @@ public final class Failures
         if (failure instanceof OutOfMemoryError)
         {
             return new CommandException(ErrorCode.INTERNAL, "out of memory: " + failure.getMessage(),
-                "Give the JVM more: PERIGEE_JVM_OPTS=-Xmx1g", failure);
+                "Give the JVM more: PERIGEE_JVM_OPTS=-Xmx2g", failure);
         }
 
         return new CommandException(ErrorCode.INTERNAL,

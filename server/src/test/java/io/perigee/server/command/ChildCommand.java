@@ -43,7 +43,7 @@ final class ChildCommand extends ChildProcess
     static List<String> java(final List<String> properties, final String... args)
     {
         final List<String> flags = new ArrayList<>(
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m", "-Dperigee.broker.warm.up=0"));
+            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g", "-Dperigee.broker.warm.up=0"));
         properties.forEach((property) -> flags.add("-D" + property));
         return JavaCommand.of(flags, PerigeeCommand.class.getName(), List.of(args));
     }

@@ -1,0 +1,43 @@
+package io.perigee.server;
+
+import io.perigee.broker.config.BrokerContext;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+class HeapBudgetTest
+{
+    private static final int DEFAULT_MIB = 1024;
+
+    private final PerigeeServerContext context = new PerigeeServerContext();
+
+    @Test
+    void shouldFitTheDefaultLimitsIntoTheDefaultHeap()
+    {
+        ofSerialCollector(DEFAULT_MIB).check(context, Assertions::fail);
+    }
+
+    @Test
+    void shouldNameTheLargestLimitFirstAndAHeapThatFits()
+    {
+        final List<String> warnings = new ArrayList<>();
+        context.set(BrokerContext.MAX_LAST_VALUES_LENGTH, 1 << 30);
+
+        ofSerialCollector(DEFAULT_MIB).check(context, warnings::add);
+
+        assertEquals(1, warnings.size());
+        final String warning = warnings.get(0);
+        assertTrue(warning.contains("(perigee.broker.max.last.values.length 4096 MiB, "), warning);
+        ofSerialCollector(Long.parseLong(warning.replaceAll(".*-Xmx|m$", ""))).check(context, Assertions::fail);
+    }
+
+    private static HeapBudget ofSerialCollector(final long maxMib)
+    {
+        return new HeapBudget((maxMib << 20) * 29 / 30);
+    }
+}
