@@ -15,6 +15,7 @@ import io.perigee.faultlab.group.PauseCommand;
 import io.perigee.faultlab.group.SteadyCommand;
 import io.perigee.faultlab.group.TransactionsCommand;
 import io.perigee.faultlab.group.UdpCommand;
+import io.perigee.faultlab.limits.LimitsCommand;
 import io.perigee.faultlab.live.DelaysWaitingCommand;
 import io.perigee.faultlab.live.DeviceFullCommand;
 import io.perigee.faultlab.live.EnospcCommand;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Spec;
         GatewayCommand.class,
         HostileCommand.class,
         Kill9Command.class,
+        LimitsCommand.class,
         MutantsCommand.class,
         NameServerCommand.class,
         PartitionCommand.class,

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class ProducerTable implements ReplicatedTable
 {
     /** Room for this many sends, of 32 bytes each, is shared by all producers. */
-    private static final int MAX_SENDS = 1024 * Producer.MAX_SENDS;
+    public static final int MAX_SENDS = 1024 * Producer.MAX_SENDS;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
 

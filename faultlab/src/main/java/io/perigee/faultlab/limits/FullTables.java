@@ -1,0 +1,275 @@
+package io.perigee.faultlab.limits;
+
+import io.perigee.broker.producer.ProducerTable;
+import io.perigee.client.Admin;
+import io.perigee.client.OutgoingMessage;
+import io.perigee.client.PerigeeClient;
+import io.perigee.client.PerigeeException;
+import io.perigee.client.TransactionDecision;
+import io.perigee.client.TransactionHandler;
+import io.perigee.client.TransactionInfo;
+import io.perigee.client.TransactionPublisher;
+import io.perigee.faultlab.load.DelayedLoad;
+import io.perigee.faultlab.process.BrokerSettings;
+import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.ProducerSequence;
+import io.perigee.settings.Setting;
+import io.perigee.testkit.process.RunException;
+import org.agrona.concurrent.UnsafeBuffer;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
+import static io.perigee.broker.config.BrokerContext.MAX_GROUPS;
+import static io.perigee.broker.config.BrokerContext.MAX_LAST_VALUES_LENGTH;
+import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
+import static io.perigee.broker.config.BrokerContext.MAX_QUEUES;
+import static io.perigee.broker.config.BrokerContext.MAX_QUEUES_PER_TOPIC;
+import static io.perigee.broker.config.BrokerContext.MAX_TOPICS;
+import static io.perigee.broker.config.BrokerContext.MAX_TRANSACTIONS;
+
+/**
+ * Fills the tables of an empty broker to a share of their default limits, in the shapes that take the most memory:
+ * long names, short values, and many producers with few sends. Topics and groups are named by their ids.
+ */
+final class FullTables
+{
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private static final int PLAIN_TOPIC = 1;
+    private static final int VALUES_TOPIC = 2;
+    private static final int VALUE_LENGTH = 8;
+    /** What a topic reserves besides its values, as in docs/last-value.md. */
+    private static final int VALUE_OVERHEAD = 160;
+    private static final int SPARE_VALUES = 1024;
+    private static final int SENDS_OF_A_PRODUCER = 4;
+    /** The part of the key index that is in memory. */
+    private static final int INDEXED_KEYS = 2_800_000;
+    private static final int KEYS_OF_A_MESSAGE = 128;
+    private static final long REFUSAL_LIMIT_MS = 5_000;
+
+    private final double share;
+    private final int producerCount;
+    private long lastSendOffset;
+
+    FullTables(final double share)
+    {
+        this.share = share;
+        producerCount = (int)(share * ProducerTable.MAX_SENDS / SENDS_OF_A_PRODUCER);
+    }
+
+    BrokerSettings limit(final BrokerSettings settings)
+    {
+        List.of(MAX_TOPICS, MAX_QUEUES, MAX_QUEUES_PER_TOPIC, MAX_GROUPS, MAX_OFFSETS, MAX_LAST_VALUES_LENGTH,
+            MAX_TRANSACTIONS).forEach((setting) -> settings.property(setting.toString(), limit(setting)));
+        return settings;
+    }
+
+    void fill(final PerigeeClient client)
+    {
+        fillTopics(client);
+        fillGroups(client);
+        // A group gets half of the free places.
+        for (int free = limit(MAX_TRANSACTIONS); free > 0; free /= 2)
+        {
+            prepare(client, name(free), free - free / 2);
+        }
+        final long dueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(1);
+        DelayedLoad.send(client, name(PLAIN_TOPIC), limit(MAX_DELAYED_MESSAGES), (number) -> dueMs + number);
+        fillMessages(client);
+    }
+
+    /** Check that each table is still full: one more is refused, quickly and with the name of its limit. */
+    void check(final PerigeeClient client)
+    {
+        final String topic = name(PLAIN_TOPIC);
+        try (FrameClient frames = new FrameClient(client))
+        {
+            checkRefused(MAX_GROUPS, () -> frames.join("more", 0), frames::awaitAnswers);
+            checkRefused(ErrorCode.TOO_MANY_KEYS, () -> frames.send(VALUES_TOPIC, 0, 0, "more"), frames::awaitAnswers);
+            frames.send(PLAIN_TOPIC, producerCount, ProducerSequence.repeated(SENDS_OF_A_PRODUCER), "");
+            frames.awaitAnswers();
+            checkEqual("the offset of a repeated send", lastSendOffset, frames.queueOffset);
+        }
+        try (Admin admin = client.admin().timeout(TIMEOUT))
+        {
+            final int queues = admin.describeTopic(topic).queueCount() + 1;
+            checkRefused(MAX_TOPICS, () -> admin.createTopic("more", 1));
+            checkRefused(MAX_QUEUES, () -> admin.alterTopic(topic, queues, queues, Admin.UNCHANGED));
+            checkRefused(MAX_QUEUES_PER_TOPIC, () -> admin.createTopic("more", limit(MAX_QUEUES_PER_TOPIC) + 1));
+            checkRefused(MAX_OFFSETS, () -> admin.resetOffsets(name(limit(MAX_GROUPS)), topic, 0));
+            checkRefused(MAX_LAST_VALUES_LENGTH, () -> admin.keepLastValues(name(VALUES_TOPIC), keyCount() + 1, 0));
+            checkEqual("the number of delayed messages",
+                limit(MAX_DELAYED_MESSAGES), admin.describeReplica().storage().delayedMessages());
+        }
+        checkRefused(ErrorCode.TOO_MANY_TRANSACTIONS, () -> prepare(client, "more", 1));
+    }
+
+    private void fillTopics(final PerigeeClient client)
+    {
+        final int topicCount = limit(MAX_TOPICS);
+        final int queueCount = limit(MAX_QUEUES);
+        try (FrameClient frames = new FrameClient(client); Admin admin = client.admin().timeout(TIMEOUT))
+        {
+            for (int id = 1; id <= topicCount; id++)
+            {
+                frames.createTopic(name(id), (queueCount + id - 1) / topicCount);
+            }
+            frames.awaitAnswers();
+            admin.keepLastValues(name(VALUES_TOPIC), keyCount(), VALUE_LENGTH);
+        }
+    }
+
+    /** The first groups read all topics, so that each offset has a lease and a start too. */
+    private void fillGroups(final PerigeeClient client)
+    {
+        int groupId = 1;
+        for (int free = limit(MAX_OFFSETS); free > 0; free -= limit(MAX_TOPICS))
+        {
+            fillOffsets(client, groupId++, Math.min(free, limit(MAX_TOPICS)));
+        }
+        try (FrameClient frames = new FrameClient(client))
+        {
+            IntStream.rangeClosed(groupId, limit(MAX_GROUPS)).forEach((id) -> frames.join(name(id), 0));
+            frames.awaitAnswers();
+        }
+    }
+
+    private static void fillOffsets(final PerigeeClient client, final int groupId, final int topicCount)
+    {
+        try (FrameClient frames = new FrameClient(client))
+        {
+            frames.join(name(groupId), 1);
+            frames.awaitAnswers();
+            IntStream.rangeClosed(1, topicCount).forEach((topicId) -> frames.startAndLease(groupId, topicId));
+            frames.awaitAnswers();
+            IntStream.rangeClosed(1, topicCount)
+                .forEach((topicId) -> frames.commit(groupId, topicId, frames.generations.getLong(topicId)));
+            frames.awaitAnswers();
+        }
+    }
+
+    private void fillMessages(final PerigeeClient client)
+    {
+        final String keys =
+            IntStream.range(0, KEYS_OF_A_MESSAGE).mapToObj(Integer::toString).collect(Collectors.joining(" "));
+        final int keyCount = keyCount();
+        try (FrameClient frames = new FrameClient(client))
+        {
+            for (int i = 0; i < producerCount * SENDS_OF_A_PRODUCER; i++)
+            {
+                frames.send(i < keyCount ? VALUES_TOPIC : PLAIN_TOPIC, 1 + i / SENDS_OF_A_PRODUCER,
+                    1 + i % SENDS_OF_A_PRODUCER, i < keyCount ? Integer.toString(i) : "");
+            }
+            frames.awaitAnswers();
+            lastSendOffset = frames.queueOffset;
+
+            for (int i = 0; i < share * INDEXED_KEYS / KEYS_OF_A_MESSAGE; i++)
+            {
+                frames.send(PLAIN_TOPIC, 0, 0, keys);
+            }
+            frames.awaitAnswers();
+        }
+    }
+
+    private static void prepare(final PerigeeClient client, final String group, final int count)
+    {
+        final OutgoingMessage message = new OutgoingMessage().body(new UnsafeBuffer(new byte[1]), 0, 1);
+        final Undecided handler = new Undecided();
+        try (TransactionPublisher publisher = client.addTransactionPublisher(name(PLAIN_TOPIC), "", group, handler))
+        {
+            publisher.awaitConnected(TIMEOUT);
+            final long endNs = System.nanoTime() + TIMEOUT.toNanos();
+            int sent = 0;
+            while (handler.preparedCount < count && null == handler.failure && System.nanoTime() - endNs < 0)
+            {
+                if (sent < count && publisher.prepare(message) > 0)
+                {
+                    sent++;
+                }
+                else if (0 == publisher.poll())
+                {
+                    Thread.yield();
+                }
+            }
+        }
+        if (handler.preparedCount < count)
+        {
+            throw new RunException("a half message was not stored: " + handler.failure);
+        }
+    }
+
+    private static void checkRefused(final Object limit, final Runnable... steps)
+    {
+        final long startNs = System.nanoTime();
+        String outcome = "it was accepted";
+        try
+        {
+            List.of(steps).forEach(Runnable::run);
+        }
+        catch (final PerigeeException | RunException refusal)
+        {
+            outcome = refusal.getMessage();
+        }
+
+        final long durationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        if (!outcome.contains(limit.toString()) || durationMs > REFUSAL_LIMIT_MS)
+        {
+            throw new RunException("one more than " + limit + ", after " + durationMs + " ms: " + outcome);
+        }
+    }
+
+    private static void checkEqual(final String subject, final long expected, final long actual)
+    {
+        if (expected != actual)
+        {
+            throw new RunException(subject + " is " + actual + " instead of " + expected);
+        }
+    }
+
+    private int keyCount()
+    {
+        return limit(MAX_LAST_VALUES_LENGTH) / (VALUE_LENGTH + VALUE_OVERHEAD) - SPARE_VALUES;
+    }
+
+    private int limit(final Setting<Integer> setting)
+    {
+        return (int)(share * setting.parse(setting.defaultText()));
+    }
+
+    private static String name(final int id)
+    {
+        return "n".repeat(110) + id;
+    }
+
+    /** Leaves every transaction open. */
+    private static final class Undecided implements TransactionHandler
+    {
+        private int preparedCount;
+        private ErrorCode failure;
+
+        @Override
+        public TransactionDecision onPrepared(final long sequence, final long id)
+        {
+            preparedCount++;
+            return TransactionDecision.UNKNOWN;
+        }
+
+        @Override
+        public void onFailure(final long sequence, final ErrorCode code)
+        {
+            failure = code;
+        }
+
+        @Override
+        public TransactionDecision onCheck(final TransactionInfo transaction, final RecordView message)
+        {
+            return TransactionDecision.UNKNOWN;
+        }
+    }
+}

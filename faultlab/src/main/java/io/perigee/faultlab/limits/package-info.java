@@ -1,0 +1,4 @@
+/**
+ * The experiment {@code limits}: a broker whose tables are all full.
+ */
+package io.perigee.faultlab.limits;
