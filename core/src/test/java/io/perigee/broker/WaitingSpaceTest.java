@@ -66,6 +66,19 @@ class WaitingSpaceTest extends AccessFixture
     }
 
     @Test
+    void shouldCountAWaitingMessageBesideTheRecallOfADeletedOne()
+    {
+        final AccessClient admin =
+            expect(ErrorCode.OK, TestIdentities.ADMIN, (client) -> client.sendDelayed(1, "m", Delay.AFTER, 9_000, 0));
+        admin.sendDelayed(1, "", Delay.RECALL, admin.field("queueOffset"), admin.field("position"));
+        admin.sendDelayed(2, "m", Delay.AFTER, 9_000, 0);
+        admin.deleteTopic("orders");
+
+        assertEquals(ErrorCode.OK, admin.status());
+        assertEquals(1, fixture.broker().monitor().delayedMessages());
+    }
+
+    @Test
     void shouldFreeAFullDiskByRecalls()
     {
         final List<long[]> sent = fillDisk();

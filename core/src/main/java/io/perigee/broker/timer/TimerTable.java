@@ -106,6 +106,8 @@ public final class TimerTable implements ReplicatedTable
             case RecordType.TIMER_USAGE -> usage.apply(record, timeMs);
             case RecordType.TOPIC_DELETE ->
             {
+                // Recalls are not counted by topic. Too few of them let the count err on the safe side.
+                recalls -= Math.min(recalls, count(record.topicId()));
                 forget(record.topicId());
                 recalled.removeTopic(record.topicId());
             }
