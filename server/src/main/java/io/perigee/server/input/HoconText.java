@@ -37,7 +37,7 @@ final class HoconText
     private static final Pattern END_OF_VALUE = Pattern.compile("\\z|[\n}#]|//");
     static final Pattern QUOTED = Pattern.compile("\"\"\"(?s:.*?)\"\"\"+|" + STRING);
     private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{([^}\n]*+)}");
-    private static final Pattern IPV6 = Pattern.compile("\\[(?=[^]:]*:[^]:]*:)[\\p{XDigit}:.]++]");
+    private static final Pattern IPV6 = Pattern.compile("\\[(?=(?:[\\p{XDigit}.]*+:){2})[\\p{XDigit}:.]++]");
     private static final Pattern COMMENT_START = Pattern.compile("#|//");
     private static final String RESERVED = "$:=+`^?!@*&\\";
 
