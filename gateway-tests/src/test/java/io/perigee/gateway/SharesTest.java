@@ -91,9 +91,10 @@ class SharesTest
         try (GatewayFixture own = new GatewayFixture((server) -> {}, (gateway) -> {}))
         {
             final List<String> topics = Stream.generate(() -> own.newTopic(1)).limit(16).toList();
+            // A topic is kept only if the broker describes it while its pop waits.
             assertHalfIsLeft(own, 4096, ResultCode.POLLING_FULL, (i) -> Command.request(RequestCode.POP_MESSAGE)
                 .with("consumerGroup", "group" + i / 16).with("topic", topics.get(i % 16)).with("queueId", -1)
-                .with("maxMsgNums", 1).with("invisibleTime", 1000));
+                .with("maxMsgNums", 1).with("invisibleTime", 1000).with("pollTime", 2000));
         }
     }
 

@@ -128,9 +128,12 @@ class OldVersionTest
         final Consumer<BrokerSettings> settings = (broker) -> broker.option("--idle", "backoff")
             .property("perigee.broker.delay.levels", "2s").property("perigee.broker.slave.timeout", "600ms");
         final BlockingQueue<MessageExt> deliveries = new LinkedBlockingQueue<>();
-        try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, settings))
+        final Consumer<BrokerSettings> old = settings.andThen((broker) -> broker.distribution(second.distribution()));
+        try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, old))
         {
-            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(second.distribution())));
+            cluster.replaceBroker(0, null);
+            cluster.broker(0).awaitReady(TIMEOUT);
+            cluster.addSlave(0, old);
             awaitPrinted(cluster, 1, "following the master");
             sendLongestMessage(cluster);
             final DefaultMQPushConsumer consumer = startFailingConsumer(cluster, deliveries);
@@ -151,7 +154,7 @@ class OldVersionTest
                 consumer.shutdown();
             }
 
-            cluster.addSlave(0, settings.andThen((slave) -> slave.distribution(second.distribution())));
+            cluster.addSlave(0, old);
             awaitPrinted(cluster, 2, "cannot serve this slave");
             awaitPrinted(cluster, 0, "it supports records up to version 1 and the log has version 2");
             cluster.replaceBroker(1, second.distribution());

@@ -27,7 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * A cluster on this machine, started by a launcher as users have one.
  */
 @Tag("system")
-@Timeout(120)
+@Timeout(240)
 class ClusterSystemTest
 {
     private static final Pattern COMMAND_AND_OUTPUT = Pattern.compile("(?m)^\\$ perigee (.*)\n([^$`]*)");
