@@ -52,7 +52,7 @@ public enum CrashPoint
         in("queue.ConsumeQueueStore", "trim", Where.ANYWHERE),
         in("log.LogRetention", "completeRemoval", Where.ANYWHERE),
         in("log.LogRetention", "deleteRemoved", Where.ANYWHERE),
-        in("log.LogRetention", "removeBelow", Where.ANYWHERE)),
+        in("log.LogRetention", "announce", Where.ANYWHERE)),
     /** A start reads the log. */
     IN_RECOVERY(1,
         in("log.CommitLog", "open", Where.ANYWHERE),
