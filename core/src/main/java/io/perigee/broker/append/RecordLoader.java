@@ -101,7 +101,13 @@ public final class RecordLoader implements Duty
     /** The recent result for a position; without one the record is read. For the owner of the request. */
     int load(final RecordLoad load, final long position)
     {
-        final boolean isAnswered = !load.isOpen && position >= load.position && position < load.endPosition &&
+        // Read once: an answer that arrives now must not be discarded.
+        if (load.isOpen)
+        {
+            return LOADING;
+        }
+
+        final boolean isAnswered = position >= load.position && position < load.endPosition &&
             clock.nanoTime() - load.expiryNs < 0 &&
             (LOADED == load.result || load.resultCount == log.repairs().resultCount());
         return isAnswered ? load.result : reload(load, position);
