@@ -43,7 +43,7 @@ public final class BrokerLauncher implements AutoCloseable
             checkMayUpgrade();
             upgrade = new JournalUpgrade(ctx.journal(), ctx.noticeHandler());
         }
-        if (0 == ctx.replica().brokerId() && null != ctx.masterAccess() &&
+        if (0 == ctx.replica().brokerId() && ctx.canFindMaster() &&
             StoredRole.State.PROMOTED != ctx.roleFile().state())
         {
             nameCheck = new NameCheck(ctx);

@@ -264,11 +264,9 @@ public final class PerigeeServer implements AutoCloseable
             layout = placement.layout();
         }
         final UnaryOperator<DatagramTransport> secured = connectNameServers(nameServers, datagramIdle);
-        if (!context.hasNameServer())
-        {
-            brokerContext.masterAccess(new MasterAccess(masterLinks(), secured.apply(new UdpDatagramTransport()),
-                nameServers, new SplittableRandom(new SecureRandom().nextLong())));
-        }
+        brokerContext.set(BrokerContext.HAS_OWN_NAMESERVER, context.hasNameServer());
+        brokerContext.masterAccess(new MasterAccess(masterLinks(), secured.apply(new UdpDatagramTransport()),
+            nameServers, new SplittableRandom(new SecureRandom().nextLong())));
         broker = launchBroker(brokerContext);
         launched.add(broker);
         security.follow(broker::policy);

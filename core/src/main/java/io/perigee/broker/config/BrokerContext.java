@@ -177,6 +177,8 @@ public class BrokerContext extends Settings<BrokerContext>
 
     /** Number of this start of the broker, different at every start. */
     public static final Setting<Long> INCARNATION = internal(0L);
+    /** Whether its only NameServer runs in this process, and starts after the broker. */
+    public static final Setting<Boolean> HAS_OWN_NAMESERVER = internal(false);
     /** Makes the threads of the broker. */
     public static final Setting<ThreadFactory> THREAD_FACTORY = internal(Thread::new);
     /** Nanoseconds that a simulation has skipped. They count for the delays of messages, and not for timeouts. */
@@ -311,7 +313,7 @@ public class BrokerContext extends Settings<BrokerContext>
             .set(JournalContext.IS_SLAVE, replica.isSlave());
         if (replica.isSlave())
         {
-            require(null != masterAccess, "a slave needs the NameServers of its master: start it with the verb broker");
+            require(canFindMaster(), "a slave needs the NameServers of its master: start it with the verb broker");
             // No request waits for the disk of a slave.
             set(FLUSH_MODE, FlushMode.ASYNC);
         }
@@ -325,7 +327,7 @@ public class BrokerContext extends Settings<BrokerContext>
         final String address = transport.address().host() + ':' + transport.address().requestPort();
         require(own.address().equals(address), "member " + own + " cannot run at " + address +
             ": give each broker its own id, and leave its port and advertised host to the list");
-        require(null != masterAccess, "a member of a Raft group needs NameServers: start it with the verb broker");
+        require(canFindMaster(), "a member of a Raft group needs NameServers: start it with the verb broker");
         require(ReplicaRole.MASTER == get(ROLE) && 0 == get(REQUIRED_SLAVES),
             "a Raft group elects its leader: set neither " + ROLE + " nor " + REQUIRED_SLAVES);
         replica = new ReplicaState(own.id());
@@ -514,7 +516,13 @@ public class BrokerContext extends Settings<BrokerContext>
         return roleFile;
     }
 
-    /** Needed by a broker that is a slave, or may become one. */
+    /** Whether NameServers can name another master before this broker has started. */
+    public boolean canFindMaster()
+    {
+        return null != masterAccess && !get(HAS_OWN_NAMESERVER);
+    }
+
+    /** Needed by slaves and members, and by a master that repairs from its slaves. */
     public MasterAccess masterAccess()
     {
         return masterAccess;
