@@ -92,7 +92,7 @@ final class StartSearch
             REMOVED_TERM == term && isRemoved;
     }
 
-    private static long termAt(final long queueOffset, final PullSession pull, final VerifiedRecordReader records)
+    private long termAt(final long queueOffset, final PullSession pull, final VerifiedRecordReader records)
     {
         if (queueOffset + 1 != pull.prefetchedOffset && !records.isHot(pull.queue(), queueOffset, 0))
         {
@@ -101,8 +101,10 @@ final class StartSearch
         }
 
         int result = records.readEntry(pull.queue(), queueOffset);
-        result = VerifiedRecordReader.VALID == result ? records.verify(pull.queue(), queueOffset) : result;
-        if (VerifiedRecordReader.UNREADABLE == result)
+        final boolean hasEntry = VerifiedRecordReader.VALID == result;
+        result = hasEntry ? records.verify(pull.queue(), queueOffset) : result;
+        // The client does not need the message before its start, so that repair is not awaited.
+        if (VerifiedRecordReader.UNREADABLE == result && (isSearching || !hasEntry))
         {
             pull.transition(PullSession.State.UNREADABLE, "a part of the queue is opened or repaired");
             return NOT_FOUND_YET;

@@ -96,6 +96,7 @@ final class KnownSlaves
     void update(final FetchSession[] fetches, final long nowNs)
     {
         int lowest = Integer.MAX_VALUE;
+        boolean isAnyNew = false;
         for (final FetchSession fetch : fetches)
         {
             if (fetch.formatVersion < versions.required())
@@ -106,14 +107,17 @@ final class KnownSlaves
             {
                 // A lost session of the same slave, or a clone of it, may have another version.
                 final Slave known = fetch.isKnown ? find(fetch.replicaId) : null;
-                (null == known ? put(fetch.replicaId, fetch.formatVersion, nowNs) : known).seenNs = nowNs;
+                final Slave slave = null == known ? put(fetch.replicaId, fetch.formatVersion, nowNs) : known;
+                slave.seenNs = nowNs;
+                slave.isStuck = fetch.isStuck;
+                isAnyNew |= !fetch.isKnown;
                 fetch.isKnown = true;
                 lowest = Math.min(lowest, fetch.formatVersion);
             }
         }
         forgetAbsent(nowNs);
         noteLoneTerm(nowNs);
-        if (isChanged || awaitsUnnamed && nowNs - completeNs >= 0)
+        if (isChanged || isAnyNew || awaitsUnnamed && nowNs - completeNs >= 0)
         {
             publishIds(nowNs);
         }
@@ -179,7 +183,7 @@ final class KnownSlaves
     private void publishIds(final long nowNs)
     {
         awaitsUnnamed = nowNs - completeNs < 0 && null != find(UNNAMED);
-        ctx.replica().slaveIds = slaves.stream().filter((slave) -> UNNAMED != slave.id || awaitsUnnamed)
+        ctx.replica().slaveIds = slaves.stream().filter((slave) -> UNNAMED == slave.id ? awaitsUnnamed : !slave.isStuck)
             .map((slave) -> UNNAMED == slave.id ? -1 : slave.id).toList();
     }
 
@@ -280,6 +284,8 @@ final class KnownSlaves
         private final int version;
         /** When it was connected last, or when this broker has started. */
         private long seenNs;
+        /** As of its last fetch. It waits for a repair then, so no repair must wait for it. */
+        private boolean isStuck;
 
         private Slave(final int id, final int version, final long seenNs)
         {

@@ -70,7 +70,7 @@ public final class LogShipper
     private final long readLag;
     private volatile FetchSession[] fetches = {};
 
-    /*
+    /**
      * @param toFollowers the shipper whose replicas take readers; null for this one.
      */
     public LogShipper(
@@ -212,11 +212,13 @@ public final class LogShipper
         {
             remove(session);
         }
-        if (frame.damagedPosition() >= 0)
+        fetch.isStuck = session.isCopying && frame.damagedPosition() >= position;
+        final ErrorCode status = open(fetch, frame.formatVersion());
+        if (ErrorCode.OK == status && frame.damagedPosition() >= position)
         {
             log.repairs().request(frame.damagedPosition());
         }
-        return open(fetch, frame.formatVersion());
+        return status;
     }
 
     private ErrorCode open(final FetchSession fetch, final int formatVersion)
@@ -229,6 +231,7 @@ public final class LogShipper
             MAX_FETCHES == fetches.length ? ErrorCode.LIMIT_REACHED : ErrorCode.OK;
         if (ErrorCode.OK == status)
         {
+            fetch.session.isCopying |= null == fetch.start;
             fetch.status = quorum.decide(fetch);
             fetches(ArrayUtil.add(fetches, fetch));
         }

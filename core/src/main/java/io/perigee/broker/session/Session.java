@@ -47,6 +47,8 @@ public abstract class Session
     public boolean isTraced;
     boolean isPatient;
 
+    /** Receiver: whether it has fetched a snapshot, as a replica does that copies the log before its start. */
+    public boolean isCopying;
     /** Receiver: sequence of the next frame. */
     public long nextReceiveSequence = 1;
     long lastReceivedNs;
