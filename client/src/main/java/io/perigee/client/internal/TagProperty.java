@@ -21,23 +21,9 @@ public final class TagProperty
     /** The {@link String#hashCode()} of the tag; 0 without one. */
     public static int hash(final DirectBuffer buffer, final int offset, final int length)
     {
-        int index = find(buffer, offset, length);
-        final int end = PropertiesCodec.NOT_FOUND == index ? index : index + PropertiesCodec.valueLength(buffer, index);
-        int hash = 0;
-        while (index < end)
-        {
-            // In UTF-8 the leading ones of the first byte count the bytes of a character.
-            final int first = buffer.getByte(index++);
-            final int ones = Integer.numberOfLeadingZeros(~(first << 24));
-            int codePoint = first & 0x7F >> ones;
-            for (int i = 1; i < ones && index < end; i++)
-            {
-                codePoint = codePoint << 6 | buffer.getByte(index++) & 0x3F;
-            }
-            hash = Character.isBmpCodePoint(codePoint) ? 31 * hash + codePoint :
-                31 * (31 * hash + Character.highSurrogate(codePoint)) + Character.lowSurrogate(codePoint);
-        }
-        return hash;
+        final int value = find(buffer, offset, length);
+        return PropertiesCodec.NOT_FOUND == value ?
+            0 : Utf8Hash.of(buffer, value, PropertiesCodec.valueLength(buffer, value));
     }
 
     /** Remove the tag from the properties at the start of a buffer, and return their new length. */
