@@ -50,8 +50,8 @@ final class Features
         final StoredSettings settings = new StoredSettings(loop, cluster);
         consuming.addRequests(requests);
         new Popping(loop, cluster, consuming, settings::maxRetries).addRequests(requests);
-        new Producing(loop, cluster, clients, consuming.retries()::route, (broker) -> consuming.at(broker).session())
-            .addRequests(requests);
+        new Producing(loop, cluster, clients, consuming.retries()::route, (broker) -> consuming.at(broker).session(),
+            context.get(GatewayContext.LAST_VALUE_QUEUE)).addRequests(requests);
 
         new GroupAdmin(settings, clients, consuming::release).addRequests(requests);
         new Assignments(cluster, clients, settings).addRequests(requests);

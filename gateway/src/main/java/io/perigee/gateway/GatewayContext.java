@@ -6,6 +6,7 @@ import io.perigee.gateway.access.PlainSignatures;
 import io.perigee.gateway.admin.MessageAdmin;
 import io.perigee.gateway.cluster.Ports;
 import io.perigee.gateway.standby.GatewayMode;
+import io.perigee.gateway.produce.LastValueQueue;
 import io.perigee.settings.Setting;
 import io.perigee.settings.Settings;
 import io.perigee.transport.HostNames;
@@ -42,6 +43,9 @@ public final class GatewayContext extends Settings<GatewayContext>
     public static final Setting<GatewayMode> MODE = Setting.choice(
         "perigee.gateway.mode", GatewayMode.ELECTED,
         "Whether one gateway of a broker is elected and the others stand by, or each serves its own consumer groups.");
+    public static final Setting<LastValueQueue> LAST_VALUE_QUEUE = Setting.choice(
+        "perigee.gateway.last.value.queue", LastValueQueue.KEY,
+        "Queue of a message in a last-value topic: that of its key, or the one that the client has named, as in 0.3.");
     public static final Setting<String> SECRETS = Setting.optionalPath(
         "perigee.gateway.secrets", "File with a line USER = SECRET for each access key of RocketMQ clients.");
     public static final Setting<PlainSignatures> PLAIN_SIGNATURES = Setting.choice(

@@ -49,6 +49,7 @@ final class BrokerSends implements Duty, AckHandler
     private final ClientContext context;
     private final Broker broker;
     private final GroupSession session;
+    private final LastValueQueue lastValueQueue;
     private final BrokerPublisher publisher;
     private final SilentBrokers.Silence silence;
     private long pendingBytes;
@@ -59,9 +60,11 @@ final class BrokerSends implements Duty, AckHandler
         final ClientContext context,
         final Broker broker,
         final GroupSession session,
-        final SilentBrokers silentBrokers)
+        final SilentBrokers silentBrokers,
+        final LastValueQueue lastValueQueue)
     {
         this.session = session;
+        this.lastValueQueue = lastValueQueue;
         this.loop = loop;
         this.context = context;
         this.broker = broker;
@@ -160,6 +163,7 @@ final class BrokerSends implements Duty, AckHandler
         {
             turns.add(topic);
         }
+        send.lastValueQueue = lastValueQueue;
         topic.waiting.add(send);
         return topic;
     }

@@ -48,7 +48,8 @@ public final class Producing
         final Cluster cluster,
         final ClientTable clients,
         final GroupTopics groupTopics,
-        final Function<Broker, GroupSession> sessions)
+        final Function<Broker, GroupSession> sessions,
+        final LastValueQueue lastValueQueue)
     {
         this.loop = loop;
         this.sessions = sessions;
@@ -58,7 +59,8 @@ public final class Producing
         cluster.onBroker((broker) ->
         {
             final GroupSession session = sessions.apply(broker);
-            sends.put(broker, new BrokerSends(loop, cluster.client().context(), broker, session, silentBrokers));
+            sends.put(broker,
+                new BrokerSends(loop, cluster.client().context(), broker, session, silentBrokers, lastValueQueue));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }

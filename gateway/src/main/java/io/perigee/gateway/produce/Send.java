@@ -22,6 +22,7 @@ abstract class Send
     long startNs;
     boolean isRepeated;
     boolean pausesClient;
+    LastValueQueue lastValueQueue;
 
     Send(final Request request, final String topic, final int queueId)
     {
@@ -56,11 +57,9 @@ abstract class Send
         request.reply(response);
     }
 
-    /**
-     * RocketMQ's clients name a queue even if the application has not, so in a last-value topic the key decides.
-     */
-    static int queueOf(final OutgoingMessage message, final PublishedTopic target, final int namedQueueId)
+    final int queueOf(final OutgoingMessage message, final PublishedTopic target, final int namedQueueId)
     {
-        return target.keepsLastValues() ? message.queueOfKey(target) : namedQueueId;
+        return target.keepsLastValues() && LastValueQueue.KEY == lastValueQueue ?
+            message.queueOfKey(target) : namedQueueId;
     }
 }
