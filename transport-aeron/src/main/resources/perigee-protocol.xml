@@ -139,7 +139,7 @@
     <data name="topicName" id="4" type="text"/>
   </sbe:message>
 
-  <sbe:message name="TopicDescribe" id="21" description="By name, or by id when the name is empty">
+  <sbe:message name="TopicDescribe" id="21" description="By name, or by id when the name is empty. From version 13 on, a name with the id -1 also requests a TopicReply with the requestSequence 0 whenever keepsLastValues of a topic changes">
     <field name="sessionId" id="1" type="int64"/>
     <field name="sequence" id="2" type="int64"/>
     <field name="topicId" id="3" type="int32"/>

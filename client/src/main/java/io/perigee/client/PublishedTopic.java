@@ -30,7 +30,7 @@ public interface PublishedTopic
     boolean isWritable();
 
     /**
-     * Whether the topic keeps last values, as of the last lookup; false with a broker before version 0.4. A message
+     * Whether the topic keeps last values, as of the last poll; false with a broker before version 0.4. A message
      * that names no queue then goes to {@linkplain KeyQueues that of its key}.
      */
     default boolean keepsLastValues()

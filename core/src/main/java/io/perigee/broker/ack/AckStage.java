@@ -188,9 +188,15 @@ public final class AckStage implements Duty, Clients
     }
 
     @Override
+    public void announceToWatchers(final Notice notice)
+    {
+        sessions.forEach((session) -> announce(session, session.watchesTopics ? notice : null));
+    }
+
+    @Override
     public void repeatNotices()
     {
-        sessions.forEach((session) -> announce(session, session.notice));
+        sessions.forEach((session) -> announce(session, session.watchesTopics ? null : session.notice));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.perigee.broker.lastvalue;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
+import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
@@ -36,6 +37,8 @@ public final class LastValuesRequest extends Request
     private int maxLengthBytes;
     private LastValueLimits limits = LastValueLimits.NONE;
     private int keyCount;
+    /** Null unless the topic starts or stops keeping last values. */
+    private LastValuesNotice notice;
 
     /**
      * @param maxReservedBytes that the limits of all topics may reserve.
@@ -102,6 +105,16 @@ public final class LastValuesRequest extends Request
     }
 
     @Override
+    public void complete(final Clients clients)
+    {
+        super.complete(clients);
+        if (ErrorCode.OK.status() == status)
+        {
+            clients.announceToWatchers(notice);
+        }
+    }
+
+    @Override
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
         return new LastValuesReplyEncoder().wrapAndApplyHeader(buffer, 0, header)
@@ -155,6 +168,10 @@ public final class LastValuesRequest extends Request
         }
         uncommitted.onChange(end);
         endPosition = end;
+        if (0 == limits.maxKeys() || 0 == wanted.maxKeys())
+        {
+            notice = new LastValuesNotice(topic.id(), wanted.maxKeys() > 0);
+        }
 
         return false;
     }

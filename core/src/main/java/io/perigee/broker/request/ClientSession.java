@@ -69,6 +69,8 @@ public final class ClientSession extends Session
     /** Ack stage: the last notice, null without one, and how many of its parts are still to be sent. */
     public Clients.Notice notice;
     public int unsentParts;
+    /** Ack stage: whether it has started a {@link io.perigee.protocol.TopicWatch}. */
+    public boolean watchesTopics;
     /** Ack stage: since when answers could not be sent; 0 if they can. */
     public long blockedSinceNs;
     /** Ack stage: whether the session stands in the list of those with answers. */

@@ -38,7 +38,10 @@ public interface Clients
     /** Send a notice in the place of the session's last one, unless the session is over. */
     void announce(ClientSession session, Notice notice);
 
-    /** Send each session its last notice again. */
+    /** Announce to each session that watches topics. */
+    void announceToWatchers(Notice notice);
+
+    /** Send each member of a group its last notice again. */
     void repeatNotices();
 
     /** End a session; the answers that the transport still takes are sent before. */

@@ -1,9 +1,11 @@
 package io.perigee.broker.topic;
 
+import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.TopicDescribeDecoder;
+import io.perigee.protocol.TopicWatch;
 import org.agrona.DirectBuffer;
 
 /** Finds a topic by its name, or without one by its id. */
@@ -31,6 +33,13 @@ final class TopicDescribeRequest extends TopicRequest
     public String topicName()
     {
         return name.isEmpty() ? null : name;
+    }
+
+    @Override
+    public void complete(final Clients clients)
+    {
+        session.watchesTopics |= TopicWatch.TOPIC_ID == requestedId && !name.isEmpty();
+        super.complete(clients);
     }
 
     @Override

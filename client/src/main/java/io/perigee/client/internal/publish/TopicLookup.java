@@ -168,10 +168,23 @@ final class TopicLookup implements PublishedTopic
         requestedNs = nowNs;
     }
 
+    void onNotice(final TopicReplyDecoder notice)
+    {
+        if (topicId == notice.topicId())
+        {
+            keepsLastValues = notice.keepsLastValues() > 0;
+        }
+    }
+
     void onReply(final TopicReplyDecoder reply)
     {
         final ErrorCode status = ErrorCode.of(reply.status());
-        if (ErrorCode.OK == status && reply.topicId() > 0 && reply.queueCount() > 0)
+        if (ErrorCode.OK == status && isResolved() && topicId != reply.topicId())
+        {
+            // Sends with the old id are refused before the next answer, so no new send overtakes their repetition.
+            forgetId();
+        }
+        else if (ErrorCode.OK == status && reply.topicId() > 0 && reply.queueCount() > 0)
         {
             requestSequence = 0;
             isOutdated = false;

@@ -4,6 +4,7 @@ import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RequestProxy;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.TopicReplyDecoder;
+import io.perigee.protocol.TopicWatch;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import java.util.ArrayDeque;
@@ -137,6 +138,13 @@ final class TopicLookups
 
     void onReply(final TopicReplyDecoder reply)
     {
+        if (TopicWatch.NOTICE_SEQUENCE == reply.requestSequence())
+        {
+            topics.forEach((known) -> known.onNotice(reply));
+            refresh(); // It may have replaced another notice, or be of a recreated topic.
+            return;
+        }
+
         final TopicLookup topic = requested.remove(reply.requestSequence());
         if (null != topic)
         {
@@ -186,7 +194,7 @@ final class TopicLookups
 
     private boolean request(final TopicLookup topic, final long nowNs)
     {
-        final long sequence = requests.topicDescribe(topic.name(), 0);
+        final long sequence = requests.topicDescribe(topic.name(), TopicWatch.TOPIC_ID);
         if (sequence > 0)
         {
             topic.isQueued(false);
