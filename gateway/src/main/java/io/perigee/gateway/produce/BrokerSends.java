@@ -52,6 +52,7 @@ final class BrokerSends implements Duty, AckHandler
     private final LastValueQueue lastValueQueue;
     private final BrokerPublisher publisher;
     private final SilentBrokers.Silence silence;
+    private long sendCount;
     private long pendingBytes;
     private long lastConnectedNs;
 
@@ -93,6 +94,7 @@ final class BrokerSends implements Duty, AckHandler
         }
 
         send.startNs = loop.nowNs();
+        send.number = sendCount++;
         pendingBytes += send.request.command().footprintBytes();
         send.pausesClient = pendingBytes > PAUSE_BYTES;
         if (send.pausesClient)

@@ -20,6 +20,7 @@ abstract class Send
 
     /** The state of {@link BrokerSends}. */
     long startNs;
+    long number;
     boolean isRepeated;
     boolean pausesClient;
     LastValueQueue lastValueQueue;

@@ -18,7 +18,9 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.SystemTopics;
 
-import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
 
 /**
  * The sends to one topic of a broker that the publisher has not taken yet, in their order. A send that finds no topic
@@ -26,7 +28,8 @@ import java.util.ArrayDeque;
  */
 final class TopicSends
 {
-    final ArrayDeque<Send> waiting = new ArrayDeque<>();
+    /** Sorted, so that a refused send returns to its place before the later ones. */
+    final Queue<Send> waiting = new PriorityQueue<>(Comparator.comparingLong((send) -> send.number));
 
     private final ClientContext context;
     private final Broker broker;
