@@ -48,6 +48,7 @@ final class FilterDefinitions
         this.hasOtherTopics = topics.length > 1;
         this.filtered = Stream.of(topics).filter(TopicSubscription::hasSql).toArray(TopicSubscription[]::new);
         this.requests = 0 == filtered.length ? null : new SubscriberProxy(session);
+        Collections.addAll(unsent, filtered);
     }
 
     /** A session starts. */
