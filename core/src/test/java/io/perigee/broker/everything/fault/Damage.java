@@ -3,11 +3,13 @@ package io.perigee.broker.everything.fault;
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.simulation.BrokerSet;
+import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.ReplicaSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.journal.record.RecordLayout;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A bit flips in the record of a message, before the checkpoint. Of several replicas only one has a bad disk. */
 final class Damage extends Fault
@@ -22,14 +24,14 @@ final class Damage extends Fault
     @Override
     public boolean inject()
     {
-        // A master is not repaired from its slaves, and its damage holds them up.
+        // A promotion sets the files of the old master aside, which may have the only intact copy.
         if (scene.has(FaultKind.PROMOTION))
         {
             return false;
         }
         if (null == victim || cluster.set instanceof BrokerSet)
         {
-            victim = cluster.set instanceof ReplicaSet pair ? world.any(pair.slaves()) : drawReplica();
+            victim = cluster.set instanceof ReplicaSet pair && mayLoseCopies() ? world.any(pair.slaves()) : drawReplica();
         }
         final List<Stored> records = candidates();
         if (records.isEmpty())
@@ -51,12 +53,18 @@ final class Damage extends Fault
             // Without snapshots the start reads the whole log, and finds the damage.
             final boolean isWhole = 0 == LogAccess.of(victim.broker()).minPosition();
             victim.die(false, 0);
-            if (isWhole)
+            if (isWhole && (cluster.set instanceof RaftSet || !victim.isMaster() && !mayLoseCopies()))
             {
                 victim.deleteSnapshots();
             }
         }
         return true;
+    }
+
+    private boolean mayLoseCopies()
+    {
+        return Stream.of(FaultKind.WIPE, FaultKind.RETENTION, FaultKind.FULL_DISK, FaultKind.SMALL_DISK,
+            FaultKind.UNEQUAL_DISKS).anyMatch(scene::has);
     }
 
     private List<Stored> candidates()

@@ -20,22 +20,22 @@ final class Flood
     private final Publisher publisher;
     private long nextNs;
 
-    private Flood(final World world, final String broker)
+    private Flood(World world, String broker, long pauseNs)
     {
         this.world = world;
         process = world.launch(TOPIC);
         publisher = process.connect().addPublisher(TOPIC, broker, 0);
         publisher.ackHandler((sequence, count, status, queueId, offset, position, length) ->
-            nextNs = 0 == status ? 0 : world.simulation.nowNs() + MILLISECONDS.toNanos(50));
+            nextNs = world.simulation.nowNs() + (0 == status ? pauseNs : MILLISECONDS.toNanos(50)));
         process.poll(this::step);
     }
 
     /** Returns false if the log has not grown by the length in time. */
-    static boolean send(final World world, final String broker, final long length, final long timeoutNs)
+    static boolean send(final World world, final String broker, long length, long pauseNs, long timeoutNs)
     {
         final BrokerLog log = world.checker.log(broker);
         final long endPosition = log.endPosition + length;
-        final Flood flood = new Flood(world, broker);
+        final Flood flood = new Flood(world, broker, pauseNs);
         final boolean isDone = world.await(() -> log.endPosition >= endPosition, timeoutNs);
         flood.process.kill();
         return isDone;

@@ -20,7 +20,7 @@ final class Retention extends Fault
     @Override
     public boolean inject()
     {
-        Flood.send(world, world.any(cluster.brokers), random.nextLong(length / 2, 2 * length), MAX_DURATION_NS / 4);
+        Flood.send(world, world.any(cluster.brokers), random.nextLong(length / 2, 2 * length), 0, MAX_DURATION_NS / 4);
         return replicas.stream().anyMatch((each) -> each.isReady() && LogAccess.of(each.broker()).minPosition() > 0);
     }
 }

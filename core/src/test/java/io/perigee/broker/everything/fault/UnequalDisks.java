@@ -7,12 +7,15 @@ import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /** The followers get smaller disks than the leader. The log must still grow past their size while messages wait. */
 final class UnequalDisks extends Fault
 {
     private static final int FREE_SEGMENTS = 24;
+    /** No real disk fills faster than a checkpoint is made, which retention needs. */
+    private static final long PAUSE_NS = MILLISECONDS.toNanos(2);
 
     private boolean isDrawn;
 
@@ -49,7 +52,7 @@ final class UnequalDisks extends Fault
             replica.hasBadDisk = true;
             replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + freeBytes);
         }
-        world.checker.require(Flood.send(world, log.broker, 3 * freeBytes / 2, SECONDS.toNanos(8)),
+        world.checker.require(Flood.send(world, log.broker, 3 * freeBytes / 2, PAUSE_NS, SECONDS.toNanos(15)),
             Verdict.STUCK, () -> "the followers have no space: " + replicas);
         replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
     }
