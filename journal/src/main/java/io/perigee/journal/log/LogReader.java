@@ -126,6 +126,11 @@ public final class LogReader implements AutoCloseable
                 throw new JournalException(JournalException.Kind.INVALID,
                     "the log has no segment for position " + cursor + ": it starts at " + segments.minPosition());
             }
+            if (copy == buffer)
+            {
+                // A cursor that stays in the window would keep its last segment, and all later ones, from deletion.
+                release();
+            }
             if (length > limit - cursor)
             {
                 break;

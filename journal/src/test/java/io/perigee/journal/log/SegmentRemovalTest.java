@@ -74,6 +74,25 @@ class SegmentRemovalTest
     }
 
     @Test
+    void shouldDeleteASegmentThatACursorHasLeftForTheWindow()
+    {
+        fill(4);
+        fixture.readAll();
+        final long end = fixture.appender.appendPosition() + 3 * SEGMENT_LENGTH;
+        while (fixture.appender.appendPosition() < end)
+        {
+            fixture.append(0, PAYLOAD_LENGTH);
+            fixture.readAll();
+        }
+        fixture.checkpoint();
+
+        while (remove(Long.MAX_VALUE))
+        {
+            assertEquals(1, retention().deleteRemoved());
+        }
+    }
+
+    @Test
     void shouldKeepASegmentThatAReaderHolds()
     {
         fill(4);
