@@ -110,6 +110,10 @@ final class QueueOwnership implements SubscriptionListener
     {
         final MessageQueue queue = queue(topic, queueId);
         log.onOffsetMoved(queue, fromOffset, toOffset, code);
+        if (ErrorCode.OFFSET_MOVED == code || ErrorCode.OFFSET_TOO_LARGE == code)
+        {
+            rereadUnfinished(topic, queueId, toOffset);
+        }
         if (ErrorCode.OFFSET_TOO_SMALL != code)
         {
             dispatcher.onMoved(queue);
@@ -189,7 +193,7 @@ final class QueueOwnership implements SubscriptionListener
             {
                 localOffsets.put(subscriber, intake.window(), queueOffset);
             }
-            if (null != snapshots && topics.containsKey(topic) && topics.get(topic).readsLastValues())
+            if (null != snapshots && readsLastValues(topic))
             {
                 queues.markEnd(queue, () ->
                 {
@@ -253,6 +257,22 @@ final class QueueOwnership implements SubscriptionListener
     public void onSessionEndExplained(final ErrorCode code)
     {
         log.onSessionEndExplained(code);
+    }
+
+    /** The queue was cut at an offset, and its cache is dropped. Last values get a new snapshot instead. */
+    private void rereadUnfinished(final String topic, final int queueId, final long cutOffset)
+    {
+        final QueueIntake intake = queues.find(topic, queueId);
+        final long queueOffset = null == intake ? cutOffset : intake.position(cutOffset);
+        if (queueOffset < cutOffset && !readsLastValues(topic))
+        {
+            subscriber.seek(subscriber.topicId(topic), queueId, queueOffset);
+        }
+    }
+
+    private boolean readsLastValues(final String topic)
+    {
+        return topics.containsKey(topic) && topics.get(topic).readsLastValues();
     }
 
     /** Continue in all queues of a topic that are not consumed yet. */

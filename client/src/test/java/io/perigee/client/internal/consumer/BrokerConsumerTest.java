@@ -217,6 +217,19 @@ class BrokerConsumerTest
     }
 
     @Test
+    void shouldReadUnfinishedMessagesBeforeACutAgain() throws Exception
+    {
+        final BrokerConsumer agent = agent();
+        subscriber.records.add(TestRecords.record(0, 10, "x"));
+        subscriber.records.add(TestRecords.record(0, 11, "x"));
+        agent.doWork();
+        subscriber.nextOffsets.put(0, 11L);
+        subscriber.listener.onOffsetMoved("TopicTest", 0, 12, 11, ErrorCode.OFFSET_MOVED);
+
+        assertEquals(Map.of(dispatched.windows.get(0).queue(), 10L), agent.positions());
+    }
+
+    @Test
     void shouldDropMessagesThatACrashTookBack() throws Exception
     {
         final BrokerConsumer agent = agent();
