@@ -121,6 +121,7 @@ public final class EverythingRun implements Scene
         final FaultKind kind = world.any(List.copyOf(plan.faults()));
         final List<Feature> used = plan.features().stream().filter((each) -> users.get(each).progress > 0).toList();
         world.note(() -> "FAULT " + kind);
+        world.checker.risks.addAll(kind.risks());
         if (faults.get(kind).inject())
         {
             used.forEach((feature) -> pairs.add(Coverage.pair(feature, kind)));

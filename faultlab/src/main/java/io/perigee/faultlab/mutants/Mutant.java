@@ -75,7 +75,7 @@ record Mutant(String name, Path patch, String breaks, String expected)
             if (line.startsWith(CAUGHT_BY))
             {
                 final String catcher = line.substring(CAUGHT_BY.length()).trim();
-                expected = catcher.endsWith(SIMULATION) ?
+                expected = catcher.startsWith(Mutants.EVERYTHING) ? catcher : catcher.endsWith(SIMULATION) ?
                     "simulation" : catcher.substring(catcher.lastIndexOf(' ') + 1);
             }
             else if (line.startsWith("# ") && null == expected)

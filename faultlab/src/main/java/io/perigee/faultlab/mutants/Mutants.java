@@ -23,6 +23,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Mutants implements Experiment
 {
+    /** A patch names this experiment with its options. */
+    static final String EVERYTHING = "everything";
+
     private static final String SIMULATION = "simulation";
     private static final String SIMULATION_SEEDS = "300";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -91,7 +94,7 @@ final class Mutants implements Experiment
     {
         for (final List<String> experiment : experimentsFor(expected))
         {
-            final String name = null != expected && experiment.contains(expected) ? expected : experiment.get(0);
+            final String name = EXPERIMENTS.contains(experiment) ? experiment.get(0) : expected;
             final List<String> arguments = new ArrayList<>(experiment);
             arguments.addAll(List.of("--seed", "1", "--failures", "1", "--state", classes + "-state"));
             final Shell.Result child = execute(classes + File.pathSeparator + CLASS_PATH, arguments);
@@ -113,6 +116,10 @@ final class Mutants implements Experiment
     /** The experiment that a patch names comes first. If it names a unit test, only that test is run. */
     private static List<List<String>> experimentsFor(final String expected)
     {
+        if (null != expected && expected.startsWith(EVERYTHING))
+        {
+            return List.of(List.of((expected + " --seeds " + SIMULATION_SEEDS).split(" ")));
+        }
         if (null != expected && expected.endsWith("Test"))
         {
             final String seeds = expected.endsWith("SimulationTest") ? SIMULATION_SEEDS : "1";

@@ -50,7 +50,7 @@ class MutantsSystemTest
         {
             assertFalse(mutant.breaks().isEmpty(), mutant.name());
             assertNotNull(mutant.expected(), mutant.name());
-            final boolean isExperiment =
+            final boolean isExperiment = mutant.expected().startsWith(Mutants.EVERYTHING) ||
                 Mutants.EXPERIMENTS.stream().anyMatch((experiment) -> experiment.get(0).equals(mutant.expected()));
             assertTrue(isExperiment || mutant.expected().endsWith("Test"), mutant.name() + ": " + mutant.expected());
         }

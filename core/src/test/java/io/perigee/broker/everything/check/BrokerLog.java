@@ -72,6 +72,8 @@ public final class BrokerLog
             queue.add(record);
         }
         sent.records.add(record);
+        checker.require(!sent.isGivenUp() || sent.undecidedChecks >= Checker.MAX_CHECKS,
+            Verdict.LOST, () -> "given up after " + sent.undecidedChecks + " checks: " + sent);
         records.add(record);
     }
 

@@ -17,7 +17,12 @@ import java.util.stream.Stream;
 /** The history of a run. It keeps the first violation, because clients catch what their callbacks throw. */
 public final class Checker
 {
+    /** Unanswered checks after which a broker gives a transaction up. */
+    public static final int MAX_CHECKS = 6;
+
     public final Sends sends = new Sends(this);
+    /** Of the faults so far. */
+    public final Set<Risk> risks = EnumSet.noneOf(Risk.class);
 
     private final LongSupplier clockMs;
     private final Consumer<Supplier<String>> notes;

@@ -53,7 +53,7 @@ class CheckerTest
             case UNWANTED -> () -> store(create((sent) -> sent.isTransactional = true), 2);
             case UNSELECTED -> () -> read(store(create((sent) -> sent.key = ""), 2), 2);
             case EARLY -> () -> store(create((sent) -> sent.delayMs = 10), 2);
-            case OVERLAPPED -> () -> List.of(QUEUE, QUEUE).forEach(cursor::onOrderlyCall);
+            case OVERLAPPED -> () -> List.of(QUEUE, QUEUE).forEach((each) -> cursor.onOrderlyCall(each, () -> true));
             case STALE -> () -> settle(Stream.of(), new ValueView(checker, "view", QUEUE.topic()).debts());
             case REFUSED -> () -> sends.onFailed(third, ErrorCode.STORAGE_FULL);
             case UNREAD -> this::settle;

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** One life of a reader or of a member of a group, and the rules for the sequence of its messages. */
 public final class ReaderCursor
@@ -57,14 +58,18 @@ public final class ReaderCursor
         reportedQueues.add(place);
     }
 
-    public void onOrderlyCall(final Place place)
+    public void onOrderlyCall(final Place place, final BooleanSupplier isAlive)
     {
         checker.require(calls.add(place), Verdict.OVERLAPPED, () -> name + " has two calls for " + place);
+        final BooleanSupplier other = reading.calls.put(place, isAlive);
+        checker.require(null == other || !other.getAsBoolean() || checker.risks.contains(Risk.LEASES),
+            Verdict.OVERLAPPED, () -> name + " and another member have calls for " + place);
     }
 
     public void onOrderlyReturn(final Place place)
     {
         calls.remove(place);
+        reading.calls.remove(place);
     }
 
     private void checkGap(final Stored record, final long from, final boolean needsReport)

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -19,6 +20,8 @@ public final class Reading
     final Checker checker;
     final String topic;
     final Predicate<Sent> filter;
+    /** The running orderly calls of all members, each with whether its process still exists. */
+    final Map<Place, BooleanSupplier> calls = new HashMap<>();
 
     private final Set<Sent> seen = new HashSet<>();
     /** Failed messages that the only member has in its memory, so that it needs no record of them. */
@@ -115,7 +118,8 @@ public final class Reading
         }
 
         final Repeat repeat = repeats.get(record);
-        final boolean isHeld = null == event && 1 == riskCount && held.contains(record.sent);
+        final boolean isHeld =
+            null == event && 1 == riskCount && !checker.risks.contains(Risk.LEASES) && held.contains(record.sent);
         return isHeld || !record.isGone() && (null == event ||
             null != repeat && event <= repeat.event && repeat.takeBackCount == record.topic.log.takeBackCount);
     }

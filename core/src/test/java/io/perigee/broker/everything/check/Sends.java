@@ -5,7 +5,9 @@ import io.perigee.protocol.ErrorCode;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,6 +24,7 @@ public final class Sends
 
     private final Checker checker;
     private final List<Sent> messages = new ArrayList<>();
+    private final Map<String, Place> queueOfKey = new HashMap<>();
 
     Sends(final Checker checker)
     {
@@ -65,6 +68,12 @@ public final class Sends
         checker.require(null != record, Verdict.MISPLACED, () -> "acknowledged at " + offset + ": " + sent);
         record.isPromised = true;
         sent.isAcknowledged = true;
+        if (sent.isKeyed && !checker.risks.contains(Risk.ROUTES))
+        {
+            final Place usual = queueOfKey.computeIfAbsent(sent.key, (key) -> record.place);
+            checker.require(usual.equals(record.place), Verdict.MISPLACED, () -> "its key is in " + usual + ": " +
+                sent);
+        }
         if (isOrdered(sent) && !record.isTakenBack)
         {
             for (final Stored other : record.topic.queue(record.place.queueId()))
@@ -117,12 +126,12 @@ public final class Sends
         }
 
         final boolean isWanted = sent.isTransactional ? Boolean.TRUE.equals(sent.isCommitted) : !sent.mayBeRecalled;
-        return isWanted && record.isWaiting() && !record.isGone() ?
+        return isWanted && record.isWaiting() && !record.isGone() && !sent.isGivenUp() ?
             new Violation(Verdict.LOST, "never enters its queue: " + sent) : null;
     }
 
     private static boolean isOrdered(final Sent sent)
     {
-        return sent.isAcknowledged && null != sent.place && !sent.isDeferred();
+        return sent.isAcknowledged && (null != sent.place || sent.isKeyed) && !sent.isDeferred();
     }
 }

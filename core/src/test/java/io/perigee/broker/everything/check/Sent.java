@@ -11,6 +11,8 @@ import java.util.function.Predicate;
 /** A message, with the intent of its sender and its records. The user flag is its id, which decides body and tag. */
 public final class Sent
 {
+    private static final String GIVEN_UP_TOPIC = "TRANS_CHECK_MAX_TIME_TOPIC";
+
     public final int id;
     public final String topic;
     /** 0 for the marker that deletes a key. */
@@ -22,6 +24,10 @@ public final class Sent
     public boolean isTransactional;
     /** The outcome of the local transaction; null while it has none. */
     public Boolean isCommitted;
+    /** Checks that were answered without an outcome. */
+    public int undecidedChecks;
+    /** Whether the client chooses the queue by the key. */
+    public boolean isKeyed;
     /** The preceding message of its batch. */
     public Sent previous;
 
@@ -73,6 +79,11 @@ public final class Sent
     public String toString()
     {
         return "message " + id + " of " + sender + " at " + sentMs + " ms " + records;
+    }
+
+    boolean isGivenUp()
+    {
+        return null != last((record) -> !record.isTakenBack && GIVEN_UP_TOPIC.equals(record.topic.name));
     }
 
     /** The newest record in its own topic that was not taken back; null without one. */

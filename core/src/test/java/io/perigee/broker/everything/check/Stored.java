@@ -10,6 +10,8 @@ public final class Stored
     public final long offset;
     /** Of the record, which the messages of a batch record share. */
     public final long position;
+    /** Whether it was ever damaged at a replica. */
+    public boolean wasHit;
 
     final StoredTopic topic;
     final Place place;

@@ -31,7 +31,8 @@ final class Damage extends Fault
         }
         if (null == victim || cluster.set instanceof BrokerSet)
         {
-            victim = cluster.set instanceof ReplicaSet pair && mayLoseCopies() ? world.any(pair.slaves()) : drawReplica();
+            victim =
+                cluster.set instanceof ReplicaSet pair && mayLoseCopies() ? world.any(pair.slaves()) : drawReplica();
         }
         final List<Stored> records = candidates();
         if (records.isEmpty())
@@ -43,6 +44,7 @@ final class Damage extends Fault
         final Stored record = world.any(waiting.isEmpty() || 0 == random.nextInt(3) ? records : waiting);
         world.note(() -> "at " + victim.address() + " in " + record);
         flip(record.position);
+        record.wasHit = true;
         if (cluster.set instanceof BrokerSet)
         {
             cluster.observer(victim).onDamaged(record.position);

@@ -1,9 +1,12 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.everything.check.Risk;
 import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.Topology;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The faults and operations that a seed draws from. Some exist only in the named topologies. */
@@ -49,6 +52,18 @@ public enum FaultKind
     public double share(final Topology topology)
     {
         return topologies.isEmpty() ? 0.22 : topologies.contains(topology) ? 0.4 : 0;
+    }
+
+    public Set<Risk> risks()
+    {
+        return switch (this)
+        {
+            case CLOCK_STEP, RETENTION, UNEQUAL_DISKS, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES,
+                NAMESERVER_CRASH -> Set.of();
+            case DRAIN -> Set.of(Risk.ROUTES);
+            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK -> Set.of(Risk.LEASES);
+            default -> EnumSet.allOf(Risk.class);
+        };
     }
 
     public Fault create(final Scene scene)

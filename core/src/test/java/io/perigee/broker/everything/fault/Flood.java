@@ -20,7 +20,7 @@ final class Flood
     private final Publisher publisher;
     private long nextNs;
 
-    private Flood(World world, String broker, long pauseNs)
+    private Flood(final World world, final String broker, final long pauseNs)
     {
         this.world = world;
         process = world.launch(TOPIC);
@@ -31,7 +31,8 @@ final class Flood
     }
 
     /** Returns false if the log has not grown by the length in time. */
-    static boolean send(final World world, final String broker, long length, long pauseNs, long timeoutNs)
+    static boolean send(
+        final World world, final String broker, final long length, final long pauseNs, final long timeoutNs)
     {
         final BrokerLog log = world.checker.log(broker);
         final long endPosition = log.endPosition + length;

@@ -18,7 +18,9 @@ final class IndexLoss extends Fault
     @Override
     public boolean inject()
     {
-        final SimulatedReplica replica = drawReplica();
+        // A rebuild is hardest over damage.
+        final SimulatedReplica replica = replicas.stream().filter((each) -> each.hasBadDisk && random.nextBoolean())
+            .findFirst().orElseGet(this::drawReplica);
         final Path directory = SimulatedServer.DIRECTORY.resolve(
             world.any(List.of(DirectoryLayout.TIMERS, DirectoryLayout.CONSUME_QUEUES, DirectoryLayout.KEY_INDEX)));
         final List<Path> files = replica.storage.files().stream().filter((file) -> file.startsWith(directory)).toList();

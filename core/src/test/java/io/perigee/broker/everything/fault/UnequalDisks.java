@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.everything.check.Verdict;
@@ -22,6 +23,7 @@ final class UnequalDisks extends Fault
     UnequalDisks(final Scene scene)
     {
         super(scene);
+        cluster.addSettings((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, MILLISECONDS.toNanos(60)));
         world.operator.requireTopic(Flood.TOPIC, 1);
     }
 
@@ -53,7 +55,14 @@ final class UnequalDisks extends Fault
             replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + freeBytes);
         }
         world.checker.require(Flood.send(world, log.broker, 3 * freeBytes / 2, PAUSE_NS, SECONDS.toNanos(15)),
-            Verdict.STUCK, () -> "the followers have no space: " + replicas);
+            Verdict.STUCK, () -> "the followers have no space: " + replicas.stream().map(UnequalDisks::describe)
+                .toList());
         replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
+    }
+
+    private static String describe(final SimulatedReplica replica)
+    {
+        return replica + " has " + replica.storage.usableSpaceBytes(SimulatedServer.DIRECTORY) + " bytes free beside " +
+            replica.storage.files().stream().map(SimulatedServer.DIRECTORY::relativize).toList();
     }
 }

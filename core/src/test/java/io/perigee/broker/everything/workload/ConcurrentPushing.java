@@ -42,7 +42,7 @@ class ConcurrentPushing extends Pushing
         {
             final Place place = Place.of(context.getMessageQueue());
             messages.forEach((message) -> cursor.onMessage(identify(message), place, message.getQueueOffset()));
-            world.onListenerCall();
+            life.onListenerCall();
             if (!life.isAlive() || messages.stream().anyMatch(this::fails))
             {
                 messages.forEach((message) -> reading.onFailed(identify(message)));

@@ -9,9 +9,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 /** Publishes delayed messages, and recalls some. */
 final class DelayedPublishing extends Publishing
 {
+    private static final int WAVE = 100;
+
     private final Map<Long, Sent> sends = new HashMap<>();
     private final Map<Long, Sent> recalls = new HashMap<>();
     private final List<Handle> handles = new ArrayList<>();
@@ -32,11 +36,28 @@ final class DelayedPublishing extends Publishing
         super.connect();
     }
 
+    /** Now and then more are due together than the broker loads or delivers at once. */
+    @Override
+    void act()
+    {
+        final long dueMs = world.nowMs() + drawDelayMs();
+        for (int i = !world.isHealed && 0 == random.nextInt(10) ? WAVE : 0; i > 0; i--)
+        {
+            send(create(Long.BYTES), Math.max(1, dueMs - world.nowMs()));
+            process.actor.wake();
+            world.await(() -> publisher.inFlight() < publisher.maxInFlight(), MILLISECONDS.toNanos(1));
+        }
+    }
+
     @Override
     void send()
     {
-        final Sent sent = create();
-        sent.delayMs = drawDelayMs();
+        send(create(), drawDelayMs());
+    }
+
+    private void send(final Sent sent, final long delayMs)
+    {
+        sent.delayMs = delayMs;
         sends.put(offer(sent, random.nextInt(World.QUEUES)), sent);
         if (!handles.isEmpty() && 0 == random.nextInt(5))
         {

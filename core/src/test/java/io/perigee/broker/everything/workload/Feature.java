@@ -21,8 +21,9 @@ public enum Feature
     REQUEST((world) -> List.of(new Requesting(world))),
     RIGHTS((world) -> List.of(new Restricted(world))),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
-    ASYNC((world) -> List.of(new AsyncProducing(world, false))),
-    KEYED((world) -> List.of(new AsyncProducing(world, true))),
+    ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
+    KEYED((world) -> List.of(new KeyedProducing(world))),
+    KEYED_VALUES((world) -> List.of(new ValueProducing(world))),
     ONE_WAY((world) -> List.of(new OneWayProducing(world))),
     CLASSIC_BATCH((world) -> List.of(new SyncProducing(world, true))),
     CLASSIC_DELAY((world) -> List.of(new DelayedProducing(world))),
@@ -46,6 +47,7 @@ public enum Feature
     BROADCAST((world) -> List.of(new Broadcasting(world))),
     LITE_PULL((world) -> members(world, () -> new LitePulling(world, false))),
     MANUAL_COMMIT((world) -> members(world, () -> new LitePulling(world, true))),
+    PULL((world) -> List.of(new Pulling(world))),
     SEARCH((world) -> List.of(new Searching(world)));
 
     private final Function<World, List<Workload>> factory;

@@ -38,8 +38,8 @@ final class OrderlyPushing extends Pushing
         consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
         {
             final Place place = Place.of(context.getMessageQueue());
-            cursor.onOrderlyCall(place);
-            world.onListenerCall();
+            cursor.onOrderlyCall(place, () -> !life.actor.isStopped());
+            life.onListenerCall();
             cursor.onOrderlyReturn(place);
             if (!life.isAlive() || 0 == random.nextInt(20))
             {

@@ -9,6 +9,7 @@ import io.perigee.client.Admin;
 import io.perigee.client.StoredMessage;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Searches for stored messages by their keys. */
@@ -36,11 +37,14 @@ final class Searching extends Workload
     void act()
     {
         final String broker = world.any(world.cluster.brokers);
-        final List<Stored> records = checker.log(broker).queue(World.ORDERS, 0).stream()
-            .filter((record) -> !record.isGone() && !record.sent.key.isEmpty()).toList();
+        final List<Stored> records = IntStream.range(0, World.QUEUES).boxed()
+            .flatMap((queueId) -> checker.log(broker).queue(World.ORDERS, queueId).stream())
+            .filter((record) -> !record.isGone() && !record.sent.key.isEmpty() && !record.sent.isKeyed).toList();
         final boolean isAnswered = hasRecovered || records.isEmpty() || world.operator.attempt(broker, (admin) ->
         {
-            for (int i = 0; i < 4; i++)
+            // Indexes that were built over damage lack exactly those records.
+            records.stream().filter((record) -> record.wasHit).forEach((record) -> search(admin, record));
+            for (int i = 0; i < 2; i++)
             {
                 search(admin, world.any(records));
             }

@@ -3,6 +3,7 @@ package io.perigee.broker.everything.workload;
 import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.ValueView;
 import io.perigee.broker.everything.check.Violation;
+import io.perigee.broker.everything.world.Application;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.MessageSelector;
@@ -35,10 +36,11 @@ final class ValuePushing extends Pushing
     {
         view = new ValueView(checker, process.name, World.PRICES);
         final ValueView own = view;
+        final Application life = process;
         consumer.setSnapshotListener(new Snapshots(own));
         consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
         {
-            world.onListenerCall();
+            life.onListenerCall();
             final Place place = Place.of(context.getMessageQueue());
             messages.forEach((message) -> own.onValue(identify(message), place, message.getQueueOffset()));
             progress++;

@@ -41,6 +41,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
     private final List<Runnable> killActions = new ArrayList<>();
     private final ArrayDeque<Runnable> exitActions = new ArrayDeque<>();
     private boolean isWanted;
+    private boolean hasExited;
+    private int callCount;
     private int clientCount;
     private long deadNs;
 
@@ -101,7 +103,7 @@ public final class Application implements SimulatedProcess, IdleStrategy
 
     public boolean isAlive()
     {
-        return !actor.isStopped();
+        return !actor.isStopped() && !hasExited;
     }
 
     public boolean isRunning()
@@ -109,19 +111,34 @@ public final class Application implements SimulatedProcess, IdleStrategy
         return isAlive() && !actor.isPaused();
     }
 
-    /** Close the clients, which may wait, and end. */
+    /** Called by listeners before they apply a message. It can take long. */
+    public void onListenerCall()
+    {
+        callCount++;
+        world.onListenerCall();
+        if (0 == --callCount && hasExited)
+        {
+            kill();
+        }
+    }
+
+    /** Close the clients, which may wait, and end when no listener runs. */
     public void exit()
     {
         while (!exitActions.isEmpty())
         {
             exitActions.pop().run();
         }
-        kill();
+        hasExited = true;
+        if (0 == callCount)
+        {
+            kill();
+        }
     }
 
     public void kill()
     {
-        if (isAlive())
+        if (!actor.isStopped())
         {
             actor.stop();
             host.crash();

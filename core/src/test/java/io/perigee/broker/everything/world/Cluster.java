@@ -142,6 +142,6 @@ public final class Cluster
             .set(BrokerContext.DELAY_LEVELS, Stream.of(1, 1, 50, 20_000).map(MILLISECONDS::toNanos).toList())
             .set(BrokerContext.TRANSACTION_TIMEOUT, MILLISECONDS.toNanos(300))
             .set(BrokerContext.TRANSACTION_CHECK_INTERVAL, MILLISECONDS.toNanos(700))
-            .set(BrokerContext.TRANSACTION_MAX_CHECKS, 1_000);
+            .set(BrokerContext.TRANSACTION_MAX_CHECKS, Checker.MAX_CHECKS);
     }
 }

@@ -89,8 +89,8 @@ public final class World
         return true;
     }
 
-    /** Called by listeners before they apply a message. None is slow on top of a call that waits for its end. */
-    public void onListenerCall()
+    /** No listener is slow on top of a call that waits, which could not end before it. */
+    void onListenerCall()
     {
         final Runnable call = slowCall;
         if (null != call && 0 == blockedCount)

@@ -1,0 +1,10 @@
+package io.perigee.broker.everything.check;
+
+/** Consequences of faults under which the manual makes a weaker promise. */
+public enum Risk
+{
+    /** A member can lose its queues without a hand-over, so its calls can overlap with those of the next owner. */
+    LEASES,
+    /** The queues in the routes of a topic can change, so keys can move. */
+    ROUTES
+}
