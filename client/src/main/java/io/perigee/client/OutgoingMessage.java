@@ -21,7 +21,7 @@ public final class OutgoingMessage
     private MutableDirectBuffer ownProperties;
     private PublishedTopic topic;
     private int queueId;
-    private boolean hasQueue;
+    private boolean isByKey;
     private int userFlag;
     private long tagHash;
     private boolean hasTagHash;
@@ -44,7 +44,7 @@ public final class OutgoingMessage
     {
         topic = null;
         queueId = 0;
-        hasQueue = false;
+        isByKey = false;
         userFlag = 0;
         hasTagHash = false;
         delayKind = Delay.NONE;
@@ -74,8 +74,7 @@ public final class OutgoingMessage
     }
 
     /**
-     * Queue to send to, until {@link #clear()}. Without one, the message goes to queue 0; in a topic that keeps last
-     * values, to {@linkplain KeyQueues the queue of its key} at the publisher's broker.
+     * Queue to send to, until {@link #clear()}. The default is queue 0.
      *
      * @param queueId from 0 to the topic's queue count less one.
      * @return this.
@@ -83,7 +82,7 @@ public final class OutgoingMessage
     public OutgoingMessage queueId(final int queueId)
     {
         this.queueId = queueId;
-        hasQueue = true;
+        isByKey = false;
         return this;
     }
 
@@ -97,13 +96,25 @@ public final class OutgoingMessage
         return queueId;
     }
 
-    /** Choose the queue for one offer, unless the message names one. */
+    /**
+     * Send to {@linkplain KeyQueues the queue of the key} at the publisher's broker, until {@link #clear()} or
+     * {@link #queueId(int)}. Each offer uses the keys that the message has then.
+     *
+     * @return this.
+     */
+    public OutgoingMessage queueByKey()
+    {
+        isByKey = true;
+        return this;
+    }
+
+    /** Choose the queue for one offer, if the message goes by its key. */
     @Internal
     public void chooseQueue(final PublishedTopic target)
     {
-        if (!hasQueue)
+        if (isByKey)
         {
-            queueId = target.keepsLastValues() ? queueOfKey(target) : 0;
+            queueId = queueOfKey(target);
         }
     }
 

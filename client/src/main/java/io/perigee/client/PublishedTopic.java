@@ -31,7 +31,7 @@ public interface PublishedTopic
 
     /**
      * Whether the topic keeps last values, as of the last poll; false with a broker before version 0.4. A message
-     * that names no queue then goes to {@linkplain KeyQueues that of its key}.
+     * should then go to {@linkplain OutgoingMessage#queueByKey the queue of its key}.
      */
     default boolean keepsLastValues()
     {

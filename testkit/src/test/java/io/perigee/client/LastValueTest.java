@@ -60,7 +60,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
         publisher.ackHandler((sequence, count, status, queueId, queueOffset, position, length) ->
             queueIds.addAll(Collections.nCopies(count, queueId)));
         final UnsafeBuffer keys = new UnsafeBuffer(new byte[]{'a', 'b'});
-        final OutgoingMessage message = new OutgoingMessage().body(keys, 0, 1);
+        final OutgoingMessage message = new OutgoingMessage().queueByKey().body(keys, 0, 1);
         publisher.offer(message.keys(keys, 0, 1));
         publisher.offer(message.keys(keys, 1, 1));
         publisher.offer(message.keys(keys, 0, 1).queueId(0));
@@ -508,7 +508,7 @@ class LastValueTest extends ClientFixture implements SubscriptionListener
     private static OutgoingMessage message(final String text)
     {
         final int keyLength = text.indexOf('=');
-        return new OutgoingMessage().queueId(0)
+        return new OutgoingMessage()
             .keys(bytes(text), 0, keyLength).body(bytes(text + " "), keyLength + 1, text.length() - keyLength - 1);
     }
 }
