@@ -261,8 +261,8 @@ final class BrokerRules implements FrameTap
     {
         if (ErrorCode.LONG_POLL_EXPIRED == code)
         {
-            final boolean isLate =
-                longPollTimeouts.onExpired(pullEndDecoder.nextQueueOffset(), pullEndDecoder.maxQueueOffset());
+            final boolean isLate = longPollTimeouts.onExpired(
+                pullEndDecoder.nextQueueOffset(), pullEndDecoder.maxQueueOffset(), trace.count(TraceKind.STEP));
             trace.record(TraceKind.LONG_POLL_EXPIRED, actorId, isLate ? 1 : 0);
         }
         else if (ErrorCode.OFFSET_MOVED == code || ErrorCode.OFFSET_TOO_LARGE == code)

@@ -19,6 +19,16 @@ class LongPollTimeoutsTest
     }
 
     @Test
+    void shouldAcceptOneBurstJustBeforeManyTimeouts()
+    {
+        for (int i = 0; i < 20; i++)
+        {
+            longPollTimeouts.onExpired(0, 1, 7);
+        }
+        longPollTimeouts.verify();
+    }
+
+    @Test
     void shouldFindLostWakeUps()
     {
         expire(11, true);
@@ -38,15 +48,15 @@ class LongPollTimeoutsTest
     @Test
     void shouldReportAWaitingMessage()
     {
-        assertTrue(longPollTimeouts.onExpired(6, 7));
-        assertFalse(longPollTimeouts.onExpired(7, 7));
+        assertTrue(longPollTimeouts.onExpired(6, 7, 0));
+        assertFalse(longPollTimeouts.onExpired(7, 7, 0));
     }
 
     private void expire(final int count, final boolean isLate)
     {
         for (int i = 0; i < count; i++)
         {
-            longPollTimeouts.onExpired(isLate ? 0 : 1, 1);
+            longPollTimeouts.onExpired(isLate ? 0 : 1, 1, i);
         }
     }
 }
