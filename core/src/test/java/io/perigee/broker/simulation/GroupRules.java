@@ -110,6 +110,13 @@ final class GroupRules
             return;
         }
 
+        if (reply.resetEpoch() > lease.resetEpoch)
+        {
+            // A member that finds an earlier start at another broker moves its group back.
+            lease.resetEpoch = reply.resetEpoch();
+            lease.offset = -1;
+            lease.storedOffset = -1;
+        }
         final boolean isSameTerm = term(lease.generation) == term(reply.generation());
         final long lowestOffset = isSameTerm ? Math.max(lease.storedOffset, lease.offset) : lease.storedOffset;
         if (reply.generation() <= lease.generation || isSync && reply.queueOffset() < lowestOffset)
@@ -162,6 +169,7 @@ final class GroupRules
     {
         private int ownerId = NOBODY;
         private int lastOwnerId = NOBODY;
+        private int resetEpoch;
         private long generation;
         /** That the broker has accepted in this term. */
         private long offset = -1;
