@@ -146,10 +146,11 @@ spec:
             - name: PERIGEE_TOKEN
               valueFrom:
                 secretKeyRef: {name: perigee, key: token}
-          # No limit for the CPU: a throttled leader is voted out. The memory includes /dev/shm and the page cache.
+          # No limit for the CPU: a throttled leader is voted out. The memory includes a heap of up to 1 GiB,
+          # /dev/shm and the page cache.
           resources:
-            requests: {cpu: "2", memory: 2Gi}
-            limits: {memory: 2Gi}
+            requests: {cpu: "2", memory: 3Gi}
+            limits: {memory: 3Gi}
           volumeMounts:
             - {name: data, mountPath: /var/lib/perigee}
             - {name: settings, mountPath: /etc/perigee}
