@@ -32,6 +32,9 @@ public final class EverythingCommand extends ExperimentCommand
         description = "topology, features and faults that every seed has, such as RAFT,DELAY,DAMAGE")
     private String wanted;
 
+    @Option(names = "--alone", description = "draw no features and faults besides those of --with")
+    private boolean isAlone;
+
     @Option(names = "--events", description = "print each send, record, delivery and fault")
     private boolean printsEvents;
 
@@ -54,7 +57,7 @@ public final class EverythingCommand extends ExperimentCommand
         return (run) ->
         {
             final EverythingRun simulation = new EverythingRun(
-                Plan.draw(firstSeed + run.number(), choices), printsEvents ? System.out::println : null);
+                Plan.draw(firstSeed + run.number(), choices, isAlone), printsEvents ? System.out::println : null);
             simulation.run();
             simulation.pairs().forEach(run.counts()::count);
             run.counts().count(PASSED);
@@ -73,7 +76,7 @@ public final class EverythingCommand extends ExperimentCommand
     @Override
     protected boolean isSufficient(final Counts counts)
     {
-        return !wanted.isEmpty() || counts.get(PASSED) < Coverage.SEEDS_FOR_ALL_PAIRS ||
+        return isAlone || !wanted.isEmpty() || counts.get(PASSED) < Coverage.SEEDS_FOR_ALL_PAIRS ||
             new Coverage(counts::get).missing().isEmpty();
     }
 }

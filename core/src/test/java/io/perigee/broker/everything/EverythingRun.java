@@ -160,6 +160,7 @@ public final class EverythingRun implements Scene
         // A new reader shows that the queues still hold what was stored.
         workloads.addAll(Feature.SUBSCRIBE.create(world));
         settle();
+        faults.values().forEach(Fault::beforeComparison);
         world.cluster.set.awaitEqualLogs();
     }
 

@@ -19,7 +19,7 @@ class EverythingSimulationTest
         final long[] seeds = Seeds.all(Seeds.count(40, Coverage.SEEDS_FOR_ALL_PAIRS)).toArray();
         for (final long seed : seeds)
         {
-            final EverythingRun run = new EverythingRun(Plan.draw(seed, List.of()), null);
+            final EverythingRun run = new EverythingRun(Plan.draw(seed, List.of(), false), null);
             assertDoesNotThrow(run::run, "replay: scripts/faultlab everything --events --seeds 1 --seed " + seed);
             run.pairs().forEach((pair) -> pairs.merge(pair, 1L, Long::sum));
         }

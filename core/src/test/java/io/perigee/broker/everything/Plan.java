@@ -30,14 +30,16 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
     /**
      * Each choice has its own random numbers, so a new feature or fault does not change the others of a seed.
      *
-     * @param wanted are drawn in any case.
+     * @param wanted  are drawn in any case.
+     * @param isAlone whether no other features and faults are drawn, except for those that every run needs.
      */
-    public static Plan draw(final long seed, final List<Enum<?>> wanted)
+    public static Plan draw(final long seed, final List<Enum<?>> wanted, final boolean isAlone)
     {
         final Simulation source = new Simulation(seed);
 
         final ToDoubleFunction<Enum<?>> lot =
-            (each) -> wanted.contains(each) ? 0 : source.random(each.name()).nextDouble();
+            (each) -> wanted.contains(each) ? 0 :
+            isAlone && !(each instanceof Topology) ? 1 : source.random(each.name()).nextDouble();
         final Topology topology = Stream.of(Topology.values()).min(Comparator.comparingDouble(lot)).orElseThrow();
         final Set<Feature> features = EnumSet.allOf(Feature.class);
         features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= FEATURE_SHARE);

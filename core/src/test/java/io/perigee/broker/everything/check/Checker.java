@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class Checker
 {
     /** Unanswered checks after which a broker gives a transaction up. */
-    public static final int MAX_CHECKS = 6;
+    public static final int MAX_CHECKS = 3;
 
     public final Sends sends = new Sends(this);
     /** Of the faults so far. */

@@ -43,6 +43,11 @@ public abstract class Fault
     {
     }
 
+    /** The readers are done, and the logs of the replicas must become equal now. */
+    public void beforeComparison()
+    {
+    }
+
     long drawDurationNs()
     {
         final long durationNs = random.nextLong(1, MAX_DURATION_NS >> random.nextInt(4));

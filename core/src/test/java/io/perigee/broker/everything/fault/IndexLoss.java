@@ -7,7 +7,7 @@ import io.perigee.sim.server.SimulatedServer;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A broker restarts without one of the files that it can rebuild from its log. */
+/** A broker restarts without one or all files of a kind that it can rebuild from its log. */
 final class IndexLoss extends Fault
 {
     IndexLoss(final Scene scene)
@@ -28,11 +28,11 @@ final class IndexLoss extends Fault
         {
             return false;
         }
-        final Path file = world.any(files);
-        world.note(() -> "of " + file);
+        final List<Path> lost = random.nextBoolean() ? files : List.of(world.any(files));
+        world.note(() -> "of " + lost.size() + " files in " + directory + " at " + replica.address());
         replica.die(false, drawDurationNs());
         replica.hasBadDisk = true;
-        replica.storage.lose(file);
+        lost.forEach(replica.storage::lose);
         return true;
     }
 }

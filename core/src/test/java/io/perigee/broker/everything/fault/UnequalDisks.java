@@ -45,7 +45,9 @@ final class UnequalDisks extends Fault
         // The manual asks for five times the length of the waiting messages.
         final long freeBytes = (long)FREE_SEGMENTS * cluster.swarm.segmentLength() + 5 * log.records.stream()
             .filter(Stored::isWaiting).map((each) -> each.sent).distinct().mapToLong((sent) -> sent.length + 256).sum();
-        final SimulatedReplica leader = cluster.set.awaitEqualLogs();
+        world.await(() -> replicas.stream().allMatch((each) -> each.isReady() && each.endPosition() >= log.endPosition),
+            SECONDS.toNanos(5));
+        final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
         world.note(() -> "FAULT the followers have " + freeBytes + " bytes free");
         world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
         cluster.observer(leader).mayRemove = true;

@@ -42,8 +42,9 @@ class ConcurrentPushing extends Pushing
         {
             final Place place = Place.of(context.getMessageQueue());
             messages.forEach((message) -> cursor.onMessage(identify(message), place, message.getQueueOffset()));
+            final long startMs = world.nowMs();
             life.onListenerCall();
-            if (!life.isAlive() || messages.stream().anyMatch(this::fails))
+            if (!life.isAlive() || messages.stream().anyMatch((each) -> fails(each, world.nowMs() > startMs)))
             {
                 messages.forEach((message) -> reading.onFailed(identify(message)));
                 return ConsumeConcurrentlyStatus.RECONSUME_LATER;
@@ -54,7 +55,7 @@ class ConcurrentPushing extends Pushing
         });
     }
 
-    boolean fails(final MessageExt message)
+    boolean fails(final MessageExt message, final boolean wasSlow)
     {
         return false;
     }

@@ -1,15 +1,28 @@
 package io.perigee.broker.everything.workload;
 
+import io.perigee.broker.everything.check.Risk;
 import io.perigee.broker.everything.world.World;
+import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.common.consumer.ConsumeFromWhere;
+import io.perigee.common.message.MessageQueue;
 
-/** A new group that starts at the latest message, among the faults. */
-final class LateJoining extends ConcurrentPushing
+import java.util.List;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+/**
+ * A new group that starts at the latest message, among the faults. Its first member reaches one broker late, or leaves
+ * some queues to its successor.
+ */
+final class LateJoining extends ConcurrentPushing implements AllocateMessageQueueStrategy
 {
+    private boolean leavesQueues;
+
     LateJoining(final World world)
     {
         super(world, Selection.ALL);
+        leavesQueues = 0 == random.nextInt(3);
     }
 
     @Override
@@ -17,8 +30,20 @@ final class LateJoining extends ConcurrentPushing
     {
         if (null == process && (world.isHealed || 0 == random.nextInt(4)))
         {
+            leavesQueues &= !world.isHealed;
             super.attend();
             reading.startNow();
+        }
+        else if (leavesQueues && world.isHealed)
+        {
+            process.exit();
+            leavesQueues = false;
+            super.attend();
+            // The stored start goes with its topic, or with the end of its log.
+            if (0 == progress || checker.risks.contains(Risk.ROUTES))
+            {
+                reading.startNow();
+            }
         }
     }
 
@@ -30,9 +55,28 @@ final class LateJoining extends ConcurrentPushing
     }
 
     @Override
+    public List<MessageQueue> allocate(
+        final String group, final String member, final List<MessageQueue> queues, final List<String> members)
+    {
+        return queues.stream().filter((queue) -> !leavesQueues || 0 == queue.getQueueId()).toList();
+    }
+
+    @Override
+    public String getName()
+    {
+        return name;
+    }
+
+    @Override
     void configure(final DefaultMQPushConsumer consumer)
     {
         super.configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET);
+        consumer.setAllocateMessageQueueStrategy(this);
+        if (!world.isHealed && random.nextBoolean())
+        {
+            world.network.partition(process.address, world.any(world.cluster.set.replicas).address(),
+                SECONDS.toNanos(1));
+        }
     }
 }

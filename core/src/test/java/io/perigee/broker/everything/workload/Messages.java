@@ -12,6 +12,9 @@ final class Messages
 {
     static final String SHARD = "shard";
 
+    private static final String IMMUNITY = "CHECK_IMMUNITY_TIME_IN_SECONDS";
+    private static final String IMMUNITY_S = "15";
+
     static int shard(final Sent sent)
     {
         return sent.id % 5;
@@ -23,6 +26,10 @@ final class Messages
             .userFlag(sent.id).tagHash(sent.tag().hashCode()).body(new UnsafeBuffer(sent.body()), 0, sent.length)
             .keys(new UnsafeBuffer(sent.key.getBytes(US_ASCII)), 0, sent.key.length())
             .property(SHARD, Integer.toString(shard(sent)));
+        if (waitsLong(sent))
+        {
+            message.property(IMMUNITY, IMMUNITY_S);
+        }
         return sent.delayMs > 0 ? message.delayMs(sent.delayMs) : message;
     }
 
@@ -35,6 +42,16 @@ final class Messages
         {
             message.setDelayTimeMs(sent.delayMs);
         }
+        if (waitsLong(sent))
+        {
+            message.putUserProperty(IMMUNITY, IMMUNITY_S);
+        }
         return message;
+    }
+
+    /** Some transactions stay open until the faults end. */
+    private static boolean waitsLong(final Sent sent)
+    {
+        return sent.isTransactional && 0 == sent.id % 10;
     }
 }

@@ -23,8 +23,8 @@ final class Retrying extends ConcurrentPushing
     }
 
     @Override
-    boolean fails(final MessageExt message)
+    boolean fails(final MessageExt message, final boolean wasSlow)
     {
-        return !world.isHealed && 0 == message.getFlag() % (0 == message.getReconsumeTimes() ? 7 : 14);
+        return wasSlow || !world.isHealed && 0 == message.getFlag() % (0 == message.getReconsumeTimes() ? 7 : 14);
     }
 }

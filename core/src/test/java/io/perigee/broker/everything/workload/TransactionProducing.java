@@ -28,6 +28,7 @@ final class TransactionProducing extends Producing implements TransactionListene
     @Override
     public LocalTransactionState checkLocalTransaction(final MessageExt message)
     {
+        process.onListenerCall();
         return decide(checker.sends.identify(message.getFlag(), message.getBody()), true);
     }
 

@@ -27,7 +27,7 @@ final class ValuePublishing extends Publishing
     void act()
     {
         // A reader that is busy meanwhile misses deletions.
-        for (int i = !world.isHealed && 0 == random.nextInt(8) ? FLEETING_KEYS : 0; i > 0; i--)
+        for (int i = !world.isHealed && 0 == random.nextInt(6) ? FLEETING_KEYS : 0; i > 0; i--)
         {
             for (final Sent sent : List.of(create(Long.BYTES), create(0)))
             {

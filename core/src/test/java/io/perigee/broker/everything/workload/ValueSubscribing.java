@@ -16,6 +16,9 @@ import java.util.stream.Stream;
 /** A {@link Subscriber} of last values at each broker. */
 final class ValueSubscribing extends Workload
 {
+    /** Less than a snapshot, so that keys change during it. */
+    private static final int SMALL_CREDIT = 256;
+
     private final boolean isConflated;
     private ValueView view;
     private boolean isBusy;
@@ -35,12 +38,14 @@ final class ValueSubscribing extends Workload
     @Override
     void open()
     {
+        act();
         view = new ValueView(checker, process.name, World.PRICES);
         final PerigeeClient client = process.connect();
         for (final String broker : world.cluster.brokers)
         {
             final Events events = new Events(broker);
-            final Subscription values = new Subscription().broker(broker).listener(events).topic(World.PRICES);
+            final Subscription values = new Subscription().broker(broker).listener(events).topic(World.PRICES)
+                .creditBytes(random.nextBoolean() ? 0 : SMALL_CREDIT);
             final Subscriber subscriber =
                 client.addSubscriber(isConflated ? values.conflate() : values.fromLastValues());
             process.poll(() -> subscriber.poll(events, isBusy ? 0 : random.nextInt(1, 4)));

@@ -51,7 +51,7 @@ public final class Cluster
         final RandomGenerator random = simulation.random("cluster");
         this.simulation = simulation;
         this.topology = topology;
-        // A page of a list of topics needs a frame of the usual length.
+        // Some answers to an operator do not fit the shorter frames.
         swarm = Stream.generate(() -> BrokerSwarm.draw(random))
             .filter((drawn) -> NetworkSettings.ETHERNET_FRAME_LENGTH == drawn.network().maxFrameLengthBytes())
             .findFirst().orElseThrow();
@@ -132,7 +132,6 @@ public final class Cluster
         ctx.set(BrokerContext.SKIPPED_TIME, simulation.queue()::skippedNs)
             .set(BrokerContext.KEEP_ALIVE_INTERVAL, KEEP_ALIVE_NS)
             .set(BrokerContext.MAX_LONG_POLL, SECONDS.toNanos(1))
-            .set(BrokerContext.SLAVE_ABSENCE, SECONDS.toNanos(1))
             .set(BrokerContext.CHECKPOINT_INTERVAL, 8 * swarm.checkpointIntervalNs())
             .set(BrokerContext.CHECKPOINT_LENGTH, Math.max(8_192, swarm.checkpointLength()))
             .set(BrokerContext.MAX_MESSAGE_LENGTH, swarm.segmentLength() / 2)
