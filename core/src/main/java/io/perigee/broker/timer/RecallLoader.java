@@ -25,17 +25,25 @@ final class RecallLoader
 
     private final CommitLog log;
     private final RecordLoader loader;
+    private final TimerTable table;
     private final TimerLoad lookup;
     private final Position commit;
     private final NanoClock clock;
     private final TimerKey key = new TimerKey();
     private final TimerKey limit = new TimerKey();
     private long lookupEndNs;
+    private TimerSpan[] lookupSpans;
 
-    RecallLoader(final BrokerContext ctx, final CommitLog log, final RecordLoader loader, final TimerLoad lookup)
+    RecallLoader(
+        final BrokerContext ctx,
+        final CommitLog log,
+        final RecordLoader loader,
+        final TimerTable table,
+        final TimerLoad lookup)
     {
         this.log = log;
         this.loader = loader;
+        this.table = table;
         this.lookup = lookup;
         commit = ctx.positions().commit();
         clock = ctx.nanoClock();
@@ -65,6 +73,7 @@ final class RecallLoader
         if (lookup.isFree())
         {
             lookupEndNs = clock.nanoTime() + MAX_LOOKUP_NS;
+            lookupSpans = table.spans();
             limit.setAfter(recall.delay, recall.namedPosition);
             lookup.submit(key.set(limit.dueMs, limit.order, log.minPosition()), limit, commit.get(), true);
             return false;
@@ -80,6 +89,7 @@ final class RecallLoader
         recall.loadedPosition =
             !isAnswered ? UNKNOWN : 0 == lookup.keys.size() ? NO_TIMER : lookup.keys.get(0, key).position();
         lookup.end();
-        return isOwn;
+        // The timer may have moved past the end of the lookup, which is then repeated.
+        return isOwn && (NO_TIMER != recall.loadedPosition || lookupSpans == table.spans());
     }
 }

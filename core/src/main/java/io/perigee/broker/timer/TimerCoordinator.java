@@ -74,7 +74,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         records = new TimerWriter(writer, recordLoader.newMessage(), clock);
         queue = new TimerQueue(loader, log);
         recalls = new Recalls(this, clock, table.recalled, topics, writer,
-            new RecallLoader(ctx, log, recordLoader, loader.lookup), recordLoader.newMessage());
+            new RecallLoader(ctx, log, recordLoader, table, loader.lookup), recordLoader.newMessage());
         mover = new TimerMover(table, topics, writer, records, queue, loader.move);
     }
 
