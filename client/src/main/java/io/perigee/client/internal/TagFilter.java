@@ -1,7 +1,9 @@
 package io.perigee.client.internal;
 
+import io.perigee.client.PerigeeException;
 import io.perigee.journal.record.PropertiesCodec;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.ErrorCode;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
@@ -9,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,6 +48,30 @@ public final class TagFilter
             ofHash[others.length] = tag.getBytes(StandardCharsets.UTF_8);
             tagsByHash.put(tag.hashCode(), ofHash);
         }
+    }
+
+    /** The filter that {@code Subscription.tags} applies for the same arguments. */
+    public static TagFilter ofExpressions(final Collection<String> expressions)
+    {
+        final List<Set<String>> named = expressions.stream().map(TagFilter::parse).toList();
+        return new TagFilter(named.contains(Set.of()) ? Set.of() : named.stream().flatMap(Set::stream).toList());
+    }
+
+    /** One tag, several that are separated by {@link #OR}, or none for {@link #ALL}. */
+    static Set<String> parse(final String expression)
+    {
+        if (ALL.equals(expression.trim()))
+        {
+            return Set.of();
+        }
+
+        final Set<String> named = expression.contains(OR) ? split(expression) : Set.of(expression);
+        if (named.isEmpty())
+        {
+            throw new PerigeeException(
+                ErrorCode.CONFIGURATION_INVALID, "the expression '" + expression + "' has no tag: write A || B, or *");
+        }
+        return named;
     }
 
     /** The tags of an expression such as {@code A || B}. */

@@ -192,18 +192,11 @@ public final class TopicFilter
     /** Also select a tag, several that are separated by {@code ||}, or with {@code *} all messages. */
     public void tagExpression(final String expression)
     {
-        if (TagFilter.ALL.equals(expression.trim()))
+        final Set<String> named = TagFilter.parse(expression);
+        if (named.isEmpty())
         {
             hasAllTags = true;
             tags.clear();
-            return;
-        }
-
-        final Set<String> named = expression.contains(TagFilter.OR) ? TagFilter.split(expression) : Set.of(expression);
-        if (named.isEmpty())
-        {
-            throw new PerigeeException(
-                ErrorCode.CONFIGURATION_INVALID, "the expression '" + expression + "' has no tag: write A || B, or *");
         }
         named.forEach(this::tag);
     }

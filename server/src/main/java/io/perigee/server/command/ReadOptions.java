@@ -67,7 +67,7 @@ final class ReadOptions
     @Option(names = "--queue", paramLabel = "N", description = "Read only this queue; repeatable.")
     private List<Integer> queueIds = List.of();
 
-    @Option(names = "--tag", paramLabel = "T", description = "Read only messages with this tag; repeatable.")
+    @Option(names = "--tag", paramLabel = "T", description = "Read only this tag, or those of 'A || B'; repeatable.")
     private List<String> tags = List.of();
 
     @Option(

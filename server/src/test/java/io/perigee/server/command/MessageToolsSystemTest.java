@@ -107,6 +107,17 @@ class MessageToolsSystemTest
     }
 
     @Test
+    void shouldSelectByTagExpression()
+    {
+        run("topics create tagged --queues 1");
+        List.of("a", "b", "c").forEach((tag) -> run("pub tagged x --tag " + tag));
+
+        assertEquals("ac", run("sub tagged --tag a||c --until end -f %g"));
+        assertEquals("ac", run("sub tagged --tag a||c --count 2 --timeout 10s -f %g"));
+        assertEquals("abc", run("sub tagged --tag * --tag a --until end -f %g"));
+    }
+
+    @Test
     void shouldRequestWithKeyAndTag()
     {
         run("topics create quotes");

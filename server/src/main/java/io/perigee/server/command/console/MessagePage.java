@@ -145,7 +145,7 @@ final class MessagePage
 
     private boolean hasTag(final StoredMessage message)
     {
-        return null == tag || new TagFilter(List.of(tag)).accepts(message.record());
+        return null == tag || TagFilter.ofExpressions(List.of(tag)).accepts(message.record());
     }
 
     private void browse(final BrokerAdmins brokers)

@@ -50,7 +50,7 @@ public final class TopicReader implements AutoCloseable
     {
         this.topic = topic;
         this.subscribers = subscribers;
-        this.tags = new TagFilter(tags);
+        this.tags = TagFilter.ofExpressions(tags);
     }
 
     /** Throw if access control refuses a subscriber, which by itself would wait for a change of the policy. */
