@@ -4,6 +4,7 @@ import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogRepairs;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -27,6 +28,8 @@ public final class DamageRepairs implements LogRepairs, Duty
     private static final int MAX_TIMEOUTS = 15;
     /** A replica whose log ends before the record in so many rounds cannot copy it either. */
     private static final int BEHIND_ROUNDS = 3;
+    /** Consecutive records that no replica has, which one round passes to repair the rest of their stretch. */
+    private static final int MAX_PASSED = 16;
 
     private final ManyToOneConcurrentArrayQueue<Long> requests = new ManyToOneConcurrentArrayQueue<>(MAX_DAMAGES);
     /** Also those that are decided, until they may be tried again. */
@@ -42,6 +45,10 @@ public final class DamageRepairs implements LogRepairs, Duty
     /** Of the current round over the replicas; null between two. */
     private Damage damage;
     private Iterator<SourceLookup> untried;
+    private long triedPosition;
+    /** Of the record at that position, if a replica has its header. */
+    private long triedEndPosition;
+    private int passedCount;
     private boolean isAnyBehind;
     /** A replica that has not answered in this round; null if all have. */
     private String absent;
@@ -132,20 +139,35 @@ public final class DamageRepairs implements LogRepairs, Duty
             return 0;
         }
 
-        untried = sources.lookups().iterator();
         isAnyBehind = false;
         absent = null;
-        tryNext(nowNs);
+        passedCount = 0;
+        tryAll(damage.position, nowNs);
         return 1;
+    }
+
+    private void tryAll(final long position, final long nowNs)
+    {
+        triedPosition = position;
+        triedEndPosition = position;
+        untried = sources.lookups().iterator();
+        tryNext(nowNs);
     }
 
     private void tryNext(final long nowNs)
     {
+        final long limit = Math.min(ctx.positions().commit().get(), ctx.positions().durable().get());
+        final long next = RecordLayout.nextPosition(triedEndPosition, log.segments().segmentLength());
         if (untried.hasNext())
         {
             repairStartNs = nowNs;
-            repair = new LogRepair(ctx, untried.next(), log.logId(), damage.position,
-                Math.min(ctx.positions().commit().get(), ctx.positions().durable().get()), false);
+            repair = new LogRepair(ctx, untried.next(), log.logId(), triedPosition, limit, false);
+        }
+        else if (null == absent && passedCount < MAX_PASSED && next > triedPosition && next < limit && isDamaged(next))
+        {
+            // After a lost record, a scan continues at the next valid one. So those between are repaired first.
+            passedCount++;
+            tryAll(next, nowNs);
         }
         else
         {
@@ -158,12 +180,20 @@ public final class DamageRepairs implements LogRepairs, Duty
         final LogRepair ended = repair;
         repair = null;
         ended.close();
-        if (ended.hasRepaired() || LogRepair.Result.VALID == ended.result())
+        final boolean isValid = ended.hasRepaired() || LogRepair.Result.VALID == ended.result();
+        if (isValid && 0 == passedCount)
         {
             onValid(ended, nowNs);
         }
+        else if (isValid)
+        {
+            repairCount++;
+            resultCount++;
+            endRound(nowNs);
+        }
         else
         {
+            triedEndPosition = Math.max(triedEndPosition, ended.damageEndPosition());
             isAnyBehind |= LogRepair.Result.BEHIND == ended.result();
             absent = LogRepair.Result.UNKNOWN == ended.result() ? ended.source() : absent;
             tryNext(nowNs);
@@ -218,6 +248,14 @@ public final class DamageRepairs implements LogRepairs, Duty
     {
         ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state + " (" +
             ErrorCode.CORRUPT.label() + ")");
+    }
+
+    private boolean isDamaged(final long position)
+    {
+        try (LogReader reader = log.newReader())
+        {
+            return LogReader.DAMAGED == reader.verifiedAt(position);
+        }
     }
 
     /** A repair writes only to the segments. */

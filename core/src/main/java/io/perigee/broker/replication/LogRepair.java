@@ -33,6 +33,7 @@ public final class LogRepair implements AutoCloseable
     private final long startPosition;
     private final long limitPosition;
     private long position;
+    private long damageEndPosition;
     private boolean isDone;
     private Result result = Result.UNKNOWN;
 
@@ -119,6 +120,12 @@ public final class LogRepair implements AutoCloseable
         return position;
     }
 
+    /** End of the first record that was not copied, as far as its header at the source tells. */
+    long damageEndPosition()
+    {
+        return damageEndPosition;
+    }
+
     /** The other replica, as the object of a sentence. */
     String source()
     {
@@ -142,6 +149,7 @@ public final class LogRepair implements AutoCloseable
             isDone = true;
             result = position == startPosition ? Result.BEHIND : result;
         }
+        damageEndPosition = records.endPosition();
         fetch.acknowledge(0);
         if (isDone && isAtLaunch && !hasRepaired() && !fetch.session().isMaster())
         {

@@ -138,6 +138,30 @@ class RepairTest extends WaitingFixture
         assertTrue(errors.toString().contains("may be lost: the record at position " + delayed), errors::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRepairTheRecordAfterALostOne(final boolean isDelayed)
+    {
+        start(false);
+        final long delayMs = isDelayed ? 4_000 : 0;
+        final long lost = send("lost", delayMs);
+        final long next = send("next", delayMs);
+        send("last", delayMs);
+        fill(3);
+        set.replicas.forEach(ReplicationFixture::stop);
+        damage(writer, next);
+        for (final SimulatedReplica replica : set.replicas)
+        {
+            damage(replica, lost);
+            lose(replica, "consumequeue");
+            lose(replica, "timers");
+            replica.isHeld = false;
+        }
+
+        set.pass(3 * SECOND_NS);
+        expect("next", "last");
+    }
+
     private static void damage(final SimulatedReplica replica, final long position)
     {
         final LogComparison log = new LogComparison(replica.storage, SimulatedReplica.DIRECTORY, SEGMENT_LENGTH);
