@@ -261,7 +261,8 @@ public final class Fetch implements AutoCloseable
                 case NOT_IN_GROUP -> "it leads a group without this broker; add a new one with 'cluster add-member', " +
                     "and stop one that was removed";
                 case MEMBERS_DISAGREE -> "it has another name, or refuses this broker and prints the reason";
-                case CORRUPT -> "its record at position " + damagedPosition + " is damaged";
+                case CORRUPT -> "its record at position " + damagedPosition + " is damaged; unless a replica " +
+                    "repairs it, restore its segment there from a backup, or wait until retention removes it";
                 case LIMIT_REACHED -> "it serves " + LogShipper.MAX_FETCHES + " copies of its log at once, and no " +
                     "setting raises that; stop a slave or mirror";
                 case TOO_MANY_SESSIONS -> "it has as many sessions as its " + BrokerContext.MAX_SESSIONS + " allows";
