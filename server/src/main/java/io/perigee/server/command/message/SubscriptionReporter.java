@@ -63,6 +63,14 @@ public final class SubscriptionReporter implements SubscriptionListener
     }
 
     @Override
+    public void onMessageDamaged(
+        final String name, final int queueId, final long queueOffset, final long position, final String file)
+    {
+        report(name + "/" + queueId + " skips offset " + queueOffset + ": " + ErrorCode.CORRUPT.label() +
+            " the message is damaged at position " + position + " in " + file + "; restore that file from a backup");
+    }
+
+    @Override
     public void onQueueRefused(final String name, final int queueId, final ErrorCode code, final String explanation)
     {
         // The poll throws these.

@@ -15,6 +15,15 @@ class SubscriptionReporterTest
     private final SubscriptionReporter reporter = new SubscriptionReporter(new PrintStream(err, true), "b1: ");
 
     @Test
+    void shouldReportADamagedMessage()
+    {
+        reporter.onMessageDamaged("orders", 2, 7, 976, "commitlog/0");
+
+        assertEquals("b1: orders/2 skips offset 7: PG-2106 the message is damaged at position 976 in commitlog/0; " +
+            "restore that file from a backup", err.toString().strip());
+    }
+
+    @Test
     void shouldReportEachReasonOfALossOnce()
     {
         reporter.onDisconnected(ErrorCode.BROKER_UNREACHABLE, "");
