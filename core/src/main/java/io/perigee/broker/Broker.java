@@ -388,7 +388,8 @@ public final class Broker implements AutoCloseable
             final long end = role.finalPosition();
             positions.commit().set(end);
             lastValues.close();
-            while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition))
+            while (positions.dispatch().get() < Math.min(end, ctx.replica().visiblePosition) &&
+                !dispatcher.isRepairing())
             {
                 dispatcher.perform(ctx.nanoClock().nanoTime());
                 consumeQueues.doWork();
@@ -454,8 +455,7 @@ public final class Broker implements AutoCloseable
         final Duty ingress = new Ingress(ctx, requestAcceptor, ring,
             new SendAdapter(ctx, slab, largePayloads, features.sendKinds()), features.newRequests(role, sequencer));
         lastValues = new LastValueFeed(tables.lastValues.restoredValues());
-        dispatcher =
-            new Dispatcher(ctx, commitLog.newReader(), topics, wakeQueue, lastValues, recovery.startPosition());
+        dispatcher = new Dispatcher(ctx, commitLog, topics, wakeQueue, lastValues, recovery.startPosition());
         final DamagedRecordReporter damaged = new DamagedRecordReporter(ctx.counters().corruptRecords(), role.repairs);
         final LogShipper shipper = role.newShipper(commitLog);
         final Delivery delivery = new Delivery(
@@ -489,8 +489,7 @@ public final class Broker implements AutoCloseable
 
     private Checkpointer newCheckpointer(final BrokerRecovery recovery, final Metadata checkpointed)
     {
-        final LogFollower follower =
-            new LogFollower(commitLog.newReader(), ctx.positions(), checkpointed, keyIndex);
+        final LogFollower follower = new LogFollower(commitLog, ctx.positions(), checkpointed, keyIndex);
         recovery.begin(follower);
         final CheckpointWriter checkpoints = commitLog.checkpoints();
         final CheckpointTask task = new CheckpointTask(checkpointed, follower,

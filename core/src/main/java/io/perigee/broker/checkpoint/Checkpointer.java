@@ -131,7 +131,7 @@ public final class Checkpointer implements Duty
         {
             // Until the end of the log.
         }
-        if (follower.position() > checkpointPosition.get())
+        if (follower.position() > checkpointPosition.get() && !follower.isInBatch())
         {
             isRunning.setRelease(1);
             task.begin();

@@ -4,7 +4,9 @@ import io.perigee.broker.metadata.Metadata;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.PlainMessages;
 import io.perigee.journal.index.KeyIndex;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Position;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,6 +23,7 @@ public final class LogFollower
     private static final int COPIES_PER_CYCLE = 2048;
 
     private final LogReader reader;
+    private final RepairingReader records;
     private final Position dispatch;
     private final Position durable;
     private final PlainMessages plainMessages;
@@ -38,18 +41,19 @@ public final class LogFollower
     /**
      * Create at the start of a log.
      *
-     * @param reader        of its own.
+     * @param log           to follow.
      * @param positions     of the broker.
      * @param metadata      of the next snapshot.
      * @param keyIndex      that gets each record too, so that the log is read once.
      */
     public LogFollower(
-        final LogReader reader,
+        final CommitLog log,
         final BrokerPositions positions,
         final Metadata metadata,
         final KeyIndex keyIndex)
     {
-        this.reader = reader;
+        this.reader = log.newReader();
+        this.records = new RepairingReader(log, reader);
         this.dispatch = positions.dispatch();
         this.durable = positions.durable();
         this.plainMessages = positions.plainMessages();
@@ -101,7 +105,7 @@ public final class LogFollower
 
         final long copyLimit = metadata.copyCount() + COPIES_PER_CYCLE;
         int count = 0;
-        while ((count < RECORDS_PER_CYCLE && !isRestDue || isInBatch) && reader.next(limit) > 0)
+        while ((count < RECORDS_PER_CYCLE && !isRestDue || isInBatch) && records.next(limit) > 0)
         {
             apply();
             count++;
@@ -143,11 +147,14 @@ public final class LogFollower
             return false;
         }
         reader.seek(nextPosition);
-        reader.next(limit);
-        apply();
+        final boolean isRead = records.next(limit) > 0;
+        if (isRead)
+        {
+            apply();
+        }
         reader.release();
 
-        return true;
+        return isRead;
     }
 
     private void apply()

@@ -8,7 +8,9 @@ import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.topic.Topic;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.RecordLayout;
@@ -28,6 +30,7 @@ import static io.perigee.broker.config.BrokerContext.RECORDS_PER_CYCLE;
 public final class Dispatcher implements Duty
 {
     private final LogReader reader;
+    private final RepairingReader records;
     private final TopicTable topics;
     private final WakeQueue wakeQueue;
     private final LastValueFeed lastValues;
@@ -45,13 +48,14 @@ public final class Dispatcher implements Duty
 
     public Dispatcher(
         final BrokerContext ctx,
-        final LogReader reader,
+        final CommitLog log,
         final TopicTable topics,
         final WakeQueue wakeQueue,
         final LastValueFeed lastValues,
         final long startPosition)
     {
-        this.reader = reader;
+        this.reader = log.newReader();
+        this.records = new RepairingReader(log, reader);
         this.topics = topics;
         this.wakeQueue = wakeQueue;
         this.lastValues = lastValues;
@@ -75,8 +79,15 @@ public final class Dispatcher implements Duty
             return 0;
         }
 
+        if (isRecordPending && reader.isOvertaken())
+        {
+            // Its body would come from the segment, unverified.
+            reader.seek(reader.position());
+            isRecordPending = false;
+        }
+
         int workCount = 0;
-        while (workCount < RECORDS_PER_CYCLE && (isRecordPending || reader.next(limit) > 0))
+        while (workCount < RECORDS_PER_CYCLE && (isRecordPending || records.next(limit) > 0))
         {
             final int count = enter();
             isRecordPending = 0 == count;
@@ -103,6 +114,12 @@ public final class Dispatcher implements Duty
     public String roleName()
     {
         return "dispatcher";
+    }
+
+    /** Whether it waits for the repair of the next record. */
+    public boolean isRepairing()
+    {
+        return records.isRepairing();
     }
 
     WakeQueue wakeQueue()

@@ -114,6 +114,12 @@ public final class LogReader implements AutoCloseable
      */
     public int next(final long limit)
     {
+        return next(limit, false);
+    }
+
+    /** @param verifies whether a record in a segment is verified. The cursor stays at one that is {@link #DAMAGED}. */
+    int next(final long limit, final boolean verifies)
+    {
         while (cursor < limit)
         {
             cursor = RecordLayout.nextPosition(cursor, segmentLength);
@@ -121,7 +127,7 @@ public final class LogReader implements AutoCloseable
             {
                 break;
             }
-            if (!load(cursor))
+            if (!locate(cursor))
             {
                 throw new JournalException(JournalException.Kind.INVALID,
                     "the log has no segment for position " + cursor + ": it starts at " + segments.minPosition());
@@ -131,6 +137,18 @@ public final class LogReader implements AutoCloseable
                 // A cursor that stays in the window would keep its last segment, and all later ones, from deletion.
                 release();
             }
+            else if (verifies)
+            {
+                final long writtenPosition = window.writtenPosition();
+                defect = verifier.verify(buffer, view(), offset, segmentLength - offset, cursor);
+                if (RecordDefect.NONE != defect)
+                {
+                    // The end of a long record may be in the window only.
+                    final boolean isUnwritten = RecordDefect.CRC == defect && length > writtenPosition - cursor;
+                    return isUnwritten && length <= limit - cursor ? NO_RECORD : DAMAGED;
+                }
+            }
+            checkLength();
             if (length > limit - cursor)
             {
                 break;
@@ -282,6 +300,12 @@ public final class LogReader implements AutoCloseable
         return window.holds(position);
     }
 
+    /** Whether the current record was copied from the window, and has left it since. */
+    public boolean isOvertaken()
+    {
+        return copy == buffer && !window.holds(position);
+    }
+
     /** Whether a position lies before the first segment. Reads nothing. */
     public boolean isRemoved(final long position)
     {
@@ -403,6 +427,17 @@ public final class LogReader implements AutoCloseable
     /** Go to a record and read its length; false if there is no segment. */
     private boolean load(final long position)
     {
+        if (!locate(position))
+        {
+            return false;
+        }
+        checkLength();
+        return true;
+    }
+
+    /** The same without a check of the length. */
+    private boolean locate(final long position)
+    {
         if (!copyRecord(position))
         {
             if (!wrap(position))
@@ -411,7 +446,6 @@ public final class LogReader implements AutoCloseable
             }
             length = RecordLayout.lengthAcquire(buffer, offset);
         }
-        checkLength();
         return true;
     }
 

@@ -13,6 +13,9 @@ public final class RepairingReader
 
     private final CommitLog log;
     private final LogReader reader;
+    /** Of the record at the cursor whose repair is open, and the repairs' result count before its request. */
+    private long awaitedPosition = -1;
+    private long awaitedCount;
 
     /** @param reader that is at the record after a successful read. The caller releases it. */
     public RepairingReader(final CommitLog log, final LogReader reader)
@@ -38,7 +41,44 @@ public final class RepairingReader
         return resultOf(length, position);
     }
 
-    /** The same for the record that contains a visible position, such as one that a client has named. */
+    /**
+     * {@link LogReader#next(long)} for a cursor after the last checkpoint, which must not skip a record. Only records
+     * that have left the tail window are verified.
+     *
+     * @return its length, {@link LogReader#NO_RECORD}, or {@link #REPAIRING}: the cursor stays at that record.
+     * @throws JournalException of kind CORRUPT if no replica has the record. A start refuses such a log too.
+     */
+    public int next(final long limit)
+    {
+        if (isRepairing() && awaitedCount == log.repairs().resultCount())
+        {
+            return REPAIRING;
+        }
+        final int length = reader.next(limit, true);
+        if (LogReader.DAMAGED != length)
+        {
+            return length;
+        }
+
+        awaitedPosition = reader.cursor();
+        awaitedCount = log.repairs().resultCount();
+        if (!log.repairs().request(awaitedPosition))
+        {
+            throw new JournalException(JournalException.Kind.CORRUPT, "the log is damaged after the last checkpoint: " +
+                "the record at position " + awaitedPosition + " in " + reader.fileName(awaitedPosition) + " " +
+                reader.defect() + ", and no replica has it: check the device, and restore the file from a backup")
+                .at(awaitedPosition);
+        }
+        return REPAIRING;
+    }
+
+    /** Whether {@link #next(long)} has stopped at a damaged record. */
+    public boolean isRepairing()
+    {
+        return awaitedPosition == reader.cursor();
+    }
+
+    /** {@link #read} the record that contains a visible position, such as one that a client has named. */
     public int readAround(final long position)
     {
         final int segmentLength = log.segments().segmentLength();
