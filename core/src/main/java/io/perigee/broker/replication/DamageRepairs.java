@@ -52,6 +52,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     private boolean isAnyBehind;
     /** A replica that has not answered in this round; null if all have. */
     private String absent;
+    private SourceLookup source;
     private LogRepair repair;
     private long repairStartNs;
 
@@ -161,7 +162,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         if (untried.hasNext())
         {
             repairStartNs = nowNs;
-            repair = new LogRepair(ctx, untried.next(), log.logId(), triedPosition, limit, false);
+            source = untried.next();
+            repair = new LogRepair(ctx, source, log.logId(), triedPosition, limit, false);
         }
         else if (null == absent && passedCount < MAX_PASSED && next > triedPosition && next < limit && isDamaged(next))
         {
@@ -195,7 +197,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         {
             triedEndPosition = Math.max(triedEndPosition, ended.damageEndPosition());
             isAnyBehind |= LogRepair.Result.BEHIND == ended.result();
-            absent = LogRepair.Result.UNKNOWN == ended.result() ? ended.source() : absent;
+            absent = LogRepair.Result.UNKNOWN == ended.result() && !isSourceStuck(nowNs) ? ended.source() : absent;
             tryNext(nowNs);
         }
     }
@@ -242,6 +244,13 @@ public final class DamageRepairs implements LogRepairs, Duty
         damage.isRequested = !isLost;
         damage.dueNs = nowNs + (isLost ? MAX_TIMEOUTS : 1) * timeoutNs;
         damage = null;
+    }
+
+    /** Such a member answers only after a repair, so no repair must wait for it. */
+    private boolean isSourceStuck(final long nowNs)
+    {
+        final Long reportedNs = ctx.replica().stuckMembersNs.get(source.memberId());
+        return null != reportedNs && nowNs - reportedNs < MAX_TIMEOUTS * timeoutNs;
     }
 
     private void report(final String state)

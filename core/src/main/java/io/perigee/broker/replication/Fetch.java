@@ -107,7 +107,7 @@ public final class Fetch implements AutoCloseable
      * Ask for the log after a record.
      *
      * @param lastTerm of that record; 0 if it is not known.
-     * @param brokerId 0 unless this slave is to count.
+     * @param brokerId 0 unless this slave is to count, or this is a member.
      */
     public void requestLog(
         final long logId, final long endPosition, final long lastTerm, final int lastCrc, final int brokerId)

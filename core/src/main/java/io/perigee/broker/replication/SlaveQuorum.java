@@ -8,6 +8,9 @@ import io.perigee.broker.state.ReplicaDisks;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.TreeMap;
 
 /**
  * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
@@ -20,6 +23,7 @@ public final class SlaveQuorum implements FetchRule
     private final BrokerPositions positions;
     private final RecordVersions versions;
     private final KnownSlaves knownSlaves;
+    private final NanoClock clock;
     private final long timeoutNs;
     private final Position shipped;
     private final boolean ships;
@@ -53,7 +57,8 @@ public final class SlaveQuorum implements FetchRule
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
         isStarting = requiredSlaves > 0;
-        startNs = ctx.nanoClock().nanoTime();
+        clock = ctx.nanoClock();
+        startNs = clock.nanoTime();
     }
 
     /**
@@ -86,6 +91,17 @@ public final class SlaveQuorum implements FetchRule
     @Override
     public ErrorCode decide(final FetchSession fetch)
     {
+        if (fetch.isStuck && KnownSlaves.MEMBER == fetch.replicaId)
+        {
+            final TreeMap<Integer, Long> stuck = new TreeMap<>(replica.stuckMembersNs);
+            if (stuck.size() == LogShipper.MAX_FETCHES)
+            {
+                // Those that are still stuck report it again.
+                stuck.clear();
+            }
+            stuck.put(fetch.brokerId, clock.nanoTime());
+            replica.stuckMembersNs = stuck;
+        }
         fetch.brokerId = countsSlaves ? fetch.brokerId : 0;
 
         return null;

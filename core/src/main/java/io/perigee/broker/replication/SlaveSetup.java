@@ -235,7 +235,8 @@ public final class SlaveSetup implements AutoCloseable
         {
             fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
             isLogRequested = true;
-            fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(), 0);
+            fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(),
+                ctx.replica().isMember() ? ctx.replica().brokerId() : 0);
         }
     }
 

@@ -26,6 +26,12 @@ public interface SourceLookup extends AutoCloseable
     /** Whether another source may serve what one has refused. */
     boolean hasAlternatives();
 
+    /** Id of the member that is the only source; -1 for any other lookup. */
+    default int memberId()
+    {
+        return -1;
+    }
+
     /** What a source is called in a sentence. */
     String noun();
 

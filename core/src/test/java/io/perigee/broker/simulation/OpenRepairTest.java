@@ -42,6 +42,20 @@ class OpenRepairTest extends WaitingFixture
         expect("plain");
     }
 
+    @Test
+    void shouldNotWaitForAMemberThatCannotCopyTheRecord()
+    {
+        start(true);
+        final long position = send("lost", 0);
+        send("plain", 0);
+        fill(3);
+        set.replicas.forEach((replica) -> damage(replica, position));
+        ((RaftSet)set).replaceDisk(other);
+        set.await(() -> other.notices.toString().contains("is damaged"), "the copy goes on");
+
+        expect("plain");
+    }
+
     private static void damage(final SimulatedReplica replica, final long position)
     {
         replica.storage.flipBit(replica.log().segment(position & -SEGMENT_LENGTH), position % SEGMENT_LENGTH + 97, 0);
