@@ -181,8 +181,8 @@ public final class AckStage implements Duty, Clients
     {
         if (null != notice && session.isReplying)
         {
-            session.notice = notice;
-            session.unsentParts = notice.partCount();
+            session.notice = session.unsentParts > 0 ? notice.after(session.notice, session.unsentParts) : notice;
+            session.unsentParts = session.notice.partCount();
             markDirty(session);
         }
     }

@@ -6,21 +6,32 @@ import io.perigee.protocol.TopicReplyEncoder;
 import io.perigee.protocol.TopicWatch;
 import org.agrona.MutableDirectBuffer;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * The notice of a {@link TopicWatch}. It has no name, because publishers get it whatever their rights.
  *
- * @param topicId         that has changed.
- * @param keepsLastValues from now on.
+ * @param changes at most one for each topic.
  */
-record LastValuesNotice(int topicId, boolean keepsLastValues) implements Clients.Notice
+record LastValuesNotice(List<Change> changes) implements Clients.Notice
 {
+    record Change(int topicId, boolean keepsLastValues)
+    {
+    }
+
+    LastValuesNotice(final int topicId, final boolean keepsLastValues)
+    {
+        this(List.of(new Change(topicId, keepsLastValues)));
+    }
+
     @Override
     public int encode(final int part, final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
         return new TopicReplyEncoder().wrapAndApplyHeader(buffer, 0, header)
             .requestSequence(TopicWatch.NOTICE_SEQUENCE)
-            .topicId(topicId)
-            .keepsLastValues(keepsLastValues ? 1 : 0)
+            .topicId(changes.get(part).topicId)
+            .keepsLastValues(changes.get(part).keepsLastValues ? 1 : 0)
             .topicName("")
             .encodedLength();
     }
@@ -28,6 +39,18 @@ record LastValuesNotice(int topicId, boolean keepsLastValues) implements Clients
     @Override
     public int partCount()
     {
-        return 1;
+        return changes.size();
+    }
+
+    @Override
+    public Clients.Notice after(final Clients.Notice earlier, final int unsentParts)
+    {
+        if (!(earlier instanceof final LastValuesNotice older))
+        {
+            return this;
+        }
+        final Stream<Change> kept = older.changes.stream().skip(older.partCount() - unsentParts)
+            .filter((old) -> changes.stream().noneMatch((change) -> old.topicId == change.topicId));
+        return new LastValuesNotice(Stream.concat(kept, changes.stream()).toList());
     }
 }

@@ -21,6 +21,12 @@ public interface Clients
         int encode(int part, MutableDirectBuffer buffer, MessageHeaderEncoder header);
 
         int partCount();
+
+        /** The notice that takes the place of an earlier one, whose last parts are not sent yet. */
+        default Notice after(final Notice earlier, final int unsentParts)
+        {
+            return this;
+        }
     }
 
     /** An answer that leaves the order of its session, and writes its frames itself. */
