@@ -108,6 +108,13 @@ public final class OutgoingMessage
         return this;
     }
 
+    /** Whether {@link #queueByKey()} is in force. */
+    @Internal
+    public boolean isByKey()
+    {
+        return isByKey;
+    }
+
     /** Choose the queue for one offer, if the message goes by its key. */
     @Internal
     public void chooseQueue(final PublishedTopic target)

@@ -4,6 +4,7 @@ import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.testkit.PerigeeSimulation;
 import io.perigee.testkit.SimulatedCluster;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,6 +78,25 @@ class TransactionPublisherTest implements TransactionHandler
             try (Admin admin = client.admin("b1"))
             {
                 assertEquals(1, admin.queueOffsets("orders", 1).maxOffset());
+            }
+        }
+    }
+
+    @PerigeeSimulation(topics = "orders", replicas = 1)
+    void shouldPrepareAReusedMessageInTheQueueOfEachKey()
+    {
+        try (PerigeeClient client = PerigeeClient.connect(new ClientContext());
+            TransactionPublisher shop = client.addTransactionPublisher("orders", "", "shop", this);
+            Admin admin = client.admin())
+        {
+            shop.awaitConnected(TIMEOUT);
+            decision = () -> TransactionDecision.COMMIT;
+            final OutgoingMessage message = new OutgoingMessage().queueByKey();
+            for (final String key : List.of("a", "b"))
+            {
+                final UnsafeBuffer bytes = new UnsafeBuffer(key.getBytes());
+                assertTrue(shop.prepare(message.keys(bytes, 0, 1).body(bytes, 0, 1)) > 0 && shop.awaitAnswers(TIMEOUT));
+                assertEquals(1, admin.queueOffsets("orders", KeyQueues.indexOf(key, shop.queueCount())).maxOffset());
             }
         }
     }

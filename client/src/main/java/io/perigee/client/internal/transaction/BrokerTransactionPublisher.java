@@ -66,6 +66,8 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
             return Publisher.BACK_PRESSURED;
         }
 
+        message.chooseQueue(publisher.topic());
+        final boolean isByKey = message.isByKey();
         final int queueId = message.queueId();
         final int propertiesLength = message.propertiesLength();
         try
@@ -75,6 +77,10 @@ public final class BrokerTransactionPublisher implements TransactionPublisher, T
         finally
         {
             message.queueId(queueId).truncateProperties(propertiesLength);
+            if (isByKey)
+            {
+                message.queueByKey();
+            }
         }
     }
 
