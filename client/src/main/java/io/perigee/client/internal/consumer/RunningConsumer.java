@@ -396,7 +396,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     {
         try
         {
-            return dispatcher.doWork() + consumers.doWork();
+            return dispatchAndConsume();
         }
         finally
         {
@@ -454,6 +454,21 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public String roleName()
     {
         return "consumer of group " + settings.getConsumerGroup();
+    }
+
+    /** A dispatcher can throw in every cycle, and the tasks, among them that of the close, must still run. */
+    private int dispatchAndConsume()
+    {
+        int workCount = 0;
+        try
+        {
+            workCount += dispatcher.doWork();
+        }
+        finally
+        {
+            workCount += consumers.doWork();
+        }
+        return workCount;
     }
 
     private void closeAgent()
