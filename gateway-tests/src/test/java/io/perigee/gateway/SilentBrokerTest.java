@@ -131,6 +131,25 @@ class SilentBrokerTest
         Await.until(() -> 2 == route(sharedTopic).size());
     }
 
+    @Test
+    void shouldRefuseSendsWhileTheGatewayStops() throws Exception
+    {
+        final Message message = new Message(sharedTopic, new byte[1]);
+        final MessageQueue queue = new MessageQueue(sharedTopic, SECOND, 0);
+        fixture.producer().send(message, queue);
+        second.suspend(true);
+        fixture.producer().sendOneway(message, queue);
+        assertThrows(MQBrokerException.class, () -> fixture.producer().send(message, queue));
+
+        final Thread closer = new Thread(fixture.gateway()::close);
+        closer.start();
+        Await.until(() -> Thread.State.WAITING == closer.getState());
+
+        assertEquals(ResultCode.SERVICE_NOT_AVAILABLE, raw.call(send(OWN_TOPIC)).code());
+        second.suspend(false);
+        closer.join();
+    }
+
     private List<JsonObject> route(final String topic)
     {
         return nameServer.call(Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", topic))

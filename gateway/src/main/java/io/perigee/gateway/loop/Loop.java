@@ -161,6 +161,11 @@ public final class Loop implements Executor, AutoCloseable
         settlements.add(trySettle);
     }
 
+    public boolean isClosing()
+    {
+        return isClosed;
+    }
+
     public void onError(final Throwable error)
     {
         errorHandler.onError(error);

@@ -6,11 +6,14 @@ import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.cluster.Cluster;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
+import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Need;
 import io.perigee.gateway.request.Request;
 import io.perigee.gateway.request.RequestTable;
 import io.perigee.gateway.session.GroupSession;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 import io.perigee.protocol.access.SystemTopics;
 
@@ -82,6 +85,13 @@ public final class Producing
 
     private void onSend(final Request request)
     {
+        // No client repeats a one-way send, which may have arrived before the close.
+        if (loop.isClosing() && !request.command().isOneWay())
+        {
+            throw new Refusal(ResultCode.SERVICE_NOT_AVAILABLE, "The gateway is stopping (" +
+                ErrorCode.SHUTTING_DOWN.label() + "). The message was not stored: send it again.");
+        }
+
         final IncomingMessage message = IncomingMessage.of(request.command());
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
