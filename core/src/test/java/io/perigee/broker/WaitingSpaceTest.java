@@ -6,12 +6,15 @@ import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.storage.JournalException;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.GroupDeleteEncoder;
+import io.perigee.protocol.Permission;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicDeleteEncoder;
 import io.perigee.protocol.access.Identity;
 import io.perigee.transport.Lane;
 import org.junit.jupiter.api.Test;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -95,6 +98,28 @@ class WaitingSpaceTest extends AccessFixture
         fixture.pass(60 * SECOND_NS);
         assertEquals(1, messageCount(1));
         assertEquals(0, fixture.broker().monitor().delayedMessages());
+    }
+
+    @Test
+    void shouldAlterDeleteAGroupAndDrainOnADiskWithoutAFreeByte()
+    {
+        expect(ErrorCode.OK, TestIdentities.ADMIN, (member) -> member.joinGroup("risk")).link().close();
+        fillDisk();
+        fixture.storage.capacityBytes(fixture.storage.usedSpaceBytes(Path.of("/data")));
+        fixture.pass(SECOND_NS);
+        expect(ErrorCode.STORAGE_FULL, TestIdentities.ADMIN, (admin) -> admin.send(2, 0, BODY));
+
+        expect(ErrorCode.OK, TestIdentities.ADMIN, (admin) -> admin.alterTopic("orders", 0, 0, Permission.READ));
+        expect(ErrorCode.TOPIC_NOT_WRITABLE, TestIdentities.ADMIN, (admin) -> admin.send(1, 0, "m"));
+        expect(ErrorCode.OK, TestIdentities.ADMIN,
+            (admin) -> admin.send(admin.begin(new GroupDeleteEncoder()).groupName("risk")));
+        expect(ErrorCode.GROUP_NOT_FOUND, TestIdentities.ADMIN,
+            (admin) -> admin.send(admin.begin(new GroupDeleteEncoder()).groupName("risk")));
+        expect(ErrorCode.OK, TestIdentities.ADMIN, (admin) -> admin.alterBroker(Permission.READ));
+        expect(ErrorCode.BROKER_DRAINED, TestIdentities.ADMIN, (admin) -> admin.send(2, 0, "m"));
+
+        fixture.storage.capacityBytes(2 * DISK_LENGTH);
+        fixture.errors.removeIf((error) -> JournalException.Kind.FULL == ((JournalException)error).kind());
     }
 
     private void limit(final long lengthBytes)
