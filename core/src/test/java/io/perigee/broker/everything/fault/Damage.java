@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
  * Bits flip in some records of messages, before the checkpoint. Of several replicas only one has a bad disk. In most
@@ -65,6 +66,12 @@ final class Damage extends Fault
         if (!(cluster.set instanceof BrokerSet) && 0 == random.nextInt(5))
         {
             restart();
+        }
+        else if (cluster.set instanceof ReplicaSet pair && pair.master == victim && random.nextBoolean())
+        {
+            // Damaged messages become due while their other copies are away.
+            pair.slaves().forEach((slave) -> slave.die(false, MAX_DURATION_NS));
+            world.simulation.queue().skip(SECONDS.toNanos(10));
         }
         return true;
     }
