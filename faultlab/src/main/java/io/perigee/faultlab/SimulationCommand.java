@@ -1,5 +1,7 @@
 package io.perigee.faultlab;
 
+import io.perigee.broker.everything.EverythingRun;
+import io.perigee.broker.everything.Plan;
 import io.perigee.faultlab.experiment.Counts;
 import io.perigee.faultlab.experiment.Experiment;
 import io.perigee.faultlab.experiment.ExperimentCommand;
@@ -33,7 +35,6 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
 {
     private static final String TEST = "io.perigee.broker.simulation.BrokerSimulationTest";
     private static final String CLUSTER_TEST = "io.perigee.broker.simulation.ClusterSimulationTest";
-    private static final String REPLICATION_TEST = "io.perigee.broker.simulation.ReplicationSimulationTest";
     private static final String RAFT_TEST = "io.perigee.broker.simulation.RaftSimulationTest";
     private static final String METHOD = "shouldKeepItsPromisesUnderFaults";
     /** Names the single seed that the simulation runs. */
@@ -47,7 +48,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
         description = "simulate three brokers with ten producers, and no faults of their storage")
     private boolean isCluster;
 
-    @Option(names = "--replication", description = "simulate a master with slaves, promotions, full disks and rot")
+    @Option(names = "--replication", description = "simulate everything with a master and its slaves")
     private boolean isReplication;
 
     @Option(names = "--nodes", paramLabel = "N", description = "simulate a Raft group of 3 or 5 members")
@@ -87,8 +88,7 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
             }
             System.setProperty("perigee.sim.nodes", nodes.toString());
         }
-        final String simulation =
-            null != nodes ? RAFT_TEST : isReplication ? REPLICATION_TEST : isCluster ? CLUSTER_TEST : TEST;
+        final String simulation = null != nodes ? RAFT_TEST : isCluster ? CLUSTER_TEST : TEST;
         launcher = LauncherFactory.create();
         request = LauncherDiscoveryRequestBuilder.request()
             .selectors(null == test ?
@@ -114,6 +114,13 @@ public final class SimulationCommand extends ExperimentCommand implements Experi
         final long seed = firstSeed + run.number();
         lowestSeed = Math.min(lowestSeed, seed);
         highestSeed = Math.max(highestSeed, seed);
+        if (null == nodes && isReplication)
+        {
+            final String topology = "SLAVES";
+            new EverythingRun(Plan.draw(seed, Plan.parse(topology), false), null).run();
+            return;
+        }
+
         System.setProperty(SEED_PROP_NAME, Long.toString(seed));
         final CancellationToken cancellation = CancellationToken.create();
         final SummaryGeneratingListener listener = new SummaryGeneratingListener()

@@ -178,7 +178,7 @@ public final class EverythingRun implements Scene
                 Stream.concat(workloads.stream().flatMap(Workload::debts), world.cluster.debts()));
             if (world.cluster.debts().findAny().isPresent())
             {
-                world.simulation.queue().skip(SKIP_NS);
+                world.skip(SKIP_NS);
             }
         }
         while (debt.isPresent() && world.simulation.nowNs() - startNs < HEALING_NS);

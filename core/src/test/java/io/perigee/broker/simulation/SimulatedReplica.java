@@ -316,7 +316,9 @@ public final class SimulatedReplica extends SimulatedServer
     {
         if (error instanceof TransportException refused)
         {
-            refusal = ErrorCode.SESSION_TOO_SLOW == refused.code() ? refusal : refused;
+            final boolean isReport =
+                ErrorCode.SESSION_TOO_SLOW == refused.code() || ErrorCode.TRANSACTION_GIVEN_UP == refused.code();
+            refusal = isReport ? refusal : refused;
         }
         else if (isAlive() && !isExpected(error))
         {

@@ -38,6 +38,15 @@ public final class BrokerLog
     public void onClockStep(final long stepMs)
     {
         clockErrorMs += Math.abs(stepMs);
+        if (stepMs > 0)
+        {
+            onClockAhead();
+        }
+    }
+
+    public void onClockAhead()
+    {
+        checker.groups().forEach((group) -> group.onClockAhead(this));
     }
 
     public void onTopic(final int topicId, final String name, final long position)

@@ -93,6 +93,18 @@ public final class Reading
                 " after a reset" : seen.contains(record.sent) ? " again" : "") + " lacks " + record.sent));
     }
 
+    /**
+     * A known limit: a new group takes its start to a broker as an age. If the broker's clock jumps ahead before that,
+     * the messages stored so far look older than the start.
+     */
+    void onClockAhead(final BrokerLog log)
+    {
+        if (firstId > 0 && log.records.stream().noneMatch((record) -> seen.contains(record.sent)))
+        {
+            waived.addAll(log.records);
+        }
+    }
+
     void onSeen(final Sent sent)
     {
         seen.add(sent);

@@ -71,7 +71,7 @@ final class Damage extends Fault
         {
             // Damaged messages become due while their other copies are away.
             pair.slaves().forEach((slave) -> slave.die(false, MAX_DURATION_NS));
-            world.simulation.queue().skip(SECONDS.toNanos(10));
+            world.skip(SECONDS.toNanos(10));
         }
         return true;
     }

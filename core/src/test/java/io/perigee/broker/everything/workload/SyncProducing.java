@@ -23,7 +23,7 @@ final class SyncProducing extends Producing
 
     /** A producer has recovered when it uses all brokers again. */
     @Override
-    void onResult(List<Sent> messages, SendResult result)
+    void onResult(final List<Sent> messages, final SendResult result)
     {
         if (world.isHealed)
         {
@@ -33,7 +33,7 @@ final class SyncProducing extends Producing
     }
 
     @Override
-    void onSuccess(Sent sent)
+    void onSuccess(final Sent sent)
     {
         if (!world.isHealed || usedBrokers.containsAll(world.cluster.brokers))
         {

@@ -68,6 +68,13 @@ public final class World
         return choices.get(random.nextInt(choices.size()));
     }
 
+    /** Let wall clocks and delays advance at once. */
+    public void skip(final long durationNs)
+    {
+        simulation.queue().skip(durationNs);
+        cluster.brokers.forEach((broker) -> checker.log(broker).onClockAhead());
+    }
+
     public void pass(final long durationNs)
     {
         await(() -> false, durationNs);
