@@ -114,8 +114,14 @@ public final class PerigeeCommand implements Runnable
         terminal.out().print(AutoComplete.bash("perigee", spec.commandLine()));
     }
 
+    /** With all verbs. The API check calls this method in each released build. */
+    static CommandLine commandLine(final Terminal terminal, final UserErrors errors)
+    {
+        return commandLine(terminal, errors, new String[0]);
+    }
+
     /** If the arguments start with a verb, the others are left out: reading their annotations delays each command. */
-    static CommandLine commandLine(final Terminal terminal, final UserErrors errors, final String... args)
+    private static CommandLine commandLine(final Terminal terminal, final UserErrors errors, final String[] args)
     {
         final CommandLine commandLine = new CommandLine(new PerigeeCommand(terminal));
         final List<Object> verbs = List.of(
