@@ -1,6 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
 import io.perigee.journal.log.LogRepairs;
@@ -158,7 +159,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     private void tryNext(final long nowNs)
     {
         final long limit = Math.min(ctx.positions().commit().get(), ctx.positions().durable().get());
-        final long next = RecordLayout.nextPosition(triedEndPosition, log.segments().segmentLength());
+        final long next = RecordLayout.nextPosition(triedEndPosition, ctx.journal().get(JournalContext.SEGMENT_LENGTH));
         if (untried.hasNext())
         {
             repairStartNs = nowNs;

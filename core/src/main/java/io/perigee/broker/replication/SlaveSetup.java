@@ -236,7 +236,7 @@ public final class SlaveSetup implements AutoCloseable
             fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
             isLogRequested = true;
             fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(),
-                ctx.replica().isMember() ? ctx.replica().brokerId() : 0);
+                ctx.replica().memberId());
         }
     }
 

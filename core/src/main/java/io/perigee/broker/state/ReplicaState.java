@@ -83,6 +83,12 @@ public final class ReplicaState
         return !isSlave() && 0 != brokerId;
     }
 
+    /** Its id in its Raft group; 0 outside a group. */
+    public int memberId()
+    {
+        return isMember() ? brokerId() : 0;
+    }
+
     /** Number among the brokers of its name; 0 for a master. */
     public int brokerId()
     {

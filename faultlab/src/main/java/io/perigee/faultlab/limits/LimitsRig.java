@@ -10,7 +10,6 @@ import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.server.FreePorts;
 import io.perigee.server.HeapBudget;
 import io.perigee.server.PerigeeServerContext;
-import io.perigee.server.command.PerigeeCommand;
 import io.perigee.testkit.process.ChildProcess;
 import io.perigee.testkit.process.JavaCommand;
 import io.perigee.testkit.process.RunException;
@@ -115,7 +114,7 @@ final class LimitsRig implements AutoCloseable
 
     void backUp(final String name)
     {
-        Shell.run(JavaCommand.of(List.of(BACKUP_HEAP, "-XX:+UseSerialGC"), PerigeeCommand.class.getName(),
+        Shell.run(JavaCommand.of(List.of(BACKUP_HEAP, "-XX:+UseSerialGC"), BrokerSettings.MAIN_CLASS,
             List.of("journal", "backup", settings.directory().toString(), directory.resolve(name).toString())));
     }
 

@@ -30,7 +30,7 @@ public final class BrokerSettings
     /** The highest record version of each release that supports more than the first. */
     private static final Map<String, Integer> RECORD_VERSIONS = Map.of("0.3.0", 5);
     private static final String OWN_CLASS_PATH = System.getProperty("java.class.path");
-    static final String MAIN_CLASS = "io.perigee.server.command.PerigeeCommand";
+    public static final String MAIN_CLASS = "io.perigee.server.command.PerigeeCommand";
 
     private final Map<String, String> properties = new TreeMap<>();
     private final List<String> prefix = new ArrayList<>();
