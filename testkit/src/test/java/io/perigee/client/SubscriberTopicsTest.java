@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.protocol.ErrorCode;
+import io.perigee.transport.Lane;
 import org.junit.jupiter.api.Test;
 
 import java.util.List;
@@ -105,6 +106,20 @@ class SubscriberTopicsTest extends SubscriberFixture
         broker.admin().createTopic("gone", 1);
         pollMs(2_000);
         assertEquals(1, subscriber.queueCount("gone"));
+    }
+
+    @Test
+    void shouldReadAllTopicsThatAppearTogetherIfTheirDescriptionsArriveApart()
+    {
+        subscriber = client().addSubscriber(new Subscription().group("g").broker("b0").topic("one").topic("two"));
+        pollMs(1_200);
+        link(Lane.REQUEST).peer().room(1);
+        broker.admin().createTopic("one", 1);
+        broker.admin().createTopic("two", 1);
+        broker.store("two", new OutgoingMessage().body(bytes("a"), 0, 1));
+        pollMs(2_000);
+
+        assertEquals(List.of("0:a"), messages);
     }
 
     @Test

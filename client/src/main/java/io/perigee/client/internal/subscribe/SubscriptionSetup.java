@@ -296,8 +296,9 @@ final class SubscriptionSetup
                 }
             }
         }
-        else
+        else if (describing.isEmpty())
         {
+            // A topic that is described later would count as read, but have no queues in this session.
             topics.onAllDescribed();
             if (subscription.hasGroup())
             {
