@@ -97,7 +97,7 @@ public final class Sends
 
     public void onRecallSent(final Sent sent)
     {
-        sent.mayBeRecalled = true;
+        sent.recallCount++;
     }
 
     public void onRecalled(final Sent sent)
@@ -109,6 +109,14 @@ public final class Sends
             checker.require(record.isWaiting(), Verdict.UNWANTED, () -> "recalled after its delivery: " + sent);
             sent.recallPosition = record.topic.log.endPosition;
         }
+    }
+
+    /** The handle of a message that still waits is valid. */
+    public void onRecallInvalid(final Sent sent)
+    {
+        final Stored record = sent.current();
+        checker.require(null == record || !record.isWaiting() || record.isGone() || sent.recallCount > 1 ||
+            checker.nowMs() >= sent.sentMs + sent.delayMs, Verdict.REFUSED, () -> "the recall of " + sent);
     }
 
     Stream<Violation> debts()
@@ -125,7 +133,7 @@ public final class Sends
                 null : new Violation(Verdict.TORN, "the batch ends with " + sent.previous);
         }
 
-        final boolean isWanted = sent.isTransactional ? Boolean.TRUE.equals(sent.isCommitted) : !sent.mayBeRecalled;
+        final boolean isWanted = sent.isTransactional ? Boolean.TRUE.equals(sent.isCommitted) : 0 == sent.recallCount;
         return isWanted && record.isWaiting() && !record.isGone() && !sent.isGivenUp() ?
             new Violation(Verdict.LOST, "never enters its queue: " + sent) : null;
     }

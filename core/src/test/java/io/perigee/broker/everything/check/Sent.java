@@ -36,7 +36,7 @@ public final class Sent
     final List<Stored> records = new ArrayList<>();
     ErrorCode refusal;
     boolean isAcknowledged;
-    boolean mayBeRecalled;
+    int recallCount;
     /** The log has a confirmed recall before this position; 0 without one. */
     long recallPosition;
 

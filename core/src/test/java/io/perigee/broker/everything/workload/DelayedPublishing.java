@@ -87,5 +87,9 @@ final class DelayedPublishing extends Publishing
         {
             checker.sends.onRecalled(recalled);
         }
+        else if (ErrorCode.RECALL_INVALID == code)
+        {
+            checker.sends.onRecallInvalid(recalled);
+        }
     }
 }

@@ -270,6 +270,7 @@ public final class ConsumeThreads implements AutoCloseable
     private void run(final Runnable task, final Runnable whenSlow)
     {
         final Calls own = ownCalls();
+        final boolean isNested = own.isRunning();
         own.begin(whenSlow);
         try
         {
@@ -286,6 +287,11 @@ public final class ConsumeThreads implements AutoCloseable
         finally
         {
             end(own);
+            if (isNested)
+            {
+                // A simulation has run this task while an earlier one of the thread waits.
+                own.begin(NOTHING);
+            }
         }
     }
 
