@@ -60,6 +60,20 @@ class SubscriberTopicsTest extends SubscriberFixture
     }
 
     @Test
+    void shouldNameTheTopicThatHasTheIdOfAMissingOneInAnotherLog()
+    {
+        broker.admin().createTopic("lost", 1);
+        connect(new Subscription().topic("orders").topic("lost"));
+        broker.restartEmpty((ctx) -> {});
+        broker.admin().deleteTopic("orders");
+        broker.admin().createTopic("orders", 4);
+        pollMs(5_000);
+
+        assertEquals("orders", subscriber.topic(2));
+        assertEquals(0, subscriber.topicId("lost"));
+    }
+
+    @Test
     void shouldReportADeletedTopic()
     {
         connect(queue0());

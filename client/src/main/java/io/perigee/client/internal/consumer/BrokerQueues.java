@@ -197,6 +197,11 @@ final class BrokerQueues implements MessageHandler
     {
         final long key = key(topicId, queueId);
         QueueIntake intake = intakes.get(key);
+        if (null != intake && !intake.window().queue().getTopic().equals(topic))
+        {
+            drop((window) -> !isCurrent(window));
+            intake = intakes.get(key);
+        }
         if (null == intake)
         {
             final QueueWindow window = new QueueWindow(

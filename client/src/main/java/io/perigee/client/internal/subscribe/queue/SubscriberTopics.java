@@ -72,6 +72,11 @@ public final class SubscriberTopics
     /** The broker has described a topic, which may have another id now. */
     public void onDescribed(final TopicSubscription topic)
     {
+        final TopicSubscription former = topic(topic.topicId());
+        if (null != former && topic != former)
+        {
+            former.forgetId();
+        }
         byId.put(topic.topicId(), topic);
     }
 

@@ -336,6 +336,12 @@ public final class TopicSubscription
         return ErrorCode.OK;
     }
 
+    /** The broker has another log, in which the id of this topic belongs to another one. */
+    void forgetId()
+    {
+        topicId = 0;
+    }
+
     private void onDeleted(final SubscriptionListener listener)
     {
         if (!isDeleted && 0 != topicId)
