@@ -418,7 +418,19 @@ public final class Searcher implements Duty
         {
             return nowNs - deadlineNs >= 0 && answer(ErrorCode.INDEX_NOT_READY);
         }
-        return answer(ErrorCode.CORRUPT);
+        return SearchRequest.KIND_TIME == search.kind ? passLost(queueOffset) : answer(ErrorCode.CORRUPT);
+    }
+
+    /** A lost message decides no search by time. Its offset can be the result, and its reader then gets the report. */
+    private boolean passLost(final long queueOffset)
+    {
+        if (!byTime.isDone())
+        {
+            byTime.onUnknownTime();
+            return false;
+        }
+        search.addRow(-1, queueOffset, -1, search.topicId, search.queueId);
+        return answer(ErrorCode.OK);
     }
 
     private ConsumeQueue queue()

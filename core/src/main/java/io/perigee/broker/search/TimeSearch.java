@@ -50,14 +50,11 @@ final class TimeSearch
     {
         if (storeTimestampMs < lowMs || storeTimestampMs > highMs)
         {
-            if (probe < high - 1)
-            {
-                probe = probe + high >>> 1;
-                return;
-            }
-            high = middle;
+            onUnknownTime();
+            return;
         }
-        else if (storeTimestampMs >= targetMs)
+
+        if (storeTimestampMs >= targetMs)
         {
             high = probe;
             highMs = storeTimestampMs;
@@ -67,6 +64,19 @@ final class TimeSearch
             low = probe + 1;
             lowMs = storeTimestampMs;
         }
+        middle = low + high >>> 1;
+        probe = middle;
+    }
+
+    /** The probe has a wrong time, or is damaged. */
+    void onUnknownTime()
+    {
+        if (probe < high - 1)
+        {
+            probe = probe + high >>> 1;
+            return;
+        }
+        high = middle;
         middle = low + high >>> 1;
         probe = middle;
     }
