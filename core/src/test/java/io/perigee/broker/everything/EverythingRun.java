@@ -1,5 +1,6 @@
 package io.perigee.broker.everything;
 
+import io.perigee.broker.everything.check.Verdict;
 import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.fault.Fault;
 import io.perigee.broker.everything.fault.FaultKind;
@@ -176,7 +177,8 @@ public final class EverythingRun implements Scene
             debt = world.checker.debt(
                 Stream.concat(world.cluster.waiting(), workloads.stream().flatMap(Workload::waiting)),
                 Stream.concat(workloads.stream().flatMap(Workload::debts), world.cluster.debts()));
-            if (world.cluster.debts().findAny().isPresent())
+            // The brokers count too few delayed messages after a repeated recall, so the history counts too.
+            if (world.cluster.debts().findAny().isPresent() || debt.isPresent() && Verdict.LOST == debt.get().verdict())
             {
                 world.skip(SKIP_NS);
             }
