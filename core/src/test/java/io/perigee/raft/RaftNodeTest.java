@@ -60,6 +60,19 @@ class RaftNodeTest implements RaftNode.Effects
     }
 
     @Test
+    void shouldLetFitMembersCampaignFirstAfterASilence()
+    {
+        node.onStorage(100, true);
+        request(2, Type.BEAT, 2, 1, 100);
+
+        pass(2 * TIMEOUT_NS);
+        assertEquals(RaftRole.FOLLOWER, node.role());
+
+        pass(2 * TIMEOUT_NS);
+        assertEquals(RaftRole.PRE_CANDIDATE, node.role());
+    }
+
+    @Test
     void shouldSendNothingBeforeItsVoteIsStored()
     {
         isDiskSlow = true;
