@@ -40,7 +40,7 @@ public final class MessageTrace implements Agent
     private static final String DEFAULT_TOPIC = "RMQ_SYS_TRACE_TOPIC";
     /** Of a batch with several records, in characters. */
     private static final int BATCH_LENGTH = 32 * 1024;
-    /** The key index takes so many keys of a message. */
+    /** A broker before version 0.4 indexes only so many keys of a message. */
     private static final int MAX_KEYS = 128;
     private static final int MAX_UTF8_BYTES_PER_CHAR = 3;
     private static final int BATCHES_PER_CYCLE = 8;
