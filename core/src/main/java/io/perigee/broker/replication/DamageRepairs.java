@@ -12,6 +12,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,6 +39,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     private final BrokerContext ctx;
     private final CommitLog log;
     private final RepairSources sources;
+    private final OldMaster oldMaster;
     private final long timeoutNs;
     private volatile long[] lostPositions = {};
     private volatile long repairCount;
@@ -62,13 +64,14 @@ public final class DamageRepairs implements LogRepairs, Duty
         this.ctx = ctx;
         this.log = log;
         this.sources = sources;
+        oldMaster = new OldMaster(ctx, log);
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
     }
 
     @Override
     public boolean request(final long position)
     {
-        if (sources.isEmpty())
+        if (sources.isEmpty() && !oldMaster.mayHave(position))
         {
             return false;
         }
@@ -141,6 +144,13 @@ public final class DamageRepairs implements LogRepairs, Duty
             return 0;
         }
 
+        final long repairedPosition = oldMaster.repair(damage.position);
+        if (repairedPosition > damage.position)
+        {
+            onValid(repairedPosition, nowNs);
+            return 1;
+        }
+
         isAnyBehind = false;
         absent = null;
         passedCount = 0;
@@ -152,7 +162,7 @@ public final class DamageRepairs implements LogRepairs, Duty
     {
         triedPosition = position;
         triedEndPosition = position;
-        untried = sources.lookups().iterator();
+        untried = sources.isEmpty() ? Collections.emptyIterator() : sources.lookups().iterator();
         tryNext(nowNs);
     }
 
@@ -186,7 +196,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         final boolean isValid = ended.hasRepaired() || LogRepair.Result.VALID == ended.result();
         if (isValid && 0 == passedCount)
         {
-            onValid(ended, nowNs);
+            onValid(ended.position(), nowNs);
         }
         else if (isValid)
         {
@@ -204,15 +214,14 @@ public final class DamageRepairs implements LogRepairs, Duty
     }
 
     /** A record that needed no repair may have been restored by the operator, so it counts as repaired too. */
-    private void onValid(final LogRepair ended, final long nowNs)
+    private void onValid(final long endPosition, final long nowNs)
     {
         final long start = damage.position;
-        final long end = Math.max(ended.position(), start + 1);
+        final long end = Math.max(endPosition, start + 1);
         damages.subMap(start + 1, end).clear();
         lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
-        if (!damage.isReported && isDamagedInWindow(start))
+        if (isDamagedInWindow(start))
         {
-            damage.isReported = true;
             report("its readers wait until it leaves the tail window: restart this broker, and check its memory");
         }
         damage.isRequested = false;
@@ -224,6 +233,8 @@ public final class DamageRepairs implements LogRepairs, Duty
 
     private void endRound(final long nowNs)
     {
+        final boolean awaitsOldMaster = oldMaster.isAwaited(damage.position, nowNs);
+        absent = awaitsOldMaster ? "the old master" : absent;
         // Without a leader, a member does not serve all the records that it has.
         damage.answeredRounds = null != absent || ctx.positions().term().isFollowing() ? 0 : damage.answeredRounds + 1;
         final boolean wasLost = isLost(damage.position);
@@ -237,10 +248,10 @@ public final class DamageRepairs implements LogRepairs, Duty
             resultCount++;
             report("no other replica has it: readers skip it, unless its segment is restored from a backup");
         }
-        else if (!isLost && null != absent && !damage.isReported)
+        else if (!isLost && null != absent)
         {
-            damage.isReported = true;
-            report("its readers wait for " + absent + ", which may have it: " + sources.fix());
+            report("its readers wait for " + absent + ", which may have it: " +
+                (awaitsOldMaster ? oldMaster.fix(damage.position) : sources.fix()));
         }
         damage.isRequested = !isLost;
         damage.dueNs = nowNs + (isLost ? MAX_TIMEOUTS : 1) * timeoutNs;
@@ -256,8 +267,12 @@ public final class DamageRepairs implements LogRepairs, Duty
 
     private void report(final String state)
     {
-        ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state + " (" +
-            ErrorCode.CORRUPT.label() + ")");
+        if (!state.equals(damage.reportedState))
+        {
+            damage.reportedState = state;
+            ctx.noticeHandler().accept("the record at position " + damage.position + " is damaged, and " + state +
+                " (" + ErrorCode.CORRUPT.label() + ")");
+        }
     }
 
     private boolean isDamaged(final long position)
@@ -296,7 +311,7 @@ public final class DamageRepairs implements LogRepairs, Duty
         /** Of the next round. */
         long dueNs;
         boolean isRequested;
-        boolean isReported;
+        String reportedState;
         /** Consecutive rounds in which all replicas have answered. */
         int answeredRounds;
 

@@ -210,6 +210,12 @@ public final class LogIdentity
         return null != promotion && promotion.parentId == replaced.logId ? promotion.position : -1;
     }
 
+    /** End of the log at its last promotion; 0 without one. */
+    public long promotionPosition()
+    {
+        return null == promotion ? 0 : promotion.position;
+    }
+
     public int segmentLength()
     {
         return segmentLength;
