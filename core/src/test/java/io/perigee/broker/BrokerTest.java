@@ -93,6 +93,24 @@ class BrokerTest
     }
 
     @Test
+    void shouldWakeTheHeldPullsOfAllQueuesOfOneCycle()
+    {
+        producer.createTopic("pair", 2);
+        assertNotNull(producer.reply());
+        final TestClient first = TestClient.connected(fixture, Lane.DELIVERY);
+        final TestClient second = TestClient.connected(fixture, Lane.DELIVERY);
+        first.pullQueue(2, 0);
+        second.pullQueue(2, 1);
+        assertNull(first.reply());
+
+        producer.send(2, 0, "a");
+        producer.send(2, 1, "b");
+
+        assertEquals(List.of("a"), bodies(first));
+        assertEquals(List.of("b"), bodies(second));
+    }
+
+    @Test
     void shouldEndAHeldPullWhenNothingComes()
     {
         final TestClient consumer = TestClient.connected(fixture, Lane.DELIVERY);
