@@ -114,6 +114,8 @@ class OldVersionTest
     {
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, (broker) -> broker.option("--idle", "backoff")))
         {
+            // The program creates this topic with its own number of queues.
+            new OldClients(third, cluster.nameServers(), "udp").command("topics", "delete", TOPIC);
             final String out = third.run(List.of("-Dperigee.namesrv.addr=" + cluster.nameServers()),
                 "io.perigee.example.trading.Market", List.of());
 
@@ -131,10 +133,11 @@ class OldVersionTest
         final Consumer<BrokerSettings> old = settings.andThen((broker) -> broker.distribution(second.distribution()));
         try (BrokerCluster cluster = new BrokerCluster(directory, 1, 1, old))
         {
-            cluster.replaceBroker(0, null);
-            cluster.broker(0).awaitReady(TIMEOUT);
+            // The first copy of an old slave names no id, and would hold the gate of a new master for an hour.
             cluster.addSlave(0, old);
             awaitPrinted(cluster, 1, "following the master");
+            cluster.replaceBroker(0, null);
+            cluster.broker(0).awaitReady(TIMEOUT);
             sendLongestMessage(cluster);
             final DefaultMQPushConsumer consumer = startFailingConsumer(cluster, deliveries);
             try
@@ -147,7 +150,7 @@ class OldVersionTest
 
                 cluster.replaceBroker(0, null);
                 cluster.replaceBroker(1, null);
-                awaitPrinted(cluster, 1, "the log has records of version 2 now");
+                awaitPrinted(cluster, 1, "the log has records of version 4 now");
             }
             finally
             {
@@ -156,7 +159,7 @@ class OldVersionTest
 
             cluster.addSlave(0, old);
             awaitPrinted(cluster, 2, "cannot serve this slave");
-            awaitPrinted(cluster, 0, "it supports records up to version 1 and the log has version 2");
+            awaitPrinted(cluster, 0, "it supports records up to version 1 and the log has version 4");
             cluster.replaceBroker(1, second.distribution());
             awaitPrinted(cluster, 1, "which this version of Perigee does not support");
         }
