@@ -3,7 +3,9 @@ package io.perigee.broker.append;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.MessageReader;
 import io.perigee.journal.log.RepairingReader;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
 import org.agrona.ErrorHandler;
@@ -26,6 +28,8 @@ public final class RecordLoader implements Duty
     public static final int REPAIRING = LOADING - 1;
     /** The record was removed, or is damaged at every replica. */
     public static final int LOST = LOADING - 2;
+    /** No committed record or entry starts at the position that a client has named. */
+    public static final int NO_RECORD = LOADING - 3;
 
     private static final int MAX_REQUESTS = 1024;
     private static final int LOADS_PER_CYCLE = 16;
@@ -41,6 +45,9 @@ public final class RecordLoader implements Duty
     private final CommitLog log;
     private final LogReader reader;
     private final RepairingReader repairing;
+    private final MessageReader messages;
+    /** Owned by ingress. */
+    private final LoadedMessage named;
     private final Position commit;
     private final NanoClock clock;
     private final ErrorHandler errorHandler;
@@ -50,6 +57,8 @@ public final class RecordLoader implements Duty
         this.log = log;
         reader = log.newReader();
         repairing = new RepairingReader(log, reader);
+        messages = new MessageReader(reader);
+        named = newMessage();
         commit = ctx.positions().commit();
         clock = ctx.nanoClock();
         errorHandler = ctx.errorHandler();
@@ -65,16 +74,20 @@ public final class RecordLoader implements Duty
      * Load the record at any position that a client has named, before its frame enters the ring. So only that session
      * waits for the disk. For ingress.
      *
-     * @return {@link #LOADING} while the frame must wait, which includes the first second of a repair.
+     * @return {@link #LOADING} while the frame must wait, which includes the first second of a repair. A record
+     *     that is {@link #LOADED} was verified in this call, so only damage or retention can fail a later read.
      */
     public int loadNamed(final RecordLoad load, final long position)
     {
-        if (position < log.minPosition() || position >= Math.min(log.prefetchLimit(), commit.get()))
+        if (position < log.minPosition() || position >= commit.get() || 0 != position % RecordLayout.ALIGNMENT)
         {
-            return LOADED;
+            return NO_RECORD;
         }
 
-        final int result = load(load, position);
+        final boolean isInMemory = position != load.position && position >= log.prefetchLimit();
+        final int recent = isInMemory ? LOADED : load(load, position);
+        final int result = LOADED != recent || named.readNamed(position) ? recent : reload(load, position);
+        named.release();
         return REPAIRING == result && clock.nanoTime() - load.repairStartNs < REPAIR_WAIT_NS ? LOADING : result;
     }
 
@@ -88,7 +101,7 @@ public final class RecordLoader implements Duty
             answer(load);
             count++;
         }
-        reader.release();
+        messages.release();
         return count;
     }
 
@@ -139,13 +152,23 @@ public final class RecordLoader implements Duty
         {
             errorHandler.onError(repairing.loss(load.subject.get() + " is lost", load.position));
         }
-        load.endPosition = Math.max(load.position + 1, length > 0 && isNamed ? readAhead(reader.endPosition()) : 0);
+        final int result = length <= 0 ? (RepairingReader.REPAIRING == length ? REPAIRING : LOST) :
+            isNamed && isInsideMessage(load.position) ? NO_RECORD : LOADED;
+        load.endPosition =
+            Math.max(load.position + 1, LOADED == result && isNamed ? readAhead(reader.endPosition()) : 0);
 
         final long nowNs = clock.nanoTime();
         load.repairStartNs = REPAIRING == load.result && nowNs - load.expiryNs < 0 ? load.repairStartNs : nowNs;
-        load.result = length > 0 ? LOADED : RepairingReader.REPAIRING == length ? REPAIRING : LOST;
+        load.result = result;
         load.expiryNs = nowNs + LOADED_NS;
         load.isOpen = false;
+    }
+
+    /** Whether the record at the reader is valid, and neither it nor one of its entries starts at a position. */
+    private boolean isInsideMessage(final long position)
+    {
+        messages.forget();
+        return messages.verifiedAt(position, (int)(position - reader.position())) <= 0 && messages.isRecordValid();
     }
 
     /** Returns the end of the valid records that were read. */

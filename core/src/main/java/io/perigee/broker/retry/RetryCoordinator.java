@@ -126,7 +126,7 @@ public final class RetryCoordinator implements Feature
         if (position < 0 || position >= commit.get() || !failed.readNamed(position))
         {
             // A client does not consume a message again that is not found.
-            return request.isRepairing ? ErrorCode.CORRUPT : ErrorCode.MESSAGE_NOT_FOUND;
+            return request.mayExist ? ErrorCode.CORRUPT : ErrorCode.MESSAGE_NOT_FOUND;
         }
         final RecordView message = failed.view();
         final boolean isOfQueue = RecordType.MESSAGE == message.type() && null != topics.byId(request.topicId) &&

@@ -28,8 +28,8 @@ final class SendBackRequest extends Request
     int maxReconsumeCount;
     /** Whether the topic of its copy was created for it. */
     boolean isTopicNew;
-    /** Whether the message is damaged, and another replica may have it. */
-    boolean isRepairing;
+    /** Whether ingress has found the record valid, or another replica may have it. */
+    boolean mayExist;
 
     SendBackRequest(final RetryCoordinator retries)
     {
@@ -67,7 +67,7 @@ final class SendBackRequest extends Request
     public boolean isLoaded()
     {
         final int result = retries.loader().loadNamed(session.load, position);
-        isRepairing = RecordLoader.REPAIRING == result;
+        mayExist = RecordLoader.LOADED == result || RecordLoader.REPAIRING == result;
         return RecordLoader.LOADING != result;
     }
 

@@ -19,6 +19,8 @@ final class RecallLoader
     static final long NO_TIMER = -1;
     /** A loaded position: damage hides the timer, so the recall is stored without a comparison. */
     static final long UNKNOWN = -2;
+    /** A loaded position: the recall names no committed record, but may name a newer one. */
+    static final long UNCOMMITTED = -3;
 
     /** How long a session waits for the index, and keeps others from it. */
     private static final long MAX_LOOKUP_NS = TimeUnit.SECONDS.toNanos(1);
@@ -58,7 +60,8 @@ final class RecallLoader
         }
 
         final int result = loader.loadNamed(recall.session.load, recall.namedPosition);
-        recall.loadedPosition = RecordLoader.LOADED == result ? recall.namedPosition : UNKNOWN;
+        recall.loadedPosition = RecordLoader.LOADED == result ? recall.namedPosition :
+            RecordLoader.NO_RECORD == result ? UNCOMMITTED : UNKNOWN;
         return RecordLoader.LOADING != result;
     }
 

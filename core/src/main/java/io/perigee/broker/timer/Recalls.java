@@ -76,7 +76,7 @@ final class Recalls implements SendKind
         final boolean isDue = dueMs(recall) <= clock.timeMs();
         final boolean isValid = recall.namedPosition > 0 && recall.namedPosition < writer.appendPosition() &&
             dueMs(recall) <= clock.timeMs() + Delay.MAX_MS + TimerQueue.WINDOW_MS &&
-            (RecallLoader.NO_TIMER == recall.loadedPosition ? isDue : mayNameTimer(recall, recall.loadedPosition));
+            (RecallLoader.NO_TIMER == recall.loadedPosition ? isDue : mayNameTimer(recall));
         stored.release();
 
         return !isValid ? ErrorCode.RECALL_INVALID :
@@ -107,12 +107,14 @@ final class Recalls implements SendKind
         return null != user && (null == topic || !user.rights().mayWrite(recall.topicId, topic));
     }
 
-    private boolean mayNameTimer(final BrokerEvent recall, final long position)
+    private boolean mayNameTimer(final BrokerEvent recall)
     {
+        final boolean wasValid = RecallLoader.UNCOMMITTED != recall.loadedPosition;
+        final long position = wasValid ? recall.loadedPosition : recall.namedPosition;
         if (RecallLoader.UNKNOWN == position || !stored.readNamed(position))
         {
-            // A copy that the index names is damaged, or retention has removed the record just now.
-            return position != recall.namedPosition || loader.isRemoved(position);
+            // The record is damaged, or retention has removed it just now.
+            return wasValid || loader.isRemoved(position);
         }
 
         final RecordView timer = stored.view();

@@ -40,6 +40,15 @@ class DamagedOriginalTest extends WaitingFixture
         expect(new Subscription().topic("%DLQ%desk").queue(0).fromEarliest(), "failed");
     }
 
+    @Test
+    void shouldRepairAnOriginalThatIsDamagedAfterItWasLoaded()
+    {
+        deliver();
+        assertEquals(ErrorCode.OK, sendBack(1));
+        damage(writer);
+        assertEquals(ErrorCode.OK, sendBack(1));
+    }
+
     private void deliver()
     {
         start(false);
