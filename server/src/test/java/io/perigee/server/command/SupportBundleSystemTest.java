@@ -3,6 +3,8 @@ package io.perigee.server.command;
 import io.perigee.server.FreePorts;
 import io.perigee.server.terminal.ExitCode;
 import io.perigee.testkit.process.Shell;
+import org.agrona.IoUtil;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,9 +32,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SupportBundleSystemTest
 {
     private static final String SECRET = "sesame";
+    /** Each media driver that starts, also in another test, deletes the counters of its user's dead servers. */
+    private static final String USER = "bundle-test-" + ProcessHandle.current().pid();
 
     @TempDir
     private Path directory;
+
+    @AfterEach
+    void deleteDriverDirectory()
+    {
+        IoUtil.delete(Path.of("/dev/shm", "perigee-" + USER).toFile(), false);
+    }
 
     @Test
     @Tag("long")
@@ -44,7 +54,8 @@ class SupportBundleSystemTest
             "\nperigee.journal { directory = \"" + data + "\", segment.length = 16m }" +
             "\nperigee.broker { admin.token = " + SECRET + ", idle.strategy = backoff }\n");
 
-        try (ChildCommand dev = ChildCommand.start(directory, List.of(), "dev", "--config", config.toString()))
+        try (ChildCommand dev = ChildCommand.start(
+            directory, List.of("-Duser.name=" + USER), "dev", "--config", config.toString()))
         {
             dev.awaitLine("ready ");
             assertEquals(ExitCode.OK, Commands.run("pub", "demo", "body " + SECRET.toUpperCase(),
@@ -97,7 +108,7 @@ class SupportBundleSystemTest
         final List<String> args =
             new ArrayList<>(List.of("support-bundle", "--out", file.toString(), "--config", config.toString()));
         args.addAll(List.of(options));
-        Shell.run(ChildCommand.java(List.of(), args.toArray(String[]::new)));
+        Shell.run(ChildCommand.java(List.of("-Duser.name=" + USER), args.toArray(String[]::new)));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
 
         final Map<String, String> parts = new TreeMap<>();
