@@ -127,6 +127,12 @@ public final class EverythingRun implements Scene
         {
             used.forEach((feature) -> pairs.add(Coverage.pair(feature, kind)));
         }
+        // Clients have not noticed the fault yet.
+        for (int i = has(FaultKind.LOAD_PEAK) ? 6 : 0 == world.random.nextInt(4) ? 2 : 0; i > 0; i--)
+        {
+            workloads.forEach(Workload::burst);
+            world.pass(world.random.nextLong(MILLISECONDS.toNanos(6)));
+        }
         world.pass(world.random.nextLong(MAX_ROUND_NS));
     }
 

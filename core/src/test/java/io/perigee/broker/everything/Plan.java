@@ -40,11 +40,16 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
         final ToDoubleFunction<Enum<?>> lot =
             (each) -> wanted.contains(each) ? 0 :
             isAlone && !(each instanceof Topology) ? 1 : source.random(each.name()).nextDouble();
-        final Topology topology = Stream.of(Topology.values()).min(Comparator.comparingDouble(lot)).orElseThrow();
+        final Topology topology = Stream.of(Topology.values())
+            .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
         final Set<Feature> features = EnumSet.allOf(Feature.class);
         features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= FEATURE_SHARE);
         final Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
         faults.removeIf((each) -> lot.applyAsDouble(each) >= each.share(topology));
-        return new Plan(seed, topology, features, faults.isEmpty() ? EnumSet.of(FaultKind.CRASH) : faults);
+        if (faults.isEmpty())
+        {
+            faults.add(Topology.RAFT_LEADER == topology ? FaultKind.HAND_OVER : FaultKind.CRASH);
+        }
+        return new Plan(seed, topology, features, faults);
     }
 }

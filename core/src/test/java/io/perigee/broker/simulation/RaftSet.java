@@ -29,8 +29,9 @@ public final class RaftSet extends SimulatedSet
     static final long ELECTION_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** Numbers of agents, in the order in which a broker starts them. */
     static final int SEQUENCER = 1;
+    public static final int DISPATCHER = 2;
     public static final int FLUSHER = 5;
-    static final int HOUSEKEEPING = 6;
+    public static final int HOUSEKEEPING = 6;
 
     final RaftRules rules;
     final List<SimulatedReplica> members = replicas;

@@ -84,6 +84,7 @@ public final class BrokerLog
         checker.require(!sent.isGivenUp() || sent.undecidedChecks >= Checker.MAX_CHECKS,
             Verdict.LOST, () -> "given up after " + sent.undecidedChecks + " checks: " + sent);
         records.add(record);
+        checker.sends.onStored(sent);
     }
 
     /** Retention has removed the records before a position. */
@@ -140,7 +141,8 @@ public final class BrokerLog
         final Sent sent = record.sent;
         final Stored earlier = sent.current();
         checker.require(null == earlier || earlier.isWaiting(), Verdict.DOUBLED, () -> sent + " and " + record);
-        checker.require(null == sent.place || sent.isDeferred() || sent.place.equals(record.place),
+        checker.require(null == sent.place || sent.place.equals(record.place) ||
+            sent.isDeferred() && checker.risks.contains(Risk.QUEUES),
             Verdict.MISPLACED, () -> sent + " for " + sent.place + " is in " + record);
         checker.require(null == sent.previous || !queue.isEmpty() && sent.previous == queue.get(queue.size() - 1).sent,
             Verdict.TORN, () -> sent + " does not follow " + sent.previous);

@@ -46,12 +46,19 @@ public final class Checker
     /** The reading that the members of a group share. */
     public Reading group(final String name, final String topic, final Predicate<Sent> filter)
     {
-        return readings.computeIfAbsent(name, (key) -> new Reading(this, name, topic, filter));
+        return readings.computeIfAbsent(name + " " + topic, (key) -> new Reading(this, name, topic, filter));
     }
 
     public List<Reading> groups()
     {
         return List.copyOf(readings.values());
+    }
+
+    /** Whether the faults so far can have changed the list of a topic's queues. */
+    public boolean mayChangeQueues()
+    {
+        return risks.contains(Risk.QUEUES) || risks.contains(Risk.ROUTES) && logs.size() > 1 ||
+            logs.values().stream().anyMatch((log) -> log.takeBackCount > 0);
     }
 
     /** A fault explains these refusals from now on. */

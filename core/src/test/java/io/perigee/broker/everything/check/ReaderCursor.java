@@ -44,7 +44,8 @@ public final class ReaderCursor
         final Stored previous = last.put(place, record);
         if (Order.ANY != order && reading.topic.equals(place.topic()) && !record.isTakenBack)
         {
-            final boolean isContinued = null != previous && previous.topic == record.topic && !previous.isTakenBack;
+            final boolean isContinued = null != previous && previous.topic == record.topic && !previous.isTakenBack &&
+                !(previous.isRevived && reportedQueues.contains(place));
             checker.require(Order.ONCE != order || !isContinued || offset > previous.offset,
                 Verdict.DOUBLED, () -> name + " has got " + record + " after " + previous);
             checkGap(record, isContinued ? previous.offset + 1 : 0, isContinued && Order.ONCE == order);
@@ -56,6 +57,12 @@ public final class ReaderCursor
     public void onGapReported(final Place place)
     {
         reportedQueues.add(place);
+    }
+
+    /** The client has reported the end of a queue. Only a deletion lets it forget its place there. */
+    public void onEndReported(final Place place)
+    {
+        last.computeIfPresent(place, (key, record) -> record.topic.exists() && !record.isRevived ? record : null);
     }
 
     public void onOrderlyCall(final Place place, final BooleanSupplier isAlive)

@@ -16,16 +16,18 @@ import java.util.stream.Stream;
 public final class Reading
 {
     public final String name;
+    public final String topic;
+    /** Retries that must fail before a message is a dead letter. */
+    public int maxRetries;
 
     final Checker checker;
-    final String topic;
     final Predicate<Sent> filter;
     /** The running orderly calls of all members, each with whether its process still exists. */
     final Map<Place, BooleanSupplier> calls = new HashMap<>();
 
     private final Set<Sent> seen = new HashSet<>();
-    /** Failed messages that the only member has in its memory, so that it needs no record of them. */
-    private final Set<Sent> held = new HashSet<>();
+    /** How often each message has failed. The only member has these in its memory, and needs no record of them. */
+    private final Map<Sent, Integer> failures = new HashMap<>();
     private final Set<Stored> waived = new HashSet<>();
     /** The number of the last event in which a message was consumed. */
     private final Map<Sent, Long> consumed = new HashMap<>();
@@ -55,7 +57,7 @@ public final class Reading
 
     public void onFailed(final Sent sent)
     {
-        held.add(sent);
+        failures.merge(sent, 1, Integer::sum);
     }
 
     /** A member may give its queues up, with the messages in its memory. */
@@ -126,12 +128,14 @@ public final class Reading
         final Stored copy = record.sent.last((each) -> each.topic.name.endsWith("%" + name));
         if (null != copy)
         {
-            return null == event && !copy.isGone() && !copy.topic.name.startsWith(Admin.DEAD_LETTER_TOPIC_PREFIX);
+            return null == event && (copy.topic.name.startsWith(Admin.DEAD_LETTER_TOPIC_PREFIX) ?
+                failures.getOrDefault(record.sent, 0) <= maxRetries : !copy.isGone());
         }
 
         final Repeat repeat = repeats.get(record);
         final boolean isHeld =
-            null == event && 1 == riskCount && !checker.risks.contains(Risk.LEASES) && held.contains(record.sent);
+            null == event && 1 == riskCount && !checker.risks.contains(Risk.LEASES) &&
+            failures.containsKey(record.sent);
         return isHeld || !record.isGone() && (null == event ||
             null != repeat && event <= repeat.event && repeat.takeBackCount == record.topic.log.takeBackCount);
     }

@@ -5,6 +5,8 @@ public enum Risk
 {
     /** A member can lose its queues without a hand-over, so its calls can overlap with those of the next owner. */
     LEASES,
-    /** The queues in the routes of a topic can change, so keys can move. */
-    ROUTES
+    /** A broker can leave the routes of a topic, so keys can move if there are other brokers. */
+    ROUTES,
+    /** A topic can lose queues, or end with all its settings and offsets. */
+    QUEUES
 }

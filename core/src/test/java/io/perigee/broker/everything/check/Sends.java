@@ -6,6 +6,7 @@ import io.perigee.protocol.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +23,12 @@ public final class Sends
     private static final Set<ErrorCode> UNCERTAIN =
         Set.of(ErrorCode.OUTCOME_UNKNOWN, ErrorCode.SLAVE_NOT_AVAILABLE, ErrorCode.NO_REPLY);
 
+    /** Whether a leader acknowledges before the commit. */
+    public boolean isAckEarly;
+
     private final Checker checker;
+    /** The acknowledged offsets of messages that are not committed yet. */
+    private final Map<Sent, Long> earlyAcks = new LinkedHashMap<>();
     private final List<Sent> messages = new ArrayList<>();
     private final Map<String, Place> queueOfKey = new HashMap<>();
 
@@ -60,6 +66,12 @@ public final class Sends
     public void onAcknowledged(final Sent sent, final long offset)
     {
         checker.note(() -> "acknowledged " + sent.id);
+        if (isAckEarly && sent.records.isEmpty())
+        {
+            earlyAcks.put(sent, offset);
+            return;
+        }
+
         final Predicate<Stored> counts =
             (each) -> sent.topic.equals(each.topic.name) && (!each.isTakenBack || each.mayBeLost);
         checker.require(null != sent.last(counts), Verdict.LOST, () -> "acknowledged, and not committed: " + sent);
@@ -68,7 +80,7 @@ public final class Sends
         checker.require(null != record, Verdict.MISPLACED, () -> "acknowledged at " + offset + ": " + sent);
         record.isPromised = true;
         sent.isAcknowledged = true;
-        if (sent.isKeyed && !checker.risks.contains(Risk.ROUTES))
+        if (sent.isKeyed && !checker.mayChangeQueues())
         {
             final Place usual = queueOfKey.computeIfAbsent(sent.key, (key) -> record.place);
             checker.require(usual.equals(record.place), Verdict.MISPLACED, () -> "its key is in " + usual + ": " +
@@ -95,6 +107,16 @@ public final class Sends
         }
     }
 
+    /** The commit or rollback of a transaction is refused. */
+    public void onEndFailed(final Sent sent, final ErrorCode code)
+    {
+        final Stored record = sent.current();
+        if (null != record && !record.isGone() && !sent.isGivenUp() && !UNCERTAIN.contains(code))
+        {
+            checker.onRefused("the end of " + sent, code);
+        }
+    }
+
     public void onRecallSent(final Sent sent)
     {
         sent.recallCount++;
@@ -111,6 +133,12 @@ public final class Sends
         }
     }
 
+    /** The message must be delivered, unless another recall has succeeded. */
+    public void onRecallTooLate(final Sent sent)
+    {
+        sent.recallCount--;
+    }
+
     /** The handle of a message that still waits is valid. */
     public void onRecallInvalid(final Sent sent)
     {
@@ -119,9 +147,18 @@ public final class Sends
             checker.nowMs() >= sent.sentMs + sent.delayMs, Verdict.REFUSED, () -> "the recall of " + sent);
     }
 
+    void onStored(final Sent sent)
+    {
+        if (earlyAcks.containsKey(sent))
+        {
+            onAcknowledged(sent, earlyAcks.remove(sent));
+        }
+    }
+
     Stream<Violation> debts()
     {
-        return messages.stream().map(Sends::debt).filter(Objects::nonNull);
+        return Stream.concat(messages.stream().map(Sends::debt).filter(Objects::nonNull),
+            earlyAcks.keySet().stream().map((sent) -> new Violation(Verdict.LOST, "never committed: " + sent)));
     }
 
     private static Violation debt(final Sent sent)

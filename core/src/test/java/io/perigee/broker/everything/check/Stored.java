@@ -21,6 +21,8 @@ public final class Stored
     /** Whether the fault that has taken it back may lose acknowledged messages there. */
     boolean mayBeLost;
     boolean isRemoved;
+    /** Whether the deletion of its topic was taken back. Readers then report a move, and start again. */
+    boolean isRevived;
     /** Whether its only copy is damaged. */
     boolean isDamaged;
 

@@ -37,6 +37,8 @@ final class StoredTopic
     void takeBack(final long position)
     {
         createPosition = createPosition < position ? createPosition : NEVER;
+        final boolean isRevived = NEVER != deletePosition && deletePosition >= position;
+        queues.values().forEach((queue) -> queue.forEach((record) -> record.isRevived |= isRevived));
         deletePosition = deletePosition < position ? deletePosition : NEVER;
         lastValuesPosition = lastValuesPosition < position ? lastValuesPosition : NEVER;
         queues.values().forEach((queue) -> queue.removeIf((record) -> record.isTakenBack));

@@ -8,7 +8,7 @@ import io.perigee.protocol.Permission;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** The operator changes a broker or one of its topics, and undoes that at once or later. */
+/** The operator changes a broker or its topics, and undoes that at once or later. */
 final class AdminChange extends Fault
 {
     private final BiConsumer<Admin, String> change;
@@ -48,14 +48,15 @@ final class AdminChange extends Fault
     @Override
     public boolean inject()
     {
-        final String topic = world.any(world.operator.topics());
-        final List<String> brokers = random.nextBoolean() ? cluster.brokers : List.of(world.any(cluster.brokers));
-        world.note(() -> "of " + topic + " at " + brokers);
+        final List<String> topics = drawOneOrAll(world.operator.topics());
+        final List<String> brokers = drawOneOrAll(cluster.brokers);
+        world.note(() -> "of " + topics + " at " + brokers);
         world.checker.explain(refusals);
         boolean isChanged = false;
         for (final String broker : brokers)
         {
-            final boolean isDone = world.operator.attempt(broker, (admin) -> change.accept(admin, topic));
+            final boolean isDone =
+                world.operator.attempt(broker, (admin) -> topics.forEach((topic) -> change.accept(admin, topic)));
             world.checker.require(isDone || ErrorCode.STORAGE_FULL != world.operator.lastFailure.code(),
                 Verdict.REFUSED, () -> "a full disk refuses a change that can cure it");
             isChanged |= isDone;
@@ -67,8 +68,17 @@ final class AdminChange extends Fault
         }
         else
         {
+            if (topics.size() > 1 && random.nextBoolean())
+            {
+                brokers.forEach((broker) -> world.operator.trySetUp(broker, world.any(topics)));
+            }
             scene.later(undo);
         }
         return isChanged;
+    }
+
+    private List<String> drawOneOrAll(final List<String> names)
+    {
+        return random.nextBoolean() ? names : List.of(world.any(names));
     }
 }

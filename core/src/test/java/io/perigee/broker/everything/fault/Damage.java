@@ -19,19 +19,25 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 /**
- * Bits flip in some records of messages, before the checkpoint. Of several replicas only one has a bad disk. In most
- * runs nothing scrubs the log until the end, so that its readers are the first to meet the damage.
+ * Bits flip in short stretches of records. Of several replicas one has a bad disk, and in some runs a few of its
+ * damaged records have no intact copy. In most runs nothing scrubs the log until the end, so that its readers are the
+ * first to meet the damage.
  */
 final class Damage extends Fault
 {
-    private static final int MAX_RECORDS = 6;
+    private static final int MAX_STRETCHES = 4;
+    private static final int MAX_RECORDS = 3;
 
+    private final boolean hitsAllCopies;
     private SimulatedReplica victim;
     private boolean isScrubbed;
 
     Damage(final Scene scene)
     {
         super(scene);
+        // A new replica cannot copy past a lost record.
+        hitsAllCopies = !(cluster.set instanceof BrokerSet) && 0 == random.nextInt(3) && !mayLoseCopies() &&
+            !scene.has(FaultKind.NEW_REPLICA) && !scene.has(FaultKind.PROMOTION);
         isScrubbed = 0 == random.nextInt(4);
         cluster.addSettings((ctx) -> ctx.journal().set(JournalContext.SCRUB_RATE, isScrubbed ? 8L << 20 : 0L));
         world.operator.requireTopic(Flood.TOPIC, 1);
@@ -52,16 +58,27 @@ final class Damage extends Fault
         }
         // Readers take the newest records from the window.
         Flood.send(world, cluster.nameOf(victim), 2L * cluster.swarm.segmentLength(), 0, MAX_DURATION_NS / 10);
-        final List<Stored> records = candidates();
+        final boolean isFresh = victim.isReady() && repairsAtStart() && 0 == random.nextInt(3);
+        if (isFresh)
+        {
+            // After a start the readers of the log lag, and meet damage that the start has not seen.
+            restart();
+            victim.stall(random.nextBoolean() ? RaftSet.DISPATCHER : RaftSet.HOUSEKEEPING, MAX_DURATION_NS / 4);
+            world.await(victim::isReady, MAX_DURATION_NS / 6);
+        }
+        final List<Stored> records = candidates(isFresh);
         if (records.isEmpty())
         {
             return false;
         }
 
         final List<Stored> waiting = records.stream().filter(Stored::isWaiting).toList();
-        for (int i = random.nextInt(MAX_RECORDS); i >= 0; i--)
+        for (int i = random.nextInt(MAX_STRETCHES); i >= 0; i--)
         {
-            flip(world.any(waiting.isEmpty() || random.nextBoolean() ? records : waiting));
+            final Stored first = world.any(waiting.isEmpty() || random.nextBoolean() ? records : waiting);
+            records.stream().filter((each) -> each.position >= first.position && !each.wasHit)
+                .mapToLong((each) -> each.position).distinct().limit(random.nextInt(MAX_RECORDS) + 1)
+                .forEach((position) -> flip(position, hitsAllCopies && position == first.position));
         }
         if (!(cluster.set instanceof BrokerSet) && 0 == random.nextInt(5))
         {
@@ -91,33 +108,45 @@ final class Damage extends Fault
     {
         final boolean isWhole = 0 == LogAccess.of(victim.broker()).minPosition();
         victim.die(false, 0);
-        if (isWhole && (cluster.set instanceof RaftSet || !victim.isMaster() && !mayLoseCopies()))
+        if (isWhole && repairsAtStart())
         {
             victim.deleteSnapshots();
         }
     }
 
+    private boolean repairsAtStart()
+    {
+        return !hitsAllCopies && (cluster.set instanceof RaftSet ||
+            cluster.set instanceof ReplicaSet pair && pair.master != victim && !mayLoseCopies());
+    }
+
     private boolean mayLoseCopies()
     {
         return Stream.of(FaultKind.WIPE, FaultKind.RETENTION, FaultKind.FULL_DISK, FaultKind.SMALL_DISK,
-            FaultKind.UNEQUAL_DISKS).anyMatch(scene::has);
+            FaultKind.UNEQUAL_DISKS, FaultKind.RESTORE).anyMatch(scene::has);
     }
 
-    private List<Stored> candidates()
+    private List<Stored> candidates(final boolean isFresh)
     {
-        if (!replicas.stream().allMatch(SimulatedReplica::isReady))
+        if (!replicas.stream().allMatch((each) -> each.isReady() || isFresh && null != each.broker()))
         {
             return List.of();
         }
         final long start = LogAccess.of(victim.broker()).minPosition();
         final long end = replicas.stream().filter((each) -> cluster.nameOf(each).equals(cluster.nameOf(victim)))
-            .mapToLong(Damage::checkpointPosition).min().orElseThrow() & -cluster.swarm.segmentLength();
+            .mapToLong(isFresh ? this::windowPosition : Damage::checkpointPosition)
+            .min().orElseThrow() & -cluster.swarm.segmentLength();
         return world.checker.log(cluster.nameOf(victim)).records.stream()
             .filter((each) -> each.position >= start && each.position < end && !Flood.TOPIC.equals(each.sent.topic))
             .toList();
     }
 
-    /** A replica trusts the records after its snapshot, which it has just verified or written. */
+    private long windowPosition(final SimulatedReplica replica)
+    {
+        return replica.durablePosition() - cluster.swarm.segmentLength();
+    }
+
+    /** A start needs the records after the snapshot. */
     private static long checkpointPosition(final SimulatedReplica replica)
     {
         final long[] snapshots = new SnapshotStore(replica.storage, SimulatedServer.DIRECTORY).positions();
@@ -125,21 +154,27 @@ final class Damage extends Fault
             .orElse(0));
     }
 
-    private void flip(final Stored record)
+    /** The repair of the records after a lost one needs its header. */
+    private void flip(final long position, final boolean isLost)
     {
-        final long segment = record.position & -cluster.swarm.segmentLength();
-        final int offset = random.nextInt(RecordLayout.CRC_BEGIN_OFFSET, RecordLayout.HEADER_LENGTH + Long.BYTES);
-        world.note(() -> "at " + victim.address() + " in " + record);
-        record.wasHit = true;
-        victim.hasBadDisk = true;
-        victim.storage.flipBit(victim.log().segment(segment), record.position - segment + offset, random.nextInt(8));
-        watchCopies(victim, record.position);
+        final long segment = position & -cluster.swarm.segmentLength();
+        final int offset = random.nextInt(isLost ? RecordLayout.HEADER_LENGTH : RecordLayout.CRC_BEGIN_OFFSET,
+            RecordLayout.HEADER_LENGTH + Long.BYTES);
+        final int bit = random.nextInt(Byte.SIZE);
+        world.checker.log(cluster.nameOf(victim)).records.forEach((each) -> each.wasHit |= position == each.position);
+        for (final SimulatedReplica replica : isLost ? replicas : List.of(victim))
+        {
+            world.note(() -> "at " + replica.address() + " in byte " + offset + " @" + position);
+            replica.hasBadDisk = true;
+            replica.storage.flipBit(replica.log().segment(segment), position - segment + offset, bit);
+            watchCopies(replica, position, isLost);
+        }
     }
 
     /** The record may be lost from the moment when retention has removed all its other copies. */
-    private void watchCopies(final SimulatedReplica damaged, final long position)
+    private void watchCopies(final SimulatedReplica damaged, final long position, final boolean isLost)
     {
-        if (cluster.set instanceof BrokerSet || replicas.stream().allMatch(
+        if (isLost || cluster.set instanceof BrokerSet || replicas.stream().allMatch(
             (each) -> damaged == each || each.isReady() && LogAccess.of(each.broker()).minPosition() > position))
         {
             cluster.observer(damaged).onDamaged(position);
@@ -147,7 +182,7 @@ final class Damage extends Fault
         }
         else if (mayLoseCopies())
         {
-            world.simulation.queue().schedule(MILLISECONDS.toNanos(20), () -> watchCopies(damaged, position));
+            world.simulation.queue().schedule(MILLISECONDS.toNanos(20), () -> watchCopies(damaged, position, false));
         }
     }
 }

@@ -15,8 +15,11 @@ public enum FaultKind
     CRASH(Crash::new),
     POWER_LOSS(PowerLoss::new),
     PAUSE(Pause::new),
+    SLOW_AGENT(SlowAgent::new),
     PARTITION(Partition::new),
     BAD_NETWORK(BadNetwork::new),
+    SLOW_NETWORK(SlowNetwork::new),
+    LOAD_PEAK(LoadPeak::new),
     NAMESERVER_CRASH(NameServerCrash::new),
     CLOCK_STEP(ClockStep::new),
     DAMAGE(Damage::new),
@@ -29,7 +32,7 @@ public enum FaultKind
     NEW_REPLICA(NewReplica::new, Topology.SLAVES, Topology.RAFT),
     HAND_OVER(HandOver::new, Topology.RAFT),
     PROMOTION(Promotion::new, Topology.SLAVES),
-    RESTORE(Restore::new, Topology.ONE_BROKER, Topology.THREE_BROKERS),
+    RESTORE(Restore::new, Topology.ONE_BROKER, Topology.THREE_BROKERS, Topology.SLAVES),
     DRAIN(AdminChange::drain),
     TOPIC_DELETED(AdminChange::deleteTopic),
     TOPIC_CLOSED(AdminChange::closeTopic),
@@ -51,7 +54,12 @@ public enum FaultKind
     /** The share of the runs of a topology that have this fault. */
     public double share(final Topology topology)
     {
-        return topologies.isEmpty() ? 0.22 : topologies.contains(topology) ? 0.4 : 0;
+        return switch (topology)
+        {
+            case RAFT_REPLICATED -> share(Topology.RAFT);
+            case RAFT_LEADER -> sparesLeader() ? share(Topology.RAFT) : 0;
+            default -> topologies.isEmpty() ? 0.22 : topologies.contains(topology) ? 0.4 : 0;
+        };
     }
 
     public Set<Risk> risks()
@@ -59,15 +67,27 @@ public enum FaultKind
         return switch (this)
         {
             case CLOCK_STEP, RETENTION, UNEQUAL_DISKS, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES,
-                NAMESERVER_CRASH -> Set.of();
+                NAMESERVER_CRASH, LOAD_PEAK -> Set.of();
             case DRAIN -> Set.of(Risk.ROUTES);
-            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK -> Set.of(Risk.LEASES);
-            default -> EnumSet.allOf(Risk.class);
+            case PARTITION, HAND_OVER, FULL_DISK, SMALL_DISK, SLOW_NETWORK -> Set.of(Risk.LEASES);
+            case TOPIC_DELETED, QUEUES_REMOVED, RESTORE -> EnumSet.allOf(Risk.class);
+            default -> Set.of(Risk.LEASES, Risk.ROUTES);
         };
     }
 
     public Fault create(final Scene scene)
     {
         return factory.apply(scene);
+    }
+
+    /** Whether it causes no election, which the level {@code leader} does not survive. */
+    private boolean sparesLeader()
+    {
+        return switch (this)
+        {
+            case LOAD_PEAK, NAMESERVER_CRASH, CLOCK_STEP, RETENTION, HAND_OVER, DRAIN, TOPIC_DELETED, TOPIC_CLOSED,
+                QUEUES_REMOVED, OFFSET_RESET, SLOW_LISTENER, CLIENT_KILLED, CLIENT_LEAVES -> true;
+            default -> false;
+        };
     }
 }

@@ -23,7 +23,7 @@ final class FullDisk extends Fault
         final SimulatedStorageIo storage = replica.storage;
         final long usedBytes = storage.usedSpaceBytes(SimulatedServer.DIRECTORY);
         world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
-        cluster.observer(replica).mayRemove = true;
+        cluster.observer(replica).keptLength = 0;
         replica.hasBadDisk = true;
         storage.capacityBytes(isLasting ? usedBytes * random.nextInt(100, 125) / 100 : usedBytes);
         final Runnable free = () -> storage.capacityBytes(Long.MAX_VALUE);

@@ -2,7 +2,6 @@ package io.perigee.broker.everything.fault;
 
 import io.perigee.broker.everything.check.BrokerLog;
 import io.perigee.broker.everything.check.Reading;
-import io.perigee.broker.everything.world.World;
 
 import java.util.stream.IntStream;
 
@@ -25,12 +24,12 @@ final class OffsetReset extends Fault
         final BrokerLog log = world.checker.log(world.any(cluster.brokers));
         return world.operator.attempt(log.broker, (admin) ->
         {
-            final int queueCount = admin.describeTopic(World.ORDERS).readQueueCount();
+            final int queueCount = admin.describeTopic(group.topic).readQueueCount();
             final long offset = random.nextLong(1 + IntStream.range(0, queueCount)
-                .map((queueId) -> log.queue(World.ORDERS, queueId).size()).min().orElseThrow());
+                .map((queueId) -> log.queue(group.topic, queueId).size()).min().orElseThrow());
             world.note(() -> "of " + group.name + " at " + log.broker + " to " + offset);
             final Runnable onDone = group.onReset(log, queueCount, offset);
-            admin.resetOffsets(group.name, World.ORDERS, offset);
+            admin.resetOffsets(group.name, group.topic, offset);
             onDone.run();
         });
     }

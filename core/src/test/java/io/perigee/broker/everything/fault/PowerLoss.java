@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.everything.world.Topology;
 import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.ReplicaSet;
 import io.perigee.broker.simulation.SimulatedReplica;
@@ -17,6 +18,11 @@ final class PowerLoss extends Fault
     @Override
     public boolean inject()
     {
+        if (Topology.RAFT_REPLICATED == cluster.topology)
+        {
+            return hitMinority();
+        }
+
         final boolean forces = cluster.swarm.isSync() || cluster.set instanceof RaftSet ||
             cluster.set instanceof ReplicaSet pair && pair.requiredSlaves > 0;
         // A slave acknowledges before it forces, so a promotion after its power loss may lose messages.
@@ -38,5 +44,15 @@ final class PowerLoss extends Fault
             }
         }
         return !hit.isEmpty();
+    }
+
+    private boolean hitMinority()
+    {
+        final boolean isIntact = 0 == ((RaftSet)cluster.set).weakenedCount();
+        if (isIntact)
+        {
+            drawReplica().die(true, drawDurationNs());
+        }
+        return isIntact;
     }
 }

@@ -1,12 +1,14 @@
 package io.perigee.broker.everything.fault;
 
 import io.perigee.broker.everything.check.Verdict;
+import io.perigee.broker.simulation.ReplicaSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.journal.inspect.BackupReport;
 import io.perigee.journal.inspect.InspectionListener;
 import io.perigee.journal.inspect.JournalBackup;
 import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.journal.storage.StorageFile;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.sim.server.SimulatedServer;
 
 import java.nio.ByteBuffer;
@@ -18,17 +20,23 @@ final class Restore extends Fault
     private static final Path BACKUP = Path.of("/sim/backup");
 
     private boolean isPending;
+    private boolean hasRestored;
 
     Restore(final Scene scene)
     {
         super(scene);
+        if (cluster.set instanceof ReplicaSet pair)
+        {
+            world.operator.process.repeat(500, () -> pair.slaves().forEach(this::emptyIfDiverged));
+        }
     }
 
     @Override
     public boolean inject()
     {
-        final SimulatedReplica replica = drawReplica();
-        if (isPending || !replica.isReady())
+        final SimulatedReplica replica = cluster.set instanceof ReplicaSet pair ? pair.master : drawReplica();
+        // The backup of a former master is no backup of the current log.
+        if (isPending || !replica.isReady() || scene.has(FaultKind.PROMOTION))
         {
             return false;
         }
@@ -44,15 +52,29 @@ final class Restore extends Fault
         }
 
         isPending = true;
-        scene.later(() ->
+        final Runnable restore = () ->
         {
             world.note(() -> "RESTORE of " + replica.address() + " to " + report.endPosition());
             isPending = false;
+            hasRestored = true;
             replica.die(false, drawDurationNs());
             replica.storage = diskWithBackup(source);
             cluster.observer(replica).mayLoseFrom(forcedPosition);
-        });
+        };
+        scene.later(random.nextBoolean() ? restore : () -> scene.later(restore));
         return true;
+    }
+
+    /** A slave that has more of the log than the backup stops, and needs an empty directory. */
+    private void emptyIfDiverged(final SimulatedReplica slave)
+    {
+        if (hasRestored && null != slave.refusal && ErrorCode.LOG_DIVERGED == slave.refusal.code())
+        {
+            world.note(() -> "the operator empties " + slave.address());
+            slave.die(false, 0);
+            slave.storage = new SimulatedStorageIo();
+            slave.refusal = null;
+        }
     }
 
     private static SimulatedStorageIo diskWithBackup(final SimulatedStorageIo source)

@@ -13,7 +13,9 @@ final class Retention extends Fault
         super(scene);
         length = random.nextLong(3, 8) * cluster.swarm.segmentLength();
         cluster.addSettings((ctx) -> ctx.journal().set(JournalContext.RETENTION_LENGTH, length));
-        replicas.forEach((replica) -> cluster.observer(replica).mayRemove = true);
+        // The segments at both ends count in full.
+        final long keptLength = length - 2L * cluster.swarm.segmentLength();
+        replicas.forEach((replica) -> cluster.observer(replica).keptLength = keptLength);
         world.operator.requireTopic(Flood.TOPIC, 1);
     }
 

@@ -50,7 +50,7 @@ final class UnequalDisks extends Fault
         final SimulatedReplica leader = replicas.stream().filter(cluster::isWriter).findAny().orElse(replicas.get(0));
         world.note(() -> "FAULT the followers have " + freeBytes + " bytes free");
         world.checker.explain(ErrorCode.STORAGE_FULL, ErrorCode.TOO_MUCH_WAITING);
-        cluster.observer(leader).mayRemove = true;
+        cluster.observer(leader).keptLength = 0;
         for (final SimulatedReplica replica : replicas.stream().filter((each) -> leader != each).toList())
         {
             replica.hasBadDisk = true;

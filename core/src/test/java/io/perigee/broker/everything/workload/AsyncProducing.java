@@ -19,6 +19,10 @@ class AsyncProducing extends Producing
     void connect()
     {
         super.connect();
+        if (random.nextBoolean())
+        {
+            call(List.of(), () -> producer.fetchPublishMessageQueues(topic));
+        }
         burst();
     }
 

@@ -19,6 +19,7 @@ final class DelayedPublishing extends Publishing
     private final Map<Long, Sent> sends = new HashMap<>();
     private final Map<Long, Sent> recalls = new HashMap<>();
     private final List<Handle> handles = new ArrayList<>();
+    private long recallPosition;
 
     private record Handle(Sent sent, long dueTime, long position)
     {
@@ -34,6 +35,10 @@ final class DelayedPublishing extends Publishing
     {
         recalls.clear();
         super.connect();
+        if (random.nextBoolean())
+        {
+            process.repeat(5, this::recallOld);
+        }
     }
 
     /** Now and then more are due together than the broker loads or delivers at once. */
@@ -61,13 +66,7 @@ final class DelayedPublishing extends Publishing
         sends.put(offer(sent, random.nextInt(World.QUEUES)), sent);
         if (!handles.isEmpty() && 0 == random.nextInt(5))
         {
-            final Handle handle = world.any(handles);
-            final long sequence = publisher.recall(handle.dueTime, handle.position);
-            if (sequence > 0)
-            {
-                checker.sends.onRecallSent(handle.sent);
-                recalls.put(sequence, handle.sent);
-            }
+            recall(world.any(handles));
         }
     }
 
@@ -87,9 +86,34 @@ final class DelayedPublishing extends Publishing
         {
             checker.sends.onRecalled(recalled);
         }
+        else if (ErrorCode.RECALL_TOO_LATE == code)
+        {
+            checker.sends.onRecallTooLate(recalled);
+        }
         else if (ErrorCode.RECALL_INVALID == code)
         {
             checker.sends.onRecallInvalid(recalled);
+        }
+    }
+
+    /** Keeps pace with the log, so that recalls meet the timers that retention moves. */
+    private void recallOld()
+    {
+        final long position = checker.log(broker).endPosition;
+        if (!handles.isEmpty() && position >= recallPosition && 0 == publisher.inFlight())
+        {
+            recallPosition = position + world.cluster.swarm.segmentLength() / 2;
+            recall(handles.remove(0));
+        }
+    }
+
+    private void recall(final Handle handle)
+    {
+        final long sequence = publisher.recall(handle.dueTime, handle.position);
+        if (sequence > 0)
+        {
+            checker.sends.onRecallSent(handle.sent);
+            recalls.put(sequence, handle.sent);
         }
     }
 }

@@ -17,12 +17,12 @@ public enum Feature
     BATCH((world) -> List.of(new BatchPublishing(world))),
     LARGE((world) -> List.of(new LargePublishing(world))),
     DELAY((world) -> List.of(new DelayedPublishing(world))),
-    TRANSACTION((world) -> List.of(new TransactionPublishing(world))),
+    TRANSACTION((world) -> TransactionPublishing.group(world)),
     REQUEST((world) -> List.of(new Requesting(world))),
     RIGHTS((world) -> List.of(new Restricted(world))),
     SYNC((world) -> List.of(new SyncProducing(world, false))),
     ASYNC((world) -> List.of(new AsyncProducing(world, World.ORDERS))),
-    KEYED((world) -> List.of(new KeyedProducing(world))),
+    KEYED((world) -> members(world, () -> new KeyedProducing(world))),
     KEYED_VALUES((world) -> List.of(new ValueProducing(world))),
     ONE_WAY((world) -> List.of(new OneWayProducing(world))),
     CLASSIC_BATCH((world) -> List.of(new SyncProducing(world, true))),
@@ -30,6 +30,7 @@ public enum Feature
     CLASSIC_TRANSACTION((world) -> List.of(new TransactionProducing(world))),
     CLASSIC_REQUEST((world) -> List.of(new RequestProducing(world))),
     SUBSCRIBE((world) -> List.of(new Subscribing(world, Selection.ALL, false))),
+    TWO_TOPICS((world) -> List.of(new TwoTopicSubscribing(world), new Publishing(world, World.TRADES, true))),
     DIRECT((world) -> List.of(new DirectSubscribing(world))),
     GROUP((world) -> members(world, () -> new Subscribing(world, Selection.ALL, true))),
     TAGS((world) -> List.of(new Subscribing(world, Selection.TAGS, world.random.nextBoolean()))),
@@ -65,7 +66,7 @@ public enum Feature
         return workloads;
     }
 
-    private static List<Workload> members(final World world, final Supplier<Workload> member)
+    static List<Workload> members(final World world, final Supplier<Workload> member)
     {
         return Stream.generate(member).limit(world.random.nextInt(1, 3)).toList();
     }

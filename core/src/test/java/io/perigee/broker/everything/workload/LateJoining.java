@@ -1,6 +1,5 @@
 package io.perigee.broker.everything.workload;
 
-import io.perigee.broker.everything.check.Risk;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
@@ -40,7 +39,7 @@ final class LateJoining extends ConcurrentPushing implements AllocateMessageQueu
             leavesQueues = false;
             super.attend();
             // The stored start goes with its topic, or with the end of its log.
-            if (0 == progress || checker.risks.contains(Risk.ROUTES))
+            if (0 == progress || checker.mayChangeQueues())
             {
                 reading.startNow();
             }

@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.workload;
 
+import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.Sent;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.common.message.Message;
@@ -33,6 +34,14 @@ final class Messages
         return sent.delayMs > 0 ? message.delayMs(sent.delayMs) : message;
     }
 
+    /** Lets the publisher choose the queue, which must be that of RocketMQ's selector. */
+    static OutgoingMessage byKey(final Sent sent, final String broker, final int queueCount)
+    {
+        final OutgoingMessage message = outgoing(sent).queueByKey();
+        sent.place = new Place(broker, sent.topic, Math.abs(sent.key.hashCode() % Math.max(1, queueCount)));
+        return message;
+    }
+
     static Message classic(final Sent sent)
     {
         final Message message = new Message(sent.topic, sent.tag(), sent.key, sent.body());
@@ -50,7 +59,7 @@ final class Messages
     }
 
     /** Some transactions stay open until the faults end. */
-    private static boolean waitsLong(final Sent sent)
+    static boolean waitsLong(final Sent sent)
     {
         return sent.isTransactional && 0 == sent.id % 10;
     }

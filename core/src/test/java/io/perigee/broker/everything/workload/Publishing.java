@@ -54,7 +54,15 @@ class Publishing extends Sender implements AckHandler
     @Override
     void send()
     {
-        offer(create(), random.nextInt(World.QUEUES));
+        final Sent sent = create();
+        if (0 == random.nextInt(4))
+        {
+            onOffered(publisher.offer(Messages.byKey(sent, broker, publisher.topic().queueCount())), List.of(sent));
+        }
+        else
+        {
+            offer(sent, random.nextInt(World.QUEUES));
+        }
     }
 
     long offer(final Sent sent, final int queueId)

@@ -20,6 +20,7 @@ final class Retrying extends ConcurrentPushing
     {
         super.configure(consumer);
         consumer.setMaxReconsumeTimes(maxRetries);
+        reading.maxRetries = maxRetries;
     }
 
     @Override

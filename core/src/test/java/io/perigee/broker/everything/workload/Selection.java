@@ -13,6 +13,7 @@ enum Selection implements Predicate<Sent>
 
     private static final String CONDITION = Messages.SHARD + " IN ('0', '3')";
     private static final String TAG = "tag-1";
+    private static final String ANY_OF = TAG + " || unused";
 
     @Override
     public boolean test(final Sent sent)
@@ -27,11 +28,11 @@ enum Selection implements Predicate<Sent>
 
     Subscription apply(final Subscription subscription)
     {
-        return ALL == this ? subscription : TAGS == this ? subscription.tags(TAG) : subscription.sql(CONDITION);
+        return ALL == this ? subscription : TAGS == this ? subscription.tags(ANY_OF) : subscription.sql(CONDITION);
     }
 
     MessageSelector selector()
     {
-        return SQL == this ? MessageSelector.bySql(CONDITION) : MessageSelector.byTag(ALL == this ? "*" : TAG);
+        return SQL == this ? MessageSelector.bySql(CONDITION) : MessageSelector.byTag(ALL == this ? "*" : ANY_OF);
     }
 }

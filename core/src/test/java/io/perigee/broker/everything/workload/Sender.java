@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 /** Sends while the faults last, and then until a send succeeds. Each send must be answered. */
 abstract class Sender extends Workload
 {
@@ -51,8 +53,14 @@ abstract class Sender extends Workload
     final void open()
     {
         unanswered.clear();
+        if (!world.isHealed && 0 == random.nextInt(4))
+        {
+            // It reaches a broker later than the NameServers.
+            world.network.partition(process.address, world.any(world.cluster.set.replicas).address(),
+                random.nextLong(MILLISECONDS.toNanos(600)));
+        }
         connect();
-        process.repeat(500, this::burst);
+        process.repeat(500, random.nextBoolean() ? this::burst : this::trickle);
     }
 
     abstract void connect();
@@ -112,5 +120,19 @@ abstract class Sender extends Workload
     {
         progress++;
         hasRecovered |= sent.id > lastFaultyId;
+    }
+
+    /** Sends that follow each other while the answers are on their way. */
+    private void trickle()
+    {
+        if (isActive())
+        {
+            send();
+            process.actor.wake();
+            if (random.nextInt(4) > 0)
+            {
+                process.schedule(random.nextLong(MILLISECONDS.toNanos(10)), this::trickle);
+            }
+        }
     }
 }

@@ -14,15 +14,22 @@ import io.perigee.client.SubscriptionListener;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** A {@link Subscriber} at each broker, alone or as a member of a group. It is sometimes too busy to take messages. */
 class Subscribing extends Workload
 {
+    final List<String> topics = new ArrayList<>(List.of(World.ORDERS));
+
     private final Selection selection;
     private final boolean isMember;
-    private Reading reading;
-    private ReaderCursor cursor;
+    private final Map<String, Reading> readings = new TreeMap<>();
+    private final Map<String, ReaderCursor> cursors = new HashMap<>();
     private boolean isBusy;
 
     Subscribing(final World world, final Selection selection, final boolean isMember)
@@ -35,23 +42,28 @@ class Subscribing extends Workload
     @Override
     public Stream<Violation> debts()
     {
-        return reading.debts();
+        return readings.values().stream().flatMap(Reading::debts);
     }
 
     @Override
     void open()
     {
-        reading = isMember ?
-            checker.group(name, World.ORDERS, selection) : new Reading(checker, name, World.ORDERS, selection);
-        cursor = new ReaderCursor(
-            reading, process.name, isMember ? ReaderCursor.Order.ASCENDING : ReaderCursor.Order.ONCE);
+        for (final String topic : topics)
+        {
+            readings.put(topic,
+                isMember ? checker.group(name, topic, selection) : new Reading(checker, name, topic, selection));
+            cursors.put(topic, new ReaderCursor(
+                readings.get(topic), process.name, isMember ? ReaderCursor.Order.ASCENDING : ReaderCursor.Order.ONCE));
+        }
         final PerigeeClient client = process.connect();
         for (final String broker : world.cluster.brokers)
         {
             final Events events = new Events(broker);
-            final Subscription subscription = selection.apply(new Subscription().broker(broker).topic(World.ORDERS));
+            final Subscription subscription = new Subscription().broker(broker);
+            topics.forEach((topic) -> selection.apply(subscription.topic(topic)));
             final Subscriber subscriber = subscribe(
                 client, (isMember ? subscription.group(name).commitsDelivered(true) : subscription).listener(events));
+            events.subscriber = subscriber;
             process.poll(() -> subscriber.poll(events, isBusy ? 0 : random.nextInt(1, 16)));
             process.onExit(subscriber::close);
         }
@@ -76,6 +88,7 @@ class Subscribing extends Workload
     private final class Events implements MessageHandler, SubscriptionListener
     {
         private final String broker;
+        private Subscriber subscriber;
 
         Events(final String broker)
         {
@@ -86,8 +99,9 @@ class Subscribing extends Workload
         public void onMessage(final RecordView message)
         {
             final Sent sent = checker.sends.identify(message);
-            cursor.onMessage(sent, new Place(broker, World.ORDERS, message.queueId()), message.queueOffset());
-            reading.onConsumed(sent);
+            final Place place = new Place(broker, subscriber.topic(message.topicId()), message.queueId());
+            cursors.get(place.topic()).onMessage(sent, place, message.queueOffset());
+            readings.get(place.topic()).onConsumed(sent);
             onConsumed();
         }
 
@@ -97,7 +111,7 @@ class Subscribing extends Workload
         {
             final Place place = new Place(broker, topic, queueId);
             world.note(() -> process.name + " moves in " + place + " from " + from + " to " + to + ": " + code);
-            cursor.onGapReported(place);
+            cursors.get(topic).onGapReported(place);
         }
 
         @Override
@@ -105,6 +119,13 @@ class Subscribing extends Workload
             final String file)
         {
             onOffsetMoved(topic, queueId, offset, offset + 1, ErrorCode.CORRUPT);
+        }
+
+        @Override
+        public void onQueueEnded(final String topic, final int queueId, final ErrorCode code)
+        {
+            world.note(() -> process.name + " ends " + new Place(broker, topic, queueId) + ": " + code);
+            cursors.get(topic).onEndReported(new Place(broker, topic, queueId));
         }
 
         @Override

@@ -248,7 +248,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
         }
     }
 
-    private void schedule(final long delayNs, final Runnable task)
+    /** Run a task after a time, and after a pause of the process. */
+    public void schedule(final long delayNs, final Runnable task)
     {
         world.simulation.queue().schedule(delayNs, () ->
         {

@@ -63,6 +63,7 @@ public final class Cluster
         brokers.forEach((name) -> observers.put(name, new LogObserver(checker, name)));
         set.replicas.forEach(this::watch);
         checker.explain(PASSING);
+        checker.sends.isAckEarly = Topology.RAFT_LEADER == topology;
     }
 
     public String nameOf(final SimulatedReplica replica)

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 /** Reports each record of a broker to the checker when it is first committed, which is before any client can see it. */
 public final class LogObserver
 {
-    /** Whether a limit or a full disk lets retention remove segments. */
-    public boolean mayRemove;
+    /** The length of the log that retention must keep. A limit or a full disk lowers it. */
+    public long keptLength = Long.MAX_VALUE;
 
     private final Checker checker;
     private final BrokerLog log;
@@ -34,6 +34,7 @@ public final class LogObserver
     private Broker source;
     private LogReader reader;
     private long startPosition;
+    private long highestPosition;
     private long safePosition = Long.MAX_VALUE;
 
     private record Observed(int crc, long endPosition)
@@ -86,11 +87,13 @@ public final class LogObserver
             onRecord(position);
             reader.release();
         }
+        highestPosition = Math.max(highestPosition, replica.endPosition());
         if (startPosition != commitLog.minPosition())
         {
             startPosition = commitLog.minPosition();
             checker.note(() -> log.broker + " starts at " + startPosition);
-            checker.require(mayRemove, Verdict.LOST, () -> "the log starts at " + startPosition);
+            checker.require(highestPosition - startPosition >= keptLength,
+                Verdict.LOST, () -> "the log starts at " + startPosition + " and ends at " + highestPosition);
             log.onRemoved(startPosition);
         }
     }

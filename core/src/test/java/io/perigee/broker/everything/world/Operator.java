@@ -58,13 +58,19 @@ public final class Operator
     /** The topics of the run that faults may change. */
     public List<String> topics()
     {
-        return Stream.of(World.ORDERS, World.PRICES).filter(setup::containsKey).toList();
+        return Stream.of(World.ORDERS, World.TRADES, World.PRICES).filter(setup::containsKey).toList();
     }
 
     /** Try to undo all administrative changes at a broker. */
     public void trySetUp(final String broker)
     {
         attempt(broker, this::setUp);
+    }
+
+    /** Try to undo the changes of one topic. */
+    public void trySetUp(final String broker, final String topic)
+    {
+        attempt(broker, setup.get(topic));
     }
 
     public void setUp()

@@ -14,7 +14,13 @@ import java.util.random.RandomGenerator;
 /** The brokers of a run. */
 public enum Topology
 {
-    ONE_BROKER, THREE_BROKERS, SLAVES, RAFT;
+    ONE_BROKER, THREE_BROKERS, SLAVES, RAFT, RAFT_REPLICATED, RAFT_LEADER;
+
+    /** The weaker levels of a Raft group are drawn less often. */
+    public double weight()
+    {
+        return RAFT_REPLICATED == this || RAFT_LEADER == this ? 0.4 : 1;
+    }
 
     SimulatedSet create(final Simulation simulation, final BrokerSwarm swarm, final RandomGenerator random)
     {
@@ -24,6 +30,8 @@ public enum Topology
             case THREE_BROKERS -> new BrokerSet(simulation, swarm, 3);
             case SLAVES -> withSlaves(simulation, swarm, random);
             case RAFT -> new RaftSet(simulation, swarm, 3, AckLevel.DURABLE);
+            case RAFT_REPLICATED -> new RaftSet(simulation, swarm, 3, AckLevel.REPLICATED);
+            case RAFT_LEADER -> new RaftSet(simulation, swarm, 3, AckLevel.LEADER);
         };
     }
 

@@ -17,6 +17,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 public final class World
 {
     public static final String ORDERS = "orders";
+    public static final String TRADES = "trades";
     public static final String PRICES = "prices";
     public static final int QUEUES = 2;
 
