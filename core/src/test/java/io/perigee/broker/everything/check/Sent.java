@@ -70,6 +70,12 @@ public final class Sent
         return null != current();
     }
 
+    /** Whether it waits in a copy, because retention has removed its first record. */
+    public boolean isMoved()
+    {
+        return isStored() && records.get(0).isRemoved && current().isWaiting();
+    }
+
     public boolean isDeferred()
     {
         return delayMs > 0 || isTransactional;

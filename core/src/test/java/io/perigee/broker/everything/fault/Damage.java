@@ -58,28 +58,13 @@ final class Damage extends Fault
         }
         // Readers take the newest records from the window.
         Flood.send(world, cluster.nameOf(victim), 2L * cluster.swarm.segmentLength(), 0, MAX_DURATION_NS / 10);
-        final boolean isFresh = victim.isReady() && repairsAtStart() && 0 == random.nextInt(3);
-        if (isFresh)
-        {
-            // After a start the readers of the log lag, and meet damage that the start has not seen.
-            restart();
-            victim.stall(random.nextBoolean() ? RaftSet.DISPATCHER : RaftSet.HOUSEKEEPING, MAX_DURATION_NS / 4);
-            world.await(victim::isReady, MAX_DURATION_NS / 6);
-        }
-        final List<Stored> records = candidates(isFresh);
+        final List<Stored> records = candidates(0 == random.nextInt(3) && tryLagging());
         if (records.isEmpty())
         {
             return false;
         }
 
-        final List<Stored> waiting = records.stream().filter(Stored::isWaiting).toList();
-        for (int i = random.nextInt(MAX_STRETCHES); i >= 0; i--)
-        {
-            final Stored first = world.any(waiting.isEmpty() || random.nextBoolean() ? records : waiting);
-            records.stream().filter((each) -> each.position >= first.position && !each.wasHit)
-                .mapToLong((each) -> each.position).distinct().limit(random.nextInt(MAX_RECORDS) + 1)
-                .forEach((position) -> flip(position, hitsAllCopies && position == first.position));
-        }
+        flipStretches(records);
         if (!(cluster.set instanceof BrokerSet) && 0 == random.nextInt(5))
         {
             restart();
@@ -112,6 +97,19 @@ final class Damage extends Fault
         {
             victim.deleteSnapshots();
         }
+    }
+
+    /** After a start the readers of the log lag, and can meet damage that the start has not seen. */
+    private boolean tryLagging()
+    {
+        if (!victim.isReady() || !repairsAtStart())
+        {
+            return false;
+        }
+        restart();
+        victim.stall(random.nextBoolean() ? RaftSet.DISPATCHER : RaftSet.HOUSEKEEPING, MAX_DURATION_NS / 4);
+        world.await(victim::isReady, MAX_DURATION_NS / 6);
+        return true;
     }
 
     private boolean repairsAtStart()
@@ -152,6 +150,18 @@ final class Damage extends Fault
         final long[] snapshots = new SnapshotStore(replica.storage, SimulatedServer.DIRECTORY).positions();
         return Math.min(replica.context().counters().checkpointPosition().get(), Arrays.stream(snapshots).max()
             .orElse(0));
+    }
+
+    private void flipStretches(final List<Stored> records)
+    {
+        final List<Stored> waiting = records.stream().filter(Stored::isWaiting).toList();
+        for (int i = random.nextInt(MAX_STRETCHES); i >= 0; i--)
+        {
+            final Stored first = world.any(waiting.isEmpty() || random.nextBoolean() ? records : waiting);
+            records.stream().filter((each) -> each.position >= first.position && !each.wasHit)
+                .mapToLong((each) -> each.position).distinct().limit(random.nextInt(MAX_RECORDS) + 1)
+                .forEach((position) -> flip(position, hitsAllCopies && position == first.position));
+        }
     }
 
     /** The repair of the records after a lost one needs its header. */

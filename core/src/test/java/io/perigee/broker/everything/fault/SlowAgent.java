@@ -1,5 +1,6 @@
 package io.perigee.broker.everything.fault;
 
+import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.SimulatedReplica;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -18,7 +19,8 @@ final class SlowAgent extends Fault
     public boolean inject()
     {
         final SimulatedReplica replica = drawReplica();
-        final int agent = random.nextInt(10);
+        // Housekeeping has the most duties.
+        final int agent = random.nextBoolean() ? RaftSet.HOUSEKEEPING : random.nextInt(10);
         final long stallNs = MILLISECONDS.toNanos(random.nextInt(2, 20));
         world.note(() -> "of number " + agent);
         for (long atNs = 0; atNs < MAX_DURATION_NS - stallNs; atNs += stallNs + random.nextLong(MAX_RUN_NS))

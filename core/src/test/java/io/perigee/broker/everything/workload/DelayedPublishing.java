@@ -35,10 +35,7 @@ final class DelayedPublishing extends Publishing
     {
         recalls.clear();
         super.connect();
-        if (random.nextBoolean())
-        {
-            process.repeat(5, this::recallOld);
-        }
+        process.repeat(5, this::recallMoved);
     }
 
     /** Now and then more are due together than the broker loads or delivers at once. */
@@ -97,13 +94,14 @@ final class DelayedPublishing extends Publishing
     }
 
     /** Keeps pace with the log, so that recalls meet the timers that retention moves. */
-    private void recallOld()
+    private void recallMoved()
     {
         final long position = checker.log(broker).endPosition;
-        if (!handles.isEmpty() && position >= recallPosition && 0 == publisher.inFlight())
+        if (position >= recallPosition && 0 == publisher.inFlight())
         {
             recallPosition = position + world.cluster.swarm.segmentLength() / 2;
-            recall(handles.remove(0));
+            handles.stream().filter((handle) -> handle.sent.isMoved()).findFirst().filter(handles::remove)
+                .ifPresent(this::recall);
         }
     }
 
