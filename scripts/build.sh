@@ -13,10 +13,10 @@ is_out_of_date()
     [[ -n "$(find "$root"/pom.xml "$root"/*/pom.xml "$root"/scripts "$@" -newer "$built" -print -quit)" ]]
 }
 
-# build CHECKOUT HOME MODULE: without checks and tests, which scripts/test runs.
+# build CHECKOUT HOME MODULES: without checks and tests, which scripts/test runs.
 build()
 {
-    local -r root="$1" target="$2" module="$3"
+    local -r root="$1" target="$2" modules="$3" module="${3%%,*}"
     local stamp log account_home options=(-q -B -Dstyle.color=never -DskipTests)
     printf 'perigee: building, because sources are new or changed ...\n' >&2
     find_build_tools
@@ -30,7 +30,7 @@ build()
     then
         options+=("-Dmaven.repo.local=$root/target/repository")
     fi
-    if ! (umask 022 && cd "$root" && mvn "${options[@]}" package -pl "$module" -am) < /dev/null > "$log" 2>&1
+    if ! (umask 022 && cd "$root" && mvn "${options[@]}" package -pl "$modules" -am) < /dev/null > "$log" 2>&1
     then
         rm -f "$stamp"
         tail -n 40 "$log" >&2
@@ -39,10 +39,10 @@ build()
     mv "$stamp" "$target/.built"
 }
 
-# build_if_needed CHECKOUT HOME MODULE SOURCES...: HOME is the distribution in the module's target directory.
+# build_if_needed CHECKOUT HOME MODULES SOURCES...: HOME is the distribution in the first module's target directory.
 build_if_needed()
 {
-    local -r root="$1" target="$2" module="$3"
+    local -r root="$1" target="$2" modules="$3" module="${3%%,*}"
     shift 3
     if is_out_of_date "$root" "$target" "$@"
     then
@@ -56,7 +56,7 @@ build_if_needed()
         fi
         if is_out_of_date "$root" "$target" "$@"
         then
-            build "$root" "$target" "$module"
+            build "$root" "$target" "$modules"
         fi
         exec 8>&-
     fi

@@ -24,6 +24,12 @@ record Mutant(String name, Path patch, String breaks, String expected)
     private static final String CAUGHT_BY = "# caught by:";
     private static final String SIMULATION = "BrokerSimulationTest";
 
+    /** The compiled tests of the module that has the patch. */
+    Path testClasses()
+    {
+        return patch.resolveSibling("../../../target/test-classes").normalize();
+    }
+
     /** All mutants of a checkout, by name. */
     static List<Mutant> findAll(final Path checkout) throws IOException
     {

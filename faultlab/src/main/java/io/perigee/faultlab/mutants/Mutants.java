@@ -63,7 +63,7 @@ final class Mutants implements Experiment
         final Mutant mutant = mutants.get((int)run.number());
         final long beginNs = System.nanoTime();
         final Path classes = tree.plant(mutant);
-        final Finding finding = firstFinding(classes, mutant.expected(), run.counts());
+        final Finding finding = firstFinding(classes, mutant, run.counts());
         if (null == finding)
         {
             throw new AssertionError(mutant.name() + " was not caught: " + mutant.breaks());
@@ -90,18 +90,20 @@ final class Mutants implements Experiment
     }
 
     /** The first finding, or null. */
-    private Finding firstFinding(final Path classes, final String expected, final Counts counts)
+    private Finding firstFinding(final Path classes, final Mutant mutant, final Counts counts)
     {
+        final String expected = mutant.expected();
+        final String classPath = CLASS_PATH + File.pathSeparator + mutant.testClasses();
         for (final List<String> experiment : experimentsFor(expected))
         {
             final String name = EXPERIMENTS.contains(experiment) ? experiment.get(0) : expected;
             final List<String> arguments = new ArrayList<>(experiment);
             arguments.addAll(List.of("--seed", "1", "--failures", "1", "--state", classes + "-state"));
-            final Shell.Result child = execute(classes + File.pathSeparator + CLASS_PATH, arguments);
+            final Shell.Result child = execute(classes + File.pathSeparator + classPath, arguments);
             final Finding finding = Finding.of(name, child);
             if (null != finding)
             {
-                requirePassWithoutBug(finding, Finding.replay(arguments, child));
+                requirePassWithoutBug(finding, classPath, Finding.replay(arguments, child));
                 counts.count("caught by " + name);
                 return finding;
             }
@@ -129,9 +131,9 @@ final class Mutants implements Experiment
             .sorted(Comparator.comparing((experiment) -> !experiment.get(0).equals(expected))).toList();
     }
 
-    private void requirePassWithoutBug(final Finding finding, final List<String> replay)
+    private void requirePassWithoutBug(final Finding finding, final String classPath, final List<String> replay)
     {
-        final Shell.Result child = execute(CLASS_PATH, replay);
+        final Shell.Result child = execute(classPath, replay);
         if (ExitCode.OK != child.exitCode())
         {
             throw new AssertionError(finding.experiment() + " fails without a planted bug, too:\n" + child.output());
