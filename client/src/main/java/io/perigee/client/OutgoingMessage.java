@@ -121,15 +121,15 @@ public final class OutgoingMessage
     {
         if (isByKey)
         {
-            queueId = queueOfKey(target);
+            queueId = queueOfKey(target.queueCount());
         }
     }
 
-    /** The queue of the message's key, among those of one broker. */
+    /** The index of the queue of the message's key. */
     @Internal
-    public int queueOfKey(final PublishedTopic target)
+    public int queueOfKey(final int queueCount)
     {
-        return KeyQueues.indexOf(keys, keysOffset, keysLength, Math.max(1, target.queueCount()));
+        return KeyQueues.indexOf(keys, keysOffset, keysLength, Math.max(1, queueCount));
     }
 
     /**

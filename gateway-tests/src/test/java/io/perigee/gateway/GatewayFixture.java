@@ -123,6 +123,23 @@ public final class GatewayFixture implements AutoCloseable
         return server;
     }
 
+    public PerigeeServerContext secondBroker(final Path data)
+    {
+        return new PerigeeServerContext()
+            .set(PerigeeServerContext.NAMESERVERS, nameServer())
+            .set(PerigeeServerContext.BROKER_PORT, 0)
+            .set(PerigeeServerContext.HTTP_ADDRESS, "off")
+            .set(BrokerContext.NAME, "second")
+            .set(JournalContext.DIRECTORY, data)
+            .set(JournalContext.IS_TRIAL, true);
+    }
+
+    public void awaitSecondBroker(final PerigeeServer second)
+    {
+        assertTrue(second.awaitReady(Duration.ofSeconds(60)));
+        Await.until(() -> 2 == gateway().status().brokerCount());
+    }
+
     public Gateway gateway()
     {
         return gateway;

@@ -1,10 +1,12 @@
 package io.perigee.gateway;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.client.Admin;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
-import io.perigee.journal.JournalContext;
+import io.perigee.nameserver.RegistrationContext;
+import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
@@ -12,6 +14,7 @@ import io.perigee.testkit.process.Await;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.ChannelPreference;
+import io.perigee.transport.tls.TestAuthority;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -83,6 +87,28 @@ class SecondBrokerTest
         }
     }
 
+    @Test
+    void shouldApplyThePolicyOfTheBrokerOfAKey()
+    {
+        final TestAuthority authority = new TestAuthority("prod");
+        final BiFunction<PerigeeServerContext, String, PerigeeServerContext> secure = (server, mode) -> server
+            .topic("orders", 1).set(PerigeeServerContext.BROKER_PORT, 0).set(BrokerContext.NAME, mode)
+            .set(RegistrationContext.CLUSTER, "prod").set(PerigeeServerContext.SECURITY_MODE, mode)
+            .set(PerigeeServerContext.CREDENTIALS, authority.issue(directory, Principal.Kind.BROKER, mode).toString());
+        try (GatewayFixture fixture = new GatewayFixture((server) -> secure.apply(server, "optional"), (it) -> {});
+            RawClient raw = fixture.rawBroker();
+            Admin admin = fixture.client().admin("optional");
+            PerigeeServer second = PerigeeServer.launch(
+                secure.apply(fixture.secondBroker(directory.resolve("data")), "required")))
+        {
+            fixture.awaitSecondBroker(second);
+            admin.keepLastValues("orders", 10, 1024);
+
+            assertEquals(ResultCode.SUCCESS, raw.call(send.with("i", "KEYS\1b").body(new byte[1])).code());
+            assertEquals(ResultCode.NO_PERMISSION, raw.call(send.with("i", "KEYS\1a")).code());
+        }
+    }
+
     private static GatewayFixture overUdp()
     {
         final AeronClientContext udp = new AeronClientContext().set(AeronClientContext.CHANNEL, ChannelPreference.UDP);
@@ -115,14 +141,10 @@ class SecondBrokerTest
 
     private PerigeeServer launch(final GatewayFixture fixture, final int port, final String advertisedHost)
     {
-        final PerigeeServer server = PerigeeServer.launch(new PerigeeServerContext()
-            .set(PerigeeServerContext.NAMESERVERS, fixture.nameServer())
+        final PerigeeServer server = PerigeeServer.launch(fixture.secondBroker(directory)
             .set(PerigeeServerContext.BROKER_PORT, port)
-            .set(PerigeeServerContext.HTTP_ADDRESS, "off")
             .set(AeronServerContext.ADVERTISED_HOST, advertisedHost)
             .set(BrokerContext.NAME, "a-late")
-            .set(JournalContext.DIRECTORY, directory)
-            .set(JournalContext.IS_TRIAL, true)
             .topic("orders", 1));
         assertTrue(server.awaitReady(Duration.ofSeconds(60)));
         return server;

@@ -33,11 +33,12 @@ public final class AccessControl implements Access
     private static final long RELOAD_INTERVAL_MS = 500;
     private static final Login ANONYMOUS = new Login.Anonymous();
 
+    final AuditHandler audit;
+
     private final Map<String, BrokerPolicy> policies = new ConcurrentSkipListMap<>();
     private final Signatures signatures = new Signatures();
     private final Loop loop;
     private final PlainSignatures plainSignatures;
-    private final AuditHandler audit;
     /** Each is null if the gateway has no such file. */
     private final CredentialsFile credentials;
     private final SecretsFile secrets;
@@ -115,17 +116,12 @@ public final class AccessControl implements Access
     {
         if (null == broker)
         {
-            return new PolicyCaller(null, ANONYMOUS, connection, audit);
+            return new PolicyCaller(null, ANONYMOUS, connection, this);
         }
 
-        final BrokerPolicy policy = policies.get(broker.name());
-        if (null == policy.mode())
-        {
-            throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, "the gateway cannot read the policy of " + broker.name());
-        }
-
+        final BrokerPolicy policy = policyOf(broker);
         final Login login = SecurityMode.OFF == policy.mode() ? ANONYMOUS : login(connection, command, broker, policy);
-        final PolicyCaller caller = new PolicyCaller(policy, login, connection, audit);
+        final PolicyCaller caller = new PolicyCaller(policy, login, connection, this);
         final ErrorCode status = caller.status();
         if (ErrorCode.OK != status)
         {
@@ -135,6 +131,17 @@ public final class AccessControl implements Access
         caller.chargeConnection();
 
         return caller;
+    }
+
+    BrokerPolicy policyOf(final Broker broker)
+    {
+        final BrokerPolicy policy = policies.get(broker.name());
+        if (null == policy.mode())
+        {
+            throw Refusals.of(ErrorCode.BROKER_UNREACHABLE, "the gateway cannot read the policy of " + broker.name());
+        }
+
+        return policy;
     }
 
     private Login login(

@@ -1,5 +1,6 @@
 package io.perigee.gateway.access;
 
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
@@ -8,6 +9,7 @@ import io.perigee.gateway.request.Refusals;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Principal;
 import io.perigee.protocol.access.Right;
+import io.perigee.protocol.access.SecurityMode;
 import io.perigee.protocol.access.SystemTopics;
 import io.perigee.protocol.access.UserRules;
 
@@ -16,18 +18,20 @@ import java.util.Objects;
 /** Gives a client the rights that its login would have at the broker itself. */
 final class PolicyCaller implements Caller
 {
+    private final AccessControl access;
     private final BrokerPolicy broker;
     private final Login login;
     private final Connection connection;
     private final AuditHandler audit;
 
     /** @param broker null at the port of the NameServer, where no client has a right. */
-    PolicyCaller(final BrokerPolicy broker, final Login login, final Connection connection, final AuditHandler audit)
+    PolicyCaller(final BrokerPolicy broker, final Login login, final Connection connection, final AccessControl access)
     {
+        this.access = access;
         this.broker = broker;
         this.login = login;
         this.connection = connection;
-        this.audit = audit;
+        this.audit = access.audit;
     }
 
     @Override
@@ -40,6 +44,14 @@ final class PolicyCaller implements Caller
     public Object owner()
     {
         return null == login.principal() ? connection.remoteAddress() : login.principal();
+    }
+
+    @Override
+    public Caller at(final Broker other)
+    {
+        final BrokerPolicy policy = access.policyOf(other);
+        return new PolicyCaller(
+            policy, SecurityMode.OFF == policy.mode() ? new Login.Anonymous() : login, connection, access);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.perigee.client.MessageLocation;
 import io.perigee.client.OutgoingMessage;
 import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.publish.BrokerPublisher;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -31,7 +33,7 @@ final class BatchSend extends Send
     private static final long LOOKUP_WAIT_MS = 500;
 
     private final Loop loop;
-    private final GroupSession session;
+    private final Function<Broker, GroupSession> sessions;
     private final MessageBatch batch;
     private final OutgoingMessage first;
     private final int[] recordLengths;
@@ -40,11 +42,15 @@ final class BatchSend extends Send
     /** Of the segment that begins within the batch; 0 for none. */
     private long segmentPosition;
 
-    BatchSend(final Request request, final IncomingMessage incoming, final Loop loop, final GroupSession session)
+    BatchSend(
+        final Request request,
+        final IncomingMessage incoming,
+        final Loop loop,
+        final Function<Broker, GroupSession> sessions)
     {
         super(request, incoming.topic(), incoming.queueId());
         this.loop = loop;
-        this.session = session;
+        this.sessions = sessions;
         final List<OutgoingMessage> messages = new ArrayList<>();
         incoming.forEachOfBatch((message) ->
         {
@@ -63,11 +69,17 @@ final class BatchSend extends Send
     }
 
     @Override
+    OutgoingMessage firstMessage()
+    {
+        return first;
+    }
+
+    @Override
     long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         maxMessageLength = publisher.maxMessageLengthBytes();
         publisher.nextBornTimestampMs(bornTimestampMs);
-        return publisher.offerBatch(target, queueOf(first, target, toQueueId), batch);
+        return publisher.offerBatch(target, toQueueId, batch);
     }
 
     /**
@@ -86,7 +98,7 @@ final class BatchSend extends Send
             return;
         }
 
-        final CompletableFuture<MessageLocation> lookup = session.messageAt(last & -alignment);
+        final CompletableFuture<MessageLocation> lookup = sessions.apply(broker).messageAt(last & -alignment);
         loop.after(LOOKUP_WAIT_MS, () -> lookup.complete(null));
         lookup.whenComplete((found, failure) ->
         {
@@ -103,7 +115,7 @@ final class BatchSend extends Send
         for (final int length : recordLengths)
         {
             next = next + length > segmentPosition ? Math.max(next, segmentPosition) : next;
-            ids.add(request.broker().messageId(next));
+            ids.add(broker.messageId(next));
             next += length;
         }
         response.with("msgId", ids).with("queueOffset", queueOffset);

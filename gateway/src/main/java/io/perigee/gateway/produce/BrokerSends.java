@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -49,7 +50,8 @@ final class BrokerSends implements Duty, AckHandler
     private final ClientContext context;
     private final Broker broker;
     private final GroupSession session;
-    private final LastValueQueue lastValueQueue;
+    private final KeyRoutes keyRoutes;
+    private final Consumer<Send> toOtherBroker;
     private final BrokerPublisher publisher;
     private final SilentBrokers.Silence silence;
     private long sendCount;
@@ -62,10 +64,12 @@ final class BrokerSends implements Duty, AckHandler
         final Broker broker,
         final GroupSession session,
         final SilentBrokers silentBrokers,
-        final LastValueQueue lastValueQueue)
+        final KeyRoutes keyRoutes,
+        final Consumer<Send> toOtherBroker)
     {
         this.session = session;
-        this.lastValueQueue = lastValueQueue;
+        this.keyRoutes = keyRoutes;
+        this.toOtherBroker = toOtherBroker;
         this.loop = loop;
         this.context = context;
         this.broker = broker;
@@ -93,6 +97,7 @@ final class BrokerSends implements Duty, AckHandler
             return;
         }
 
+        send.broker = broker;
         send.startNs = loop.nowNs();
         send.number = sendCount++;
         pendingBytes += send.request.command().footprintBytes();
@@ -165,7 +170,6 @@ final class BrokerSends implements Duty, AckHandler
         {
             turns.add(topic);
         }
-        send.lastValueQueue = lastValueQueue;
         topic.waiting.add(send);
         return topic;
     }
@@ -200,6 +204,18 @@ final class BrokerSends implements Duty, AckHandler
     {
         try
         {
+            final Send send = topic.waiting.element();
+            if (!keyRoutes.place(send, topic.target()))
+            {
+                return awaitRoute(send);
+            }
+            if (broker != send.broker)
+            {
+                release(topic.waiting.remove());
+                send.request.attempt(() -> toOtherBroker.accept(send));
+                return 0;
+            }
+
             final long sequence = topic.offerFirst();
             if (sequence > 0)
             {
@@ -212,6 +228,15 @@ final class BrokerSends implements Duty, AckHandler
             release(topic.waiting.remove()).fail(ex);
             return 0;
         }
+    }
+
+    private long awaitRoute(final Send send)
+    {
+        if (send.request.awaitsResponse() && loop.nowNs() - send.startNs >= CONNECT_WAIT_NS)
+        {
+            throw Refusals.of(ErrorCode.ROUTE_INCOMPLETE, "the queue of a key in " + send.topic + " is unknown");
+        }
+        return Publisher.NOT_CONNECTED;
     }
 
     private void expire()

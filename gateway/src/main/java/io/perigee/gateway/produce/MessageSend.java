@@ -5,7 +5,6 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.internal.producer.RecallHandle;
 import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
-import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.IncomingMessage;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
@@ -36,17 +35,21 @@ class MessageSend extends Send
     }
 
     @Override
+    OutgoingMessage firstMessage()
+    {
+        return isHalf || Delay.NONE != message.delayKind() ? null : message;
+    }
+
+    @Override
     long offer(final BrokerPublisher publisher, final PublishedTopic target, final int toQueueId)
     {
         publisher.nextBornTimestampMs(bornTimestampMs);
-        final int chosen = queueOf(message, target, toQueueId);
-        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(chosen) : chosen));
+        return publisher.offer(message.topic(target).queueId(isHalf ? HalfSend.mark(toQueueId) : toQueueId));
     }
 
     @Override
     void describe(final Command response, final long queueOffset, final long position)
     {
-        final Broker broker = request.broker();
         response.with("msgId", broker.messageId(position)).with("transactionId", uniqueId);
         if (Delay.NONE == message.delayKind())
         {

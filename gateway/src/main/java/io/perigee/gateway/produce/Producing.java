@@ -59,11 +59,12 @@ public final class Producing
         this.groupTopics = groupTopics;
         this.requestReply = new RequestReply(loop, cluster, sends::get);
         final SilentBrokers silentBrokers = new SilentBrokers(loop, cluster);
+        final KeyRoutes keyRoutes = new KeyRoutes(loop, cluster, lastValueQueue);
         cluster.onBroker((broker) ->
         {
             final GroupSession session = sessions.apply(broker);
-            sends.put(broker,
-                new BrokerSends(loop, cluster.client().context(), broker, session, silentBrokers, lastValueQueue));
+            sends.put(broker, new BrokerSends(
+                loop, cluster.client().context(), broker, session, silentBrokers, keyRoutes, this::add));
             transactions.put(broker, new Transactions(loop, cluster.client(), clients, broker, session));
         });
     }
@@ -96,7 +97,7 @@ public final class Producing
         request.caller().charge(message.lengthBytes());
         if (message.isBatch())
         {
-            add(new BatchSend(request, message, loop, sessions.apply(request.broker())));
+            add(new BatchSend(request, message, loop, sessions));
         }
         else if (SystemTopics.groupStart(message.topic()) > 0)
         {
@@ -125,6 +126,6 @@ public final class Producing
 
     private void add(final Send send)
     {
-        sends.get(send.request.broker()).add(send);
+        sends.get(send.broker).add(send);
     }
 }

@@ -5,6 +5,7 @@ import io.perigee.client.PublishedTopic;
 import io.perigee.client.Publisher;
 import io.perigee.client.internal.publish.BrokerPublisher;
 import io.perigee.common.message.MessageConst;
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.request.Request;
 
@@ -16,20 +17,24 @@ abstract class Send
     final Request request;
     final String topic;
     /** Negative for any queue. */
-    final int queueId;
+    final int namedQueueId;
+    /** Those of the request, unless {@link KeyRoutes} has chosen others. */
+    Broker broker;
+    int queueId;
 
     /** The state of {@link BrokerSends}. */
     long startNs;
     long number;
     boolean isRepeated;
     boolean pausesClient;
-    LastValueQueue lastValueQueue;
 
     Send(final Request request, final String topic, final int queueId)
     {
         this.request = request;
         this.topic = topic;
+        this.namedQueueId = queueId;
         this.queueId = queueId;
+        this.broker = request.broker();
     }
 
     /**
@@ -58,9 +63,11 @@ abstract class Send
         request.reply(response);
     }
 
-    final int queueOf(final OutgoingMessage message, final PublishedTopic target, final int namedQueueId)
+    /**
+     * The message whose key counts in a last-value topic; null for none.
+     */
+    OutgoingMessage firstMessage()
     {
-        return target.keepsLastValues() && LastValueQueue.KEY == lastValueQueue ?
-            message.queueOfKey(target) : namedQueueId;
+        return null;
     }
 }

@@ -86,6 +86,11 @@ final class TopicSends
         return Publisher.NOT_CONNECTED;
     }
 
+    PublishedTopic target()
+    {
+        return target;
+    }
+
     void lookUpAgain()
     {
         publisher.removeTopic(target);

@@ -1,5 +1,6 @@
 package io.perigee.gateway.request;
 
+import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.protocol.access.Right;
 
@@ -14,6 +15,11 @@ public interface Caller
      * The key of its share of the gateway's limits: the user, or else the client's end of the connection.
      */
     Object owner();
+
+    /**
+     * The same user under the policy of another broker. Throws a {@link Refusal} if that cannot be read.
+     */
+    Caller at(Broker other);
 
     /**
      * Whether the user has a right to a topic or group.
