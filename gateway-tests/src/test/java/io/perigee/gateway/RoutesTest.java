@@ -3,6 +3,7 @@ package io.perigee.gateway;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
+import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.testkit.process.Await;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageQueue;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("system")
@@ -56,6 +58,14 @@ class RoutesTest
                 .sendOneway(new Message("new-4", new byte[1]), new MessageQueue("new-4", creating.brokerName(), 4));
             Await.until(() -> 1 == creating.gateway().status().oneWayRefusals().get("send"));
             assertTrue(notices.toString().contains("4 of new-4"), notices::toString);
+
+            creating.server().close();
+            try (RawClient raw = creating.rawNameServer())
+            {
+                assertNotEquals(ResultCode.SUCCESS,
+                    raw.call(Command.request(RequestCode.GET_ROUTEINFO_BY_TOPIC).with("topic", "TBW102")).code(),
+                    "without NameServers, the default route would replace that of an existing topic");
+            }
         }
     }
 

@@ -68,7 +68,7 @@ public final class Routes
             final Map<String, Object> queuesByBroker = new TreeMap<>();
             for (final Broker broker : cluster.brokers())
             {
-                final int count = impliedQueueCount(topic, broker, route.isEmpty());
+                final int count = impliedQueueCount(topic, broker, ErrorCode.TOPIC_NOT_FOUND == code);
                 if (count > 0)
                 {
                     queuesByBroker.put(broker.name(), queueData(broker.name(), count, count, permission));
@@ -138,11 +138,12 @@ public final class Routes
 
     /**
      * The queues of a topic that clients expect at a broker without creating it; 0 for other topics. With a route of
-     * the default topic a producer sends to missing topics, so only brokers that create them have one.
+     * the default topic a producer sends to missing topics, so only brokers that create them have one. It would also
+     * replace the route of an existing topic, and move its keys, while the NameServers have no complete answer.
      */
     private static int impliedQueueCount(final String topic, final Broker broker, final boolean isMissing)
     {
-        if (Cluster.DEFAULT_TOPIC.equals(topic))
+        if (isMissing && Cluster.DEFAULT_TOPIC.equals(topic))
         {
             return Broker.UNREPORTED == broker.autoQueueCount() ? Cluster.DEFAULT_QUEUE_COUNT : broker.autoQueueCount();
         }
