@@ -1,5 +1,6 @@
 package io.perigee.gateway;
 
+import io.perigee.client.Admin;
 import io.perigee.gateway.remoting.Command;
 import io.perigee.gateway.remoting.RequestCode;
 import io.perigee.gateway.remoting.ResultCode;
@@ -73,6 +74,33 @@ class PopTest
         assertNothingVisible(pop());
         assertEquals("a", consumer.awaitDeadLetter().getTags());
         Await.until(() -> 1 == consumer.committed());
+    }
+
+    @Test
+    void shouldStoreStartOfNewGroupBeforeFirstDelivery() throws Exception
+    {
+        consumer.produce("a");
+        try (Admin admin = GatewayFixture.shared().client().admin())
+        {
+            // A periodic commit can come in between, but not each time.
+            for (int i = 0; i < 5; i++)
+            {
+                final String group = GatewayFixture.newName("group");
+                assertEquals(List.of("a"), tags(raw.call(pop().with("consumerGroup", group))));
+                assertEquals(0, admin.committedOffset(group, consumer.topic, 0));
+            }
+        }
+    }
+
+    @Test
+    void shouldRefuseAcknowledgementWithoutEffect() throws Exception
+    {
+        consumer.produce("a", "b");
+        final Command first = raw.call(pop());
+        // The clock of a former gateway may be ahead.
+        assertEquals(ResultCode.NO_MESSAGE, raw.call(withReceipt(RequestCode.ACK_MESSAGE, first, 1)).code());
+        acknowledge(first, 0);
+        acknowledge(first, 0);
     }
 
     @Test

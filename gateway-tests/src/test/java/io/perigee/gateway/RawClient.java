@@ -13,6 +13,8 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayDeque;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 /**
  * A blocking connection to the gateway, for requests that RocketMQ's clients do not make on demand.
  */
@@ -57,6 +59,11 @@ public final class RawClient implements AutoCloseable
         write(frame(command));
     }
 
+    public void sendOneWay(final Command command)
+    {
+        write(new String(frame(command), ISO_8859_1).replaceFirst("\"flag\":0", "\"flag\":2").getBytes(ISO_8859_1));
+    }
+
     /**
      * Returns false if the connection is closed.
      */
@@ -79,6 +86,18 @@ public final class RawClient implements AutoCloseable
     public Command nextResponse()
     {
         return next(responses);
+    }
+
+    public boolean hasUnreadBytes()
+    {
+        try
+        {
+            return socket.getInputStream().available() > 0;
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     public Command nextRequest()

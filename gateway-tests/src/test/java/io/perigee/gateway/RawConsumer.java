@@ -23,7 +23,7 @@ final class RawConsumer implements AutoCloseable
 {
     final String group = GatewayFixture.newName("group");
     final String topic;
-    final RawClient raw;
+    RawClient raw;
 
     private final GatewayFixture fixture;
 

@@ -9,9 +9,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,10 +102,66 @@ class RestartTest
         Await.until(() -> List.of("POP -1").equals(AssignmentsTest.queues(raw.call(query))));
     }
 
+    @ParameterizedTest
+    @CsvSource({ "reset, CONSUME_PASSIVELY, 0", "recreate, CONSUME_PASSIVELY, 0", "none, CONSUME_PASSIVELY, 3",
+        "reset, CONSUME_ACTIVELY, 3" })
+    void shouldMovePushConsumerAfterChangeWithoutGateway(final String change, final String type, final long next)
+        throws Exception
+    {
+        restartAround(change);
+        consumer.join(type);
+
+        assertEquals(next, raw.call(consumer.pull(2)).longValue("nextBeginOffset"));
+        assertEquals(List.of("a", "b", "c"), RawConsumer.tags(raw.call(consumer.pull(0))));
+        raw.sendOneWay(consumer.request(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 3));
+        assertEquals(3, raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET)).longValue("offset"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "CONSUME_PASSIVELY, 0", "CONSUME_ACTIVELY, 2" })
+    void shouldKeepResetAgainstCommitBeforeFirstHeartbeat(final String type, final long expected) throws Exception
+    {
+        restartAround("reset");
+        raw.sendOneWay(consumer.request(RequestCode.UPDATE_CONSUMER_OFFSET).with("commitOffset", 2));
+        Await.until(() -> raw.hasUnreadBytes() || 0 != consumer.committed());
+        if (raw.hasUnreadBytes())
+        {
+            raw.send(Command.success().json(Map.of("properties", Map.of("PROP_CONSUME_TYPE", type)))
+                .answering(raw.nextRequest()));
+        }
+
+        assertEquals(expected, raw.call(consumer.request(RequestCode.QUERY_CONSUMER_OFFSET)).longValue("offset"));
+        assertEquals(expected, consumer.committed());
+    }
+
+    /** The group has committed the first of three messages. The change precedes its first contact. */
+    private void restartAround(final String change) throws Exception
+    {
+        consumer.produce("a", "b", "c");
+        consumer.commit(1);
+        restart();
+        if ("reset".equals(change))
+        {
+            consumer.reset(0);
+        }
+        else if ("recreate".equals(change))
+        {
+            FIXTURE.admin((admin) ->
+            {
+                admin.deleteTopic(consumer.topic);
+                return admin.createTopic(consumer.topic, 1);
+            });
+            Stream.of("a", "b", "c").forEach((tag) -> raw.call(
+                consumer.request(RequestCode.SEND_MESSAGE).with("properties", "TAGS\1" + tag).body(new byte[1])));
+        }
+    }
+
     private void restart()
     {
         FIXTURE.restartGateway();
+        raw.close();
         raw = FIXTURE.rawBroker();
+        consumer.raw = raw;
     }
 
     private long prepare()

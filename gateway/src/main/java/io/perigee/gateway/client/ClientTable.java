@@ -17,9 +17,12 @@ import io.perigee.protocol.access.Right;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -33,6 +36,7 @@ public final class ClientTable
 
     private final List<Listener> listeners = new ArrayList<>();
     private final Set<Connection> queried = new HashSet<>();
+    private final Map<TypeQuery, CompletableFuture<Boolean>> typeQueries = new HashMap<>();
     private final GroupTable producers;
     private final GroupTable consumers;
 
@@ -100,11 +104,40 @@ public final class ClientTable
         {
             if (connection == member.connection() && "JAVA".equals(member.language()) && queried.add(connection))
             {
-                connection.call(Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
-                    .with("consumerGroup", group).with("clientId", member.clientId()),
+                connection.call(runningInfo(group, member.clientId()),
                     QUERY_TIMEOUT_MS, (info) -> onRunningInfo(broker, group, member, info));
             }
         }
+    }
+
+    public boolean hasPushConsumer(final Broker broker, final String group)
+    {
+        return consumers(broker, group).stream().anyMatch(Member::isPush);
+    }
+
+    /**
+     * Whether a group has push consumers. Its first heartbeat can be 30 s late, so until then the client is queried.
+     */
+    public CompletableFuture<Boolean> isPush(final Broker broker, final String group, final Connection connection)
+    {
+        if (!consumers(broker, group).isEmpty() || !connection.isOpen())
+        {
+            return CompletableFuture.completedFuture(hasPushConsumer(broker, group));
+        }
+
+        return typeQueries.computeIfAbsent(new TypeQuery(connection, group), (query) ->
+        {
+            connection.call(runningInfo(group, ""), QUERY_TIMEOUT_MS, (info) -> typeQueries.remove(query).complete(
+                hasPushConsumer(broker, group) ||
+                null != info && new String(info.body(), ISO_8859_1).contains('"' + Member.PUSH + '"')));
+            return new CompletableFuture<>();
+        });
+    }
+
+    private static Command runningInfo(final String group, final String clientId)
+    {
+        return Command.request(RequestCode.GET_CONSUMER_RUNNING_INFO)
+            .with("consumerGroup", group).with("clientId", clientId);
     }
 
     /**
@@ -168,5 +201,9 @@ public final class ClientTable
     private static String groupOf(final JsonObject data)
     {
         return Names.checkGroup(data.text("groupName"));
+    }
+
+    private record TypeQuery(Connection connection, String group)
+    {
     }
 }

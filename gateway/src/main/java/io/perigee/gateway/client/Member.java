@@ -35,8 +35,10 @@ public record Member(
     String consumeFromWhere,
     Map<String, Selector> subscriptions)
 {
+    static final String PUSH = "CONSUME_PASSIVELY";
+
     private static final int OBJECT_BYTES = 512;
-    private static final List<String> TYPES = List.of("CONSUME_ACTIVELY", "CONSUME_PASSIVELY", "CONSUME_POP");
+    private static final List<String> TYPES = List.of("CONSUME_ACTIVELY", PUSH, "CONSUME_POP");
     private static final List<String> MODELS = List.of("BROADCASTING", "CLUSTERING");
     private static final List<String> STARTS = List.of(
         "CONSUME_FROM_LAST_OFFSET", "CONSUME_FROM_LAST_OFFSET_AND_FROM_MIN_WHEN_BOOT_FIRST", "CONSUME_FROM_MIN_OFFSET",
@@ -50,7 +52,7 @@ public record Member(
             heartbeat.caller(),
             heartbeat.command().language(),
             heartbeat.command().version(),
-            constant(data.text("consumeType", ""), TYPES, "CONSUME_PASSIVELY"),
+            constant(data.text("consumeType", ""), TYPES, PUSH),
             constant(data.text("messageModel", ""), MODELS, "CLUSTERING"),
             constant(data.text("consumeFromWhere", ""), STARTS, "CONSUME_FROM_LAST_OFFSET"),
             selectors(data.objects("subscriptionDataSet")));
@@ -60,6 +62,12 @@ public record Member(
     {
         return new Member(clientId, connection, caller, language, version, consumeType, messageModel, consumeFromWhere,
             selectors(items));
+    }
+
+    /** A push consumer cannot seek. */
+    public boolean isPush()
+    {
+        return PUSH.equals(consumeType);
     }
 
     public boolean isBroadcasting()

@@ -9,6 +9,8 @@ import io.perigee.gateway.remoting.Budget;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
+import io.perigee.gateway.request.Request;
+import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.session.QueueReaders;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import static io.perigee.gateway.session.GroupOffset.NONE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 /**
@@ -92,11 +95,33 @@ public final class BrokerGroups
 
     /**
      * Whether a new group reads a queue from offset 0 whatever its settings. A client finds a new topic up to 30 s
-     * late, and would skip its first messages. RocketMQ does the same while the first message is in memory.
+     * late, and would skip its first messages. RocketMQ does the same while the first message is in memory. Retries
+     * always start there, because a commit in their queue is not stored until the first of them creates it.
      */
     public CompletableFuture<Boolean> isYoung(final QueueName queue)
     {
-        return session.offsetAt(queue, loop.epochMs() - YOUNG_QUEUE_MS).thenApply((offset) -> 0 == offset);
+        return queue.holdsRetries() ? completedFuture(true) :
+            session.offsetAt(queue, loop.epochMs() - YOUNG_QUEUE_MS).thenApply((offset) -> 0 == offset);
+    }
+
+    /**
+     * The queue of a request whose offset may be from before this gateway served the group. If the group was ever
+     * reset, or the topic may have been recreated, push consumers continue where a new member would start. Other
+     * consumers choose their offsets.
+     */
+    GroupQueue resume(final Request request, final String group, final QueueName name)
+    {
+        final GroupQueue queue = queue(request.caller().owner(), group, name);
+        final Connection connection = request.connection();
+        queue.checkOnce((stored) -> possibleReset(stored, name).thenCompose((offset) -> NONE == offset ?
+            completedFuture(NONE) :
+            clients.isPush(broker, group, connection).thenApply((isPush) -> isPush ? offset : NONE)));
+        return queue;
+    }
+
+    boolean hasPushConsumer(final String group)
+    {
+        return clients.hasPushConsumer(broker, group);
     }
 
     /** Null unless the gateway serves the group in this queue. */
@@ -138,6 +163,12 @@ public final class BrokerGroups
         queues.forEach(this::refund);
         return CompletableFuture.allOf(queues.stream().map(GroupQueue::close).toArray(CompletableFuture<?>[]::new))
             .thenCompose((ignored) -> groups.containsKey(group) ? completedFuture(null) : session.leave(group));
+    }
+
+    private CompletableFuture<Long> possibleReset(final GroupOffset stored, final QueueName name)
+    {
+        return NONE == stored.queueOffset() ? isYoung(name).thenApply((isYoung) -> isYoung ? 0 : NONE) :
+            completedFuture(stored.resetEpoch() > 0 ? stored.queueOffset() : NONE);
     }
 
     private void refund(final GroupQueue queue)

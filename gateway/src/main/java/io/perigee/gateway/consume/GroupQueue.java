@@ -8,6 +8,7 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import static io.perigee.gateway.session.GroupOffset.NONE;
@@ -35,6 +36,9 @@ public final class GroupQueue
     private GroupOffset stored;
     private boolean isCurrent;
     private boolean isClosed;
+    /** Null unless it is due with the next read of the offset. */
+    private Function<GroupOffset, CompletableFuture<Long>> check;
+    private boolean isChecked;
     private long unsentOffset = NONE;
     private long resetOffset = NONE;
 
@@ -58,6 +62,26 @@ public final class GroupQueue
         sendUnsent();
         return enqueue(() -> isCurrent ? completedFuture(stored) : fetch())
             .thenApply((last) -> NONE == resetOffset ? last.queueOffset() : resetOffset);
+    }
+
+    /** Store the first offset of a new group, and return the group's offset. */
+    public CompletableFuture<Long> startAt(final long queueOffset)
+    {
+        return commit(queueOffset, false).thenCompose((ignored) -> load());
+    }
+
+    /**
+     * Search for a reset from before this object, ahead of the next commit or pull.
+     *
+     * @param missedReset returns its offset; negative for none.
+     */
+    void checkOnce(final Function<GroupOffset, CompletableFuture<Long>> missedReset)
+    {
+        if (!isChecked)
+        {
+            check = missedReset;
+            isCurrent = false;
+        }
     }
 
     /** Move the offset forward, with the next periodic commit. */
@@ -207,6 +231,21 @@ public final class GroupQueue
                 unsentOffset = NONE;
             }
             return fetched;
+        }).thenCompose(this::runCheck);
+    }
+
+    private CompletableFuture<GroupOffset> runCheck(final GroupOffset fetched)
+    {
+        return null == check ? completedFuture(fetched) : check.apply(fetched).thenApply((offset) ->
+        {
+            check = null;
+            isChecked = true;
+            if (NONE != offset)
+            {
+                resetOffset = offset;
+                unsentOffset = NONE;
+            }
+            return fetched;
         });
     }
 
@@ -223,8 +262,8 @@ public final class GroupQueue
             lastStep.thenCompose((ignored) -> step.get()).whenComplete((answer, failure) ->
             {
                 stepCount--;
-                isCurrent = null == failure;
-                stored = isCurrent ? answer : stored;
+                isCurrent = null == failure && null == check;
+                stored = null == failure ? answer : stored;
             });
         lastStep = result.exceptionally((failure) -> null);
         return result;

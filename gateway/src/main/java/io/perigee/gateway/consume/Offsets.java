@@ -78,9 +78,11 @@ final class Offsets
         final BrokerGroups groups = brokers.apply(request.broker());
         final String group = Requests.group(request);
         final long offset = request.command().longValue("commitOffset");
-        final boolean maySeek =
-            groups.members(group).stream().noneMatch((member) -> "CONSUME_PASSIVELY".equals(member.consumeType()));
-        then(request, groups.queue(request.caller().owner(), group, Requests.queue(request)).commit(offset, maySeek),
+        final QueueName name = Requests.queue(request);
+        // Consumers commit one-way; a tool that sets an offset awaits the response.
+        final GroupQueue queue = request.command().isOneWay() ?
+            groups.resume(request, group, name) : groups.queue(request.caller().owner(), group, name);
+        then(request, queue.commit(offset, !groups.hasPushConsumer(group)),
             (stored) -> request.reply(Command.success()));
     }
 

@@ -102,7 +102,7 @@ final class Pull
 
         if (has(COMMITS) || groups.isClustering(key.group()))
         {
-            groupQueue = groups.queue(request.caller().owner(), key.group(), key.queue());
+            groupQueue = groups.resume(request, key.group(), key.queue());
             groupQueue.advance(has(COMMITS) ? command.longValue("commitOffset") : GroupOffset.NONE);
         }
         reader = pulls.takeReader(key, filter, offset);

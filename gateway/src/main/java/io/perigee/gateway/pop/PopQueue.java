@@ -33,7 +33,6 @@ final class PopQueue
     private final PopTopic topic;
     private final QueueName name;
     private final GroupQueue group;
-    private final long openedMs;
     private final TreeMap<Long, Delivered> byOffset = new TreeMap<>();
     private final TreeSet<Delivered> byTime = new TreeSet<>((a, b) ->
         a.visibleNs == b.visibleNs ? Long.compare(a.offset(), b.offset()) : Long.signum(a.visibleNs - b.visibleNs));
@@ -49,7 +48,6 @@ final class PopQueue
         this.topic = topic;
         this.name = name;
         this.group = group;
-        openedMs = topic.loop.epochMs();
         group.hold();
     }
 
@@ -78,10 +76,10 @@ final class PopQueue
         }
     }
 
-    /** Whether a receipt of an open message is from before this gateway began to serve the queue. */
-    boolean isForeign(final long offset, final long popTimeMs)
+    /** Whether the group is done with a message, so that this gateway does not deliver it again. */
+    boolean isDone(final long offset)
     {
-        return popTimeMs < openedMs && (startOffset < 0 || offset >= firstOpenOffset());
+        return offset < nextOffset() && !byOffset.containsKey(offset);
     }
 
     /** The receipt of any delivery counts, unless it is from before a reset. */
@@ -155,7 +153,7 @@ final class PopQueue
         if (null == joining && (startOffset < 0 || !group.isCurrent()))
         {
             joining = group.load().thenCompose((stored) -> stored >= 0 ?
-                CompletableFuture.completedFuture(stored) : firstOffset(pop.startsAtFirst));
+                CompletableFuture.completedFuture(stored) : firstOffset(pop.startsAtFirst).thenCompose(group::startAt));
         }
         if (null != joining && joining.isDone())
         {

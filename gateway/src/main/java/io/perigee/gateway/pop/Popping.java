@@ -106,7 +106,7 @@ public final class Popping
         else
         {
             queue.acknowledge(offset, popTimeMs);
-            answerAcknowledgement(request, !queue.isForeign(offset, popTimeMs));
+            answerAcknowledgement(request, queue.isDone(offset));
         }
     }
 
