@@ -8,6 +8,7 @@ import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.nameserver.RegistrationContext;
 import io.perigee.protocol.access.Principal;
 import io.perigee.server.FreePorts;
+import io.perigee.server.NameServerProcess;
 import io.perigee.server.PerigeeServer;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.testkit.process.Await;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.BiFunction;
@@ -91,12 +93,18 @@ class SecondBrokerTest
     void shouldApplyThePolicyOfTheBrokerOfAKey()
     {
         final TestAuthority authority = new TestAuthority("prod");
+        final int port = FreePorts.find("127.0.0.1", 2);
+        final NameServerProcess nameServer = NameServerProcess.launch(new PerigeeServerContext()
+            .set(PerigeeServerContext.CREDENTIALS,
+                authority.issue(directory, Principal.Kind.NAMESERVER, "n").toString())
+            .set(PerigeeServerContext.PORT, port).set(PerigeeServerContext.HTTP_ADDRESS, "off"), Writer.nullWriter());
         final BiFunction<PerigeeServerContext, String, PerigeeServerContext> secure = (server, mode) -> server
             .topic("orders", 1).set(PerigeeServerContext.BROKER_PORT, 0).set(BrokerContext.NAME, mode)
+            .set(PerigeeServerContext.NAMESERVERS, "127.0.0.1:" + port)
             .set(RegistrationContext.CLUSTER, "prod").set(PerigeeServerContext.SECURITY_MODE, mode)
             .set(PerigeeServerContext.CREDENTIALS, authority.issue(directory, Principal.Kind.BROKER, mode).toString());
-        try (GatewayFixture fixture = new GatewayFixture((server) -> secure.apply(server, "optional"), (it) -> {});
-            RawClient raw = fixture.rawBroker();
+        try (nameServer;
+            GatewayFixture fixture = new GatewayFixture((server) -> secure.apply(server, "optional"), (it) -> {});
             Admin admin = fixture.client().admin("optional");
             PerigeeServer second = PerigeeServer.launch(
                 secure.apply(fixture.secondBroker(directory.resolve("data")), "required")))
@@ -104,8 +112,12 @@ class SecondBrokerTest
             fixture.awaitSecondBroker(second);
             admin.keepLastValues("orders", 10, 1024);
 
-            assertEquals(ResultCode.SUCCESS, raw.call(send.with("i", "KEYS\1b").body(new byte[1])).code());
-            assertEquals(ResultCode.NO_PERMISSION, raw.call(send.with("i", "KEYS\1a")).code());
+            try (RawClient raw = new RawClient(awaitRoute(fixture)))
+            {
+                send.with("i", "KEYS\1b").body(new byte[1]);
+                Await.until(() -> ResultCode.SUCCESS == raw.call(send).code());
+                assertEquals(ResultCode.NO_PERMISSION, raw.call(send.with("i", "KEYS\1a")).code());
+            }
         }
     }
 
