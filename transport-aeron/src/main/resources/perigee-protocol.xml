@@ -160,6 +160,7 @@
     <field name="brokerPermission" id="12" type="int32" sinceVersion="5" description="Of all topics of the broker: 4 read, 2 write"/>
     <field name="reachedLimit" id="13" type="int64" sinceVersion="12" description="Number of the limit &lt;&lt; 32 | its value; 0 for none"/>
     <field name="keepsLastValues" id="20" type="int32" sinceVersion="13" description="1: producers choose queues by key"/>
+    <field name="nextTopicId" id="25" type="int32" sinceVersion="13" description="If a topic is not found by its id: the ids between that and this one have none either"/>
     <data name="topicName" id="8" type="text"/>
   </sbe:message>
 
@@ -361,6 +362,7 @@
     <field name="rowCount" id="7" type="int32" description="Rows of all frames"/>
     <field name="waitingRetries" id="17" type="int64" sinceVersion="12" description="Messages that wait for the time of their retry"/>
     <field name="deadLetters" id="18" type="int64" sinceVersion="12" description="Messages of the group's dead-letter topic from the group's offset in that topic on"/>
+    <field name="nextGroupId" id="25" type="int32" sinceVersion="13" description="The ids between the requested one and this one have no group"/>
     <group name="rows" id="8" dimensionType="groupSizeEncoding">
       <field name="queueOffset" id="9" type="int64" description="That the group has committed; -1: none. Of a rebalance: when it was, in ms since 1970"/>
       <field name="topicId" id="10" type="int32" description="0 for a member, -1 for a rebalance"/>
@@ -958,6 +960,7 @@
     <field name="plainSessions" id="11" type="int32" description="Over UDP without TLS, on all lanes"/>
     <field name="secureSessions" id="12" type="int32" description="With TLS"/>
     <field name="autoQueues" id="15" type="int32" sinceVersion="13" description="Queues of a topic that its first use creates; 0 if that is not allowed"/>
+    <field name="maxUserWaitingBytes" id="25" type="int64" sinceVersion="13" description="Limit of the waiting messages of one user"/>
     <data name="nextExpiryPrincipal" id="13" type="text" description="Kind and name"/>
     <data name="explanation" id="14" type="text" description="Of a refusal"/>
   </sbe:message>

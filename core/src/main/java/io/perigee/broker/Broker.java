@@ -114,9 +114,10 @@ public final class Broker implements AutoCloseable
             ctx.get(THREADING), ctx.get(BrokerContext.THREAD_FACTORY), failStop(), ctx.counters().errors());
         consumeQueues = ConsumeQueueStore.open(journal);
         final int segmentLength = journal.get(JournalContext.SEGMENT_LENGTH);
-        tables = new Tables(consumeQueues, ctx.versions(), segmentLength, true);
+        final double share = ctx.get(BrokerContext.PRODUCERS_SHARE);
+        tables = new Tables(consumeQueues, ctx.versions(), segmentLength, share, true);
         final Metadata checkpointed =
-            new Tables(consumeQueues, new RecordVersions(ctx.versions().format()), segmentLength, false).all;
+            new Tables(consumeQueues, new RecordVersions(ctx.versions().format()), segmentLength, share, false).all;
         snapshots = new SnapshotStore(journal.storageIo(), journal.get(JournalContext.DIRECTORY));
         final BrokerRecovery recovery = new BrokerRecovery(snapshots, checkpointed, ctx.errorHandler());
         commitLog = CommitLog.open(journal, recovery);

@@ -227,7 +227,7 @@ public final class BrokerMonitor
         final Map<String, Topic> byGroup = new HashMap<>();
         for (final Topic topic : tables.topics.all())
         {
-            if (!topic.isDeleted() && topic.name().startsWith(prefix))
+            if (topic.name().startsWith(prefix))
             {
                 byGroup.put(topic.name().substring(prefix.length()), topic);
             }
@@ -262,10 +262,7 @@ public final class BrokerMonitor
             {
                 sum += value.applyAsLong(topic.queue(queueId));
             }
-            if (!topic.isDeleted())
-            {
-                rows.add(null, topic.name(), ALL_QUEUES, sum);
-            }
+            rows.add(null, topic.name(), ALL_QUEUES, sum);
         }
     }
 

@@ -6,7 +6,6 @@ import io.perigee.nameserver.RegisteredTopic;
 import io.perigee.nameserver.RegisteredTopics;
 
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The topics of a broker as they are registered with NameServers. Thread-safe.
@@ -29,14 +28,14 @@ public final class BrokerTopics implements RegisteredTopics
     @Override
     public int count()
     {
-        return (int)Stream.of(topics.all()).filter((topic) -> !topic.isDeleted()).count();
+        return topics.all().size();
     }
 
     @Override
     public List<RegisteredTopic> changedSince(final long version)
     {
         final boolean areAllChanged = topics.permissionVersion() > version;
-        return Stream.of(topics.all()).filter((topic) -> areAllChanged || topic.version() > version)
+        return topics.all().stream().filter((topic) -> areAllChanged || topic.version() > version)
             .map(this::registered).toList();
     }
 
@@ -75,7 +74,7 @@ public final class BrokerTopics implements RegisteredTopics
 
     private Topic at(final int index)
     {
-        return Stream.of(topics.all()).filter((topic) -> !topic.isDeleted()).toList().get(index);
+        return List.copyOf(topics.all()).get(index);
     }
 
     private RegisteredTopic registered(final Topic topic)

@@ -57,6 +57,7 @@ final class Features
         this.writer = writer;
         this.uncommitted = uncommitted;
         tables.lastValues.commitPosition(ctx.positions().commit()::get);
+        writer.tableSpace().rowCounts(tables::rowCount);
         searches = new SearchRequestPool(ctx.get(BrokerContext.MAX_SEARCHES));
         loader = new RecordLoader(ctx, log);
         timerLoader = new TimerLoader(ctx, log, tables.timers);
@@ -88,7 +89,7 @@ final class Features
         requests.add(() -> new LatencyQueryRequest(ctx));
         requests.add(() -> new MemberRequest(ctx, role.raft(), sequencer::flush));
 
-        requests.add(() -> new AccessQueryRequest(ctx));
+        requests.add(() -> new AccessQueryRequest(ctx, writer.waiting()));
         requests.add(() -> new PolicyReadRequest(ctx.access()));
         requests.add(() -> new PolicyApplyRequest(ctx, writer, uncommitted));
         return requests;

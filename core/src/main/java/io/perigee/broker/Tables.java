@@ -1,6 +1,7 @@
 package io.perigee.broker;
 
 import io.perigee.broker.access.PolicyTable;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
 import io.perigee.broker.lastvalue.LastValueKeys;
@@ -19,7 +20,7 @@ final class Tables
 {
     final MembersTable members = new MembersTable();
     final PolicyTable policy = new PolicyTable();
-    final ProducerTable producers = new ProducerTable();
+    final ProducerTable producers;
     final TopicTable topics;
     final GroupTable groups;
     final DelayedMessages delayed;
@@ -36,8 +37,10 @@ final class Tables
         final ConsumeQueueStore consumeQueues,
         final RecordVersions versions,
         final int segmentLength,
+        final double producersShare,
         final boolean isServed)
     {
+        producers = new ProducerTable((int)(producersShare * ProducerTable.MAX_SENDS));
         topics = new TopicTable(consumeQueues, isServed);
         groups = new GroupTable(topics);
         delayed = new DelayedMessages(topics);
@@ -45,6 +48,21 @@ final class Tables
         transactions = new TransactionTable(topics);
         all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions,
             isServed ? lastValues : new LastValueTable(), policy);
+    }
+
+    /** The rows that take heap, or will at their commit. The sequencer only. */
+    long rowCount(final RowCost table)
+    {
+        return switch (table)
+        {
+            case TOPIC -> topics.count() + topics.created().count() + topics.deletedCount();
+            case QUEUE -> topics.queueCount() + topics.created().queueCount();
+            case GROUP -> groups.count() + groups.created().count();
+            case OFFSET -> Math.max(groups.offsetCount(), groups.startCount());
+            case LAST_VALUE_BYTE -> lastValues.reservedBytes();
+            case TRANSACTION -> transactions.count();
+            case RETRY -> delayed.count();
+        };
     }
 
     /** Delayed messages and retries that wait for a topic. Any thread. */

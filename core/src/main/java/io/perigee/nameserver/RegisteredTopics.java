@@ -23,7 +23,7 @@ public interface RegisteredTopics
     int count();
 
     /**
-     * The topics that were created, changed or deleted after a version.
+     * The topics that were created or changed after a version. Deleted ones may be left out.
      *
      * @param version that is known; 0 for all topics.
      * @return the topics in the order of their creation: a deleted one comes before a new one of the same name.

@@ -22,7 +22,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static io.perigee.nameserver.RegistrationContext.BEAT_INTERVAL;
 import static io.perigee.nameserver.RegistrationContext.CLUSTER;
@@ -62,6 +67,8 @@ final class Registration implements AutoCloseable
     private final DatagramPort port;
     private final ErrorHandler errorHandler;
     private final int frameLengthWithoutTopics;
+    /** The topics that the NameServer may have, by name. The broker keeps no list of deleted ones. */
+    private final Map<String, RegisteredTopic> sent = new TreeMap<>();
 
     /** Version of the topics that the NameServer has acknowledged; 0 for none. */
     private long acknowledgedVersion;
@@ -71,6 +78,8 @@ final class Registration implements AutoCloseable
     private int roundTopicCount;
     /** Topics that are sent in this round. */
     private List<RegisteredTopic> changes = List.of();
+    /** The first ones of them. */
+    private List<RegisteredTopic> deletions = List.of();
     private int acknowledgedChanges;
     private int pageEnd;
     private int frameLength;
@@ -146,6 +155,7 @@ final class Registration implements AutoCloseable
      */
     void continueFrom(final Registration former, final long delayNs)
     {
+        sent.putAll(former.sent);
         lastBrokerCount = former.lastBrokerCount;
         lastBeatIntervalMs = former.lastBeatIntervalMs + (int)TimeUnit.NANOSECONDS.toMillis(delayNs);
     }
@@ -202,9 +212,23 @@ final class Registration implements AutoCloseable
         roundTerm = term;
         roundLeaderTerm = context.leaderTerm().getAsLong();
         roundTopicCount = topics.count();
-        changes = topics.changedSince(acknowledgedVersion);
-        acknowledgedChanges = 0;
+        final Set<String> names = existingSince(0).map(RegisteredTopic::name).collect(Collectors.toSet());
+        deletions = sent.values().stream().filter((topic) -> !names.contains(topic.name()))
+            .map((topic) -> new RegisteredTopic(topic.topicId(), topic.name(), 0, 0, 0)).toList();
+        listChanges();
         sendAtNs = nowNs;
+    }
+
+    private void listChanges()
+    {
+        changes = Stream.concat(deletions.stream(), existingSince(acknowledgedVersion)).toList();
+        acknowledgedChanges = 0;
+    }
+
+    private Stream<RegisteredTopic> existingSince(final long version)
+    {
+        return topics.changedSince(version).stream()
+            .filter((topic) -> topic.readQueueCount() > 0 || topic.writeQueueCount() > 0);
     }
 
     /** The page stays in the buffer until a reply to any of its repetitions arrives. */
@@ -258,6 +282,7 @@ final class Registration implements AutoCloseable
         for (int i = acknowledgedChanges; i < pageEnd; i++)
         {
             final RegisteredTopic topic = changes.get(i);
+            sent.put(topic.name(), topic);
             page.next()
                 .topicId(topic.topicId())
                 .readQueueCount(topic.readQueueCount())
@@ -320,6 +345,10 @@ final class Registration implements AutoCloseable
         }
 
         lastRefusal = ErrorCode.OK;
+        for (int i = acknowledgedChanges; i < Math.min(pageEnd, deletions.size()); i++)
+        {
+            sent.remove(deletions.get(i).name(), deletions.get(i));
+        }
         acknowledgedChanges = pageEnd;
         if (acknowledgedChanges < changes.size())
         {
@@ -349,8 +378,7 @@ final class Registration implements AutoCloseable
     {
         isRegistered = false;
         acknowledgedVersion = 0;
-        changes = topics.changedSince(0);
-        acknowledgedChanges = 0;
+        listChanges();
     }
 
     private void reportRefusal(final ErrorCode status)

@@ -44,7 +44,7 @@ class NamedLimitTest
                 BrokerContext.MAX_GROUPS, BrokerContext.MAX_OFFSETS, BrokerContext.MAX_DELAYED_MESSAGES,
                 NameServerContext.MAX_BROKERS, NameServerContext.MAX_TOPICS, BrokerContext.MAX_LAST_VALUES_LENGTH)
                 .stream().map(Object::toString).toList(),
-            Arrays.stream(Limit.values()).map(Limit::setting).toList());
+            Arrays.stream(Limit.values()).filter((limit) -> Limit.HEAP != limit).map(Limit::setting).toList());
     }
 
     @Test
@@ -80,6 +80,28 @@ class NamedLimitTest
         assertEquals(List.of(0L, 0L, 0L, 0L, delayed), sendBack("first", 5));
         assertEquals(List.of(0L, 0L, delayed), sendBack("second", 3));
         assertEquals(List.of(Limit.TOPICS.field(3)), sendBack("third", 1));
+    }
+
+    @Test
+    void shouldRefuseOnlyNewRowsOfLargeTablesWhenTheHeapIsFull()
+    {
+        final long[] heapBytes = { 2 << 20 };
+        start((ctx) -> ctx.set(BrokerContext.TABLES_HEAP, heapBytes[0]).set(BrokerContext.MAX_TOPICS, 9));
+        assertEquals("OK ", create("a", 1000));
+        assertEquals("OK ", create("b", 1000));
+        assertEquals("LIMIT_REACHED it allows 2 MiB of tables in its heap (-Xmx in PERIGEE_JVM_OPTS)",
+            create("c", 1000));
+
+        heapBytes[0] = 1 << 20;
+        fixture.killAndStart();
+        member = new TestMember(fixture, 1);
+        assertEquals("OK ", create("b", 1000));
+        member.joinGroup("small");
+        assertEquals(ErrorCode.OK.status(), new GroupReplyDecoder()
+            .wrapAndApplyHeader(member.frame(GroupReplyDecoder.TEMPLATE_ID), 0, member.replyHeader()).status());
+        member.deleteTopic("a");
+        member.frame(TopicReplyDecoder.TEMPLATE_ID);
+        assertEquals("OK ", create("c", 10));
     }
 
     @Test

@@ -12,6 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 
@@ -92,6 +93,22 @@ class SnapshotRowsTest
         assertEquals(4, copy.groups.lastId());
         assertEquals(2, copy.groups.count());
         assertArrayEquals(bytes, encode(copy, SHORT_SLICE));
+    }
+
+    @Test
+    void shouldReadAndWriteTheStoredRowsOfVersion6()
+    {
+        final byte[] bytes = HexFormat.of().parseHex(
+            "0c0000000f00000006000000" + "0c0000001800000000000001" +
+            "110000001900000000001000" + "01000000" + "74" +
+            "200000000200000000001000" + "00000000" + "0000000000000000" + "0700000000000000" +
+            "0c0000001a00000000000002" + "0d0000000300000000002000" + "67");
+        final Tables tables = decode(bytes);
+
+        assertEquals(List.of(1 << 24, 1 << 25), List.of(tables.topics.lastId(), tables.groups.lastId()));
+        assertEquals(7, tables.topics.byName("t").queue(0).nextAppendOffset);
+        assertEquals("g", tables.groups.nameOf(1 << 21));
+        assertArrayEquals(bytes, encode(tables, SHORT_SLICE));
     }
 
     @Test

@@ -164,15 +164,38 @@ class TablesTest
         {
             tables.topics.addDeleted(id + 1, "gone");
             queue(0).lease(new Lease(id, id, 0, 0));
-            tables.topics.removeLeases(id / 2);
+            tables.topics.removeLeases(1, id / 2);
         }
 
-        assertEquals(count + 1, tables.topics.all().length);
+        assertEquals(count + 1, tables.topics.lastId());
         assertEquals(count / 2, queue(0).leases().length);
         for (int id = 0; id <= count; id++)
         {
             assertEquals(id > count / 2 ? new Lease(id, id, 0, 0) : null, queue(0).lease(id));
         }
+    }
+
+    @Test
+    @Timeout(10)
+    void shouldDeleteTopicsAndGroupsInLinearTime()
+    {
+        final int count = 30_000;
+        group(1, "all");
+        for (int id = 1; id <= count; id++)
+        {
+            topic(id, "t" + id, 1);
+            group(id + 1, "g" + id);
+            offsets(1, id, 0, 1);
+            offsets(id + 1, id, 0, 1);
+        }
+        for (int id = 1; id < count; id++)
+        {
+            record(RecordType.TOPIC_DELETE, id, 0);
+            record(RecordType.GROUP_DELETE, 0, GroupRecords.putGroupDelete(record, RecordLayout.HEADER_LENGTH, id + 1));
+        }
+
+        assertEquals(2, tables.groups.offsetCount());
+        assertEquals(List.of(count), offsets().stream().map(CommittedOffset::topicId).toList());
     }
 
     @Test
@@ -283,7 +306,7 @@ class TablesTest
         return new Tables(ConsumeQueueStore.open(new JournalContext()
             .set(JournalContext.QUEUE_PAGE_POOL, 256 * 1024L)
             .set(JournalContext.DIRECTORY, Path.of("/data"))
-            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT), 4096, false);
+            .storageIo(new SimulatedStorageIo())), new RecordVersions(RecordFormat.CURRENT), 4096, 1, false);
     }
 
     private List<CommittedOffset> offsets()

@@ -61,6 +61,7 @@ final class FakeTopics implements RegisteredTopics
     @Override
     public List<RegisteredTopic> changedSince(final long since)
     {
-        return topics.stream().filter((topic) -> versions.get(topic.topicId() - 1) > since).toList();
+        return topics.stream().filter((topic) -> versions.get(topic.topicId() - 1) > since)
+            .filter((topic) -> topic.readQueueCount() > 0).toList();
     }
 }

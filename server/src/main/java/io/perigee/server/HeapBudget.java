@@ -1,71 +1,72 @@
 package io.perigee.server;
 
-import io.perigee.settings.Setting;
+import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RowCost;
+import io.perigee.journal.JournalContext;
 
 import java.util.Comparator;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
-import static io.perigee.broker.config.BrokerContext.MAX_GROUPS;
-import static io.perigee.broker.config.BrokerContext.MAX_LAST_VALUES_LENGTH;
-import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
-import static io.perigee.broker.config.BrokerContext.MAX_QUEUES;
-import static io.perigee.broker.config.BrokerContext.MAX_TOPICS;
-import static io.perigee.broker.config.BrokerContext.MAX_TRANSACTIONS;
+import static io.perigee.journal.JournalContext.KEY_INDEX_MEMORY;
 
 /**
- * Compares the heap with what all tables of a broker take when they are full at once. The costs cover both instances of
- * a table, and {@code faultlab limits} checks their sum. A heap that is too small causes only a warning, because most
- * brokers never fill their tables.
+ * Divides the heap of a broker. The tables share one part, and new rows are refused when that is full. The idempotent
+ * producers and the key index, which refuse nothing, shrink with a heap that is smaller than the default one.
  *
  * @param heapBytes that the process may use.
  */
 public record HeapBudget(long heapBytes)
 {
     private static final long MIB = 1024 * 1024;
-    /** The idempotent producers, the newest part of the key index, and an empty broker. */
-    private static final long FIXED_MIB = 180;
+    /** An empty broker, its sessions and its policy. */
+    private static final long BASE_MIB = 24;
+    /** The idempotent producers, and the newest part of the key index. */
+    private static final long CACHES_MIB = 168;
+    /** From this heap on they have their full size. */
+    private static final double FULL_HEAP_MIB = 900;
     /** The collector needs the rest. */
     private static final double USABLE_SHARE = 0.75;
     /** The serial collector keeps a survivor space of the heap that it is given. */
     private static final double GRANTED_SHARE = 0.95;
-    private static final List<Cost> COSTS = List.of(
-        new Cost(MAX_TOPICS, 700),
-        new Cost(MAX_QUEUES, 1000),
-        new Cost(MAX_GROUPS, 2000),
-        new Cost(MAX_OFFSETS, 750),
-        new Cost(MAX_LAST_VALUES_LENGTH, 4),
-        new Cost(MAX_TRANSACTIONS, 900),
-        new Cost(MAX_DELAYED_MESSAGES, 500));
-
-    private record Cost(Setting<Integer> limit, long bytesEach)
-    {
-        long mib(final PerigeeServerContext context)
-        {
-            return (context.get(limit) * bytesEach + MIB - 1) / MIB;
-        }
-    }
 
     /** The heap that a broker uses when all its tables are full. */
     public static long fullBytes(final PerigeeServerContext context)
     {
-        return MIB * (FIXED_MIB + COSTS.stream().mapToLong((cost) -> cost.mib(context)).sum());
+        return MIB * (BASE_MIB + CACHES_MIB + rowsMib(context));
     }
 
-    /** Warn unless the limits fit, and name them with the largest first. */
-    void check(final PerigeeServerContext context, final Consumer<String> warningHandler)
+    /** Set the parts. Warn unless the limits fit, and name them with the largest first. */
+    void apply(final PerigeeServerContext context, final Consumer<String> warningHandler)
     {
-        final double neededBytes = fullBytes(context) / USABLE_SHARE;
-        if (neededBytes > heapBytes)
+        final double share = Math.min(1, heapBytes / FULL_HEAP_MIB / MIB);
+        final long tablesMib = Math.max(1, (long)(USABLE_SHARE * heapBytes / MIB - BASE_MIB - share * CACHES_MIB));
+        final long keyIndexBytes = (long)(share * new JournalContext().get(KEY_INDEX_MEMORY));
+        context.set(BrokerContext.TABLES_HEAP, tablesMib * MIB).set(BrokerContext.PRODUCERS_SHARE, share);
+        if (share < 1)
         {
-            final String limits = COSTS.stream().sorted(Comparator.comparingLong((cost) -> -cost.mib(context)))
-                .filter((cost) -> cost.mib(context) > 1)
-                .map((cost) -> cost.limit + " " + cost.mib(context) + " MiB, ").collect(Collectors.joining());
-            warningHandler.accept("the limits do not fit the heap of " + heapBytes / MIB + " MiB, so full tables " +
-                "can end the broker (" + limits + "producers and key index " + FIXED_MIB + " MiB): lower them, or " +
-                "set PERIGEE_JVM_OPTS=-Xmx" + (long)(neededBytes / GRANTED_SHARE / MIB) + "m");
+            context.set(KEY_INDEX_MEMORY, Math.min(context.get(KEY_INDEX_MEMORY), keyIndexBytes));
         }
+
+        if (rowsMib(context) > tablesMib)
+        {
+            final String limits = Stream.of(RowCost.values()).filter((cost) -> mib(cost, context) > 1)
+                .sorted(Comparator.comparingLong((cost) -> -mib(cost, context)))
+                .map((cost) -> cost.limit() + " " + mib(cost, context) + " MiB").collect(Collectors.joining(", "));
+            warningHandler.accept("the limits do not fit the heap of " + heapBytes / MIB + " MiB (" + limits +
+                "), so new rows are refused once the tables take " + tablesMib + " MiB: lower the limits, or set " +
+                "PERIGEE_JVM_OPTS=-Xmx" + (long)(fullBytes(context) / USABLE_SHARE / GRANTED_SHARE / MIB) + "m");
+        }
+    }
+
+    private static long rowsMib(final PerigeeServerContext context)
+    {
+        return Stream.of(RowCost.values()).mapToLong((cost) -> mib(cost, context)).sum();
+    }
+
+    private static long mib(final RowCost cost, final PerigeeServerContext context)
+    {
+        return (cost.bytesOf(context.get(cost.limit())) + MIB - 1) / MIB;
     }
 }

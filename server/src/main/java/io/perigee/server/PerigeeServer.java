@@ -239,7 +239,7 @@ public final class PerigeeServer implements AutoCloseable
         final List<InetSocketAddress> nameServers = nameServers();
         context.checkAdvertisedHost(this::warn);
         FileBudget.ofProcess().apply(context, this::warn);
-        new HeapBudget(Runtime.getRuntime().maxMemory()).check(context, this::warn);
+        new HeapBudget(Runtime.getRuntime().maxMemory()).apply(context, this::warn);
         final BrokerPlacement placement =
             CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
         launched.add(placement);

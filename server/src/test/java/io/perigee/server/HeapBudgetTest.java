@@ -19,7 +19,7 @@ class HeapBudgetTest
     @Test
     void shouldFitTheDefaultLimitsIntoTheDefaultHeap()
     {
-        ofSerialCollector(DEFAULT_MIB).check(context, Assertions::fail);
+        ofSerialCollector(DEFAULT_MIB).apply(context, Assertions::fail);
     }
 
     @Test
@@ -28,12 +28,23 @@ class HeapBudgetTest
         final List<String> warnings = new ArrayList<>();
         context.set(BrokerContext.MAX_LAST_VALUES_LENGTH, 1 << 30);
 
-        ofSerialCollector(DEFAULT_MIB).check(context, warnings::add);
+        ofSerialCollector(DEFAULT_MIB).apply(context, warnings::add);
 
         assertEquals(1, warnings.size());
         final String warning = warnings.get(0);
         assertTrue(warning.contains("(perigee.broker.max.last.values.length 4096 MiB, "), warning);
-        ofSerialCollector(Long.parseLong(warning.replaceAll(".*-Xmx|m$", ""))).check(context, Assertions::fail);
+        ofSerialCollector(Long.parseLong(warning.replaceAll(".*-Xmx|m$", ""))).apply(context, Assertions::fail);
+    }
+
+    @Test
+    void shouldGiveTheTablesLessThanHalfOfASmallHeapAndKeepTheLimits()
+    {
+        ofSerialCollector(256).apply(context, (warning) -> {});
+
+        final BrokerContext broker = new BrokerContext().setAll(context);
+        assertEquals(115L << 20, broker.get(BrokerContext.TABLES_HEAP));
+        assertEquals(0.27, broker.get(BrokerContext.PRODUCERS_SHARE), 0.01);
+        assertEquals(10_000, broker.get(BrokerContext.MAX_TOPICS));
     }
 
     private static HeapBudget ofSerialCollector(final long maxMib)

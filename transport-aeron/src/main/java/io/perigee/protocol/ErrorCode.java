@@ -157,7 +157,8 @@ public enum ErrorCode
         "Its message is in the topic TRANS_CHECK_MAX_TIME_TOPIC: send it again if the local transaction was made."),
     /** The broker has reached its limit of open transactions. */
     TOO_MANY_TRANSACTIONS(1039, "the producer group has reached its limit of open transactions",
-        "End some, or raise perigee.broker.max.transactions (by default 50000; a group gets half of the free places)."),
+        "End some, or raise perigee.broker.max.transactions (by default 50000; a group gets half of the free places) " +
+        "or a heap that the limits do not fit (-Xmx in PERIGEE_JVM_OPTS)."),
 
     /** The message is longer than the limit. */
     MESSAGE_TOO_LARGE(2001, "the message is longer than a limit",

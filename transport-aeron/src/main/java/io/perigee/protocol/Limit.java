@@ -25,7 +25,9 @@ public enum Limit
     REGISTERED_TOPICS("perigee.nameserver.max.topics", "topics, each counted once for every broker"),
     /** Memory that the limits of the topics reserve for last values. */
     LAST_VALUES("perigee.broker.max.last.values.length",
-        "bytes for the last values of all topics, each key counted with its longest value and 160 bytes");
+        "bytes for the last values of all topics, each key counted with its longest value and 160 bytes"),
+    /** The part of the heap that all tables of a broker share. */
+    HEAP("-Xmx in PERIGEE_JVM_OPTS", "MiB of tables in its heap");
 
     /** The field of a reply that names no limit. */
     public static final long NONE = 0;

@@ -1,5 +1,6 @@
 package io.perigee.broker.access;
 
+import io.perigee.broker.append.WaitingSpace;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
@@ -28,15 +29,19 @@ public class AccessQueryRequest extends Request
     StoredPolicy reported = StoredPolicy.NONE;
     String explanation = "";
 
-    public AccessQueryRequest(final BrokerContext ctx)
+    private final WaitingSpace waiting;
+    private long maxUserWaitingBytes;
+
+    public AccessQueryRequest(final BrokerContext ctx, final WaitingSpace waiting)
     {
-        this(AccessQueryDecoder.TEMPLATE_ID, ctx);
+        this(AccessQueryDecoder.TEMPLATE_ID, ctx, waiting);
     }
 
-    AccessQueryRequest(final int templateId, final BrokerContext ctx)
+    AccessQueryRequest(final int templateId, final BrokerContext ctx, final WaitingSpace waiting)
     {
         super(templateId);
         this.ctx = ctx;
+        this.waiting = waiting;
     }
 
     @Override
@@ -49,6 +54,7 @@ public class AccessQueryRequest extends Request
     public boolean serve(final Server server, final long nowNs)
     {
         reported = ctx.access().policy();
+        maxUserWaitingBytes = waiting.maxUserLength();
         return true;
     }
 
@@ -72,6 +78,7 @@ public class AccessQueryRequest extends Request
             .nextExpiryMs(null == next ? 0 : next.expiryMs())
             .mode(ctx.securityMode().ordinal())
             .autoQueues(ctx.get(BrokerContext.AUTO_CREATE_QUEUES))
+            .maxUserWaitingBytes(maxUserWaitingBytes)
             .plainSessions(lanes.stream().mapToInt((lane) -> lane.plainCount).sum())
             .secureSessions(lanes.stream().mapToInt((lane) -> lane.secureCount).sum())
             .nextExpiryPrincipal(null == next ? "" : next.principal().toString())

@@ -34,7 +34,7 @@ public final class PolicyApplyRequest extends AccessQueryRequest
 
     public PolicyApplyRequest(final BrokerContext ctx, final RecordWriter writer, final UncommittedMetadata uncommitted)
     {
-        super(PolicyApplyDecoder.TEMPLATE_ID, ctx);
+        super(PolicyApplyDecoder.TEMPLATE_ID, ctx, writer.waiting());
         this.writer = writer;
         this.uncommitted = uncommitted;
     }

@@ -36,6 +36,7 @@ public final class RecordWriter
     private final RecordVersions versions;
     private final VersionGate gate;
     private final WaitingSpace waiting;
+    private final TableSpace tableSpace;
     private final BrokerPositions positions;
     private final ReplicaState replica;
     private final long preparedLength;
@@ -64,6 +65,7 @@ public final class RecordWriter
         versions = ctx.versions();
         gate = new VersionGate(ctx, this);
         waiting = new WaitingSpace(ctx, log.retention(), this);
+        tableSpace = new TableSpace(ctx.get(BrokerContext.TABLES_HEAP));
         lastStoreTimestampMs = log.lastStoreTimestampMs();
     }
 
@@ -76,6 +78,11 @@ public final class RecordWriter
     public WaitingSpace waiting()
     {
         return waiting;
+    }
+
+    public TableSpace tableSpace()
+    {
+        return tableSpace;
     }
 
     /** The log that it writes to. */

@@ -3,17 +3,20 @@ package io.perigee.broker.append;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.metadata.RecordVersions;
 import io.perigee.broker.state.ReplicaState;
+import io.perigee.journal.record.RecordFormat;
 import org.agrona.concurrent.NanoClock;
 
 /**
  * Holds back the records of a new version until a committed record has raised the log to it. That record is appended
  * when the version is first needed and every replica supports it, so older programs can open a log that needs nothing
- * new. A new log starts at the highest version that its founders support. Part of the sequencer.
+ * new. A new log starts with all record types that its founders support. Part of the sequencer.
  */
 public final class VersionGate
 {
     /** Slave timeouts after the start of a term in which replicas that this broker has never met can connect. */
     private static final int CONNECT_TIMEOUTS = 3;
+    /** Fewer rows of deleted topics or groups are no reason to exclude older programs. */
+    private static final int MAX_DELETED_ROWS = 1024;
 
     /** The other members of a Raft group. */
     public interface Group
@@ -61,10 +64,19 @@ public final class VersionGate
         group = members;
     }
 
-    /** The highest version that this broker may write. */
-    public int maxVersion()
+    /** The version of a new log, if all founders support it. A version without new types holds no request back. */
+    public int foundingVersion()
     {
-        return maxVersion;
+        return versions.format().lowestWithTypesOf(maxVersion);
+    }
+
+    /** Try to raise the log once snapshots list many deleted topics or groups. May append; no request waits for it. */
+    public void onDeletedRows(final int count)
+    {
+        if (count >= MAX_DELETED_ROWS)
+        {
+            admitVersion(RecordFormat.SPARSE_IDS_VERSION);
+        }
     }
 
     /**
@@ -75,7 +87,7 @@ public final class VersionGate
      */
     public boolean beginTerm()
     {
-        final int agreed = null != group ? group.requiredVersion() : isLogNew ? maxVersion : 0;
+        final int agreed = null != group ? group.requiredVersion() : isLogNew ? foundingVersion() : 0;
         final int version = Math.min(agreed, Math.min(maxVersion, versions.ofSlaves()));
 
         return version <= versions.required() || RecordWriter.NOT_READY != writer.appendVersion(version);

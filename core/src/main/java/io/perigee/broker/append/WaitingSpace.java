@@ -68,8 +68,13 @@ public final class WaitingSpace
             userLength += null == user ? 0 : holder.waitingLength(user);
         }
 
-        final long limit = 0 == maxLength ? diskLength() / GROWTH_FACTOR : maxLength;
-        return length <= limit && (null == user || userLength <= (0 == maxUserLength ? limit / 2 : maxUserLength));
+        return length <= maxLength() && (null == user || userLength <= maxUserLength());
+    }
+
+    /** The bytes that may wait for one user. */
+    public long maxUserLength()
+    {
+        return 0 == maxUserLength ? maxLength() / 2 : maxUserLength;
     }
 
     /**
@@ -94,6 +99,11 @@ public final class WaitingSpace
     {
         return Math.max(movePosition(lengthBytes), writer.appendPosition() -
             Math.max(GROWTH_FACTOR * lengthBytes, (isFull() ? 1 : KEPT_SEGMENTS) * segmentLength));
+    }
+
+    private long maxLength()
+    {
+        return 0 == maxLength ? diskLength() / GROWTH_FACTOR : maxLength;
     }
 
     private boolean isFull()

@@ -205,6 +205,10 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Integer> RING_CAPACITY = internal(4096);
     /** Bytes of messages that may wait for the sequencer, a power of two. It fits the cache of a core, if frames do. */
     public static final Setting<Integer> SLAB_LENGTH = internal(128 * 1024);
+    /** Bytes of the heap that the rows of all tables may take, by their {@link RowCost}. */
+    public static final Setting<Long> TABLES_HEAP = internal(Long.MAX_VALUE);
+    /** The share of its full size, up to 1, that the table of idempotent producers has. */
+    public static final Setting<Double> PRODUCERS_SHARE = internal(1.0);
     /** Searches for messages that may run at once. */
     public static final Setting<Integer> MAX_SEARCHES =
         internal(16).formerly("perigee.broker.max.searches");

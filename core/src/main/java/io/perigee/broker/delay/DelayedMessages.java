@@ -1,5 +1,6 @@
 package io.perigee.broker.delay;
 
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
@@ -7,8 +8,8 @@ import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
+import org.agrona.collections.MutableInteger;
 
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,7 +47,7 @@ public final class DelayedMessages implements ReplicatedTable
     private final TreeSet<DelayedMessage> unscheduled = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
     private final TopicTable topics;
-    private volatile int[] countByTopic = {};
+    private final IdMap<MutableInteger> countByTopic = new IdMap<>();
     private long lengthBytes;
 
     public DelayedMessages(final TopicTable topics)
@@ -62,9 +63,9 @@ public final class DelayedMessages implements ReplicatedTable
     /** Messages that wait for a topic. Any thread; others than the owner may read an older value. */
     public int count(final int topicId)
     {
-        final int[] counts = countByTopic;
+        final MutableInteger count = countByTopic.get(topicId);
 
-        return topicId < counts.length ? counts[topicId] : 0;
+        return null == count ? 0 : count.get();
     }
 
     /** Length of all messages together. */
@@ -164,11 +165,11 @@ public final class DelayedMessages implements ReplicatedTable
         if (null == byPosition.put(message.position(), message))
         {
             lengthBytes += message.lengthBytes();
-            if (message.topicId() >= countByTopic.length)
+            if (null == countByTopic.get(message.topicId()))
             {
-                countByTopic = Arrays.copyOf(countByTopic, 2 * message.topicId() + 1);
+                countByTopic.put(message.topicId(), new MutableInteger());
             }
-            countByTopic[message.topicId()]++;
+            countByTopic.get(message.topicId()).increment();
         }
         sources.add(Source.of(message));
         putBack(message.position());
@@ -187,7 +188,10 @@ public final class DelayedMessages implements ReplicatedTable
             return position;
         }
         lengthBytes -= removed.lengthBytes();
-        countByTopic[removed.topicId()]--;
+        if (0 == countByTopic.get(removed.topicId()).decrementAndGet())
+        {
+            countByTopic.remove(removed.topicId());
+        }
         withdraw(removed);
         scheduled.remove(position);
         sources.remove(Source.of(removed));

@@ -113,7 +113,7 @@ final class PullAdapter
         final DeliverySession session, final Topic topic, final int groupId, final int tagCount, final int filterId)
     {
         return null == session.user || null == topic ? null : new PullAccess(
-            session, topic.name(), groups.sharedNameOf(groupId), 1 == tagCount && filterId <= 0, quotaHits);
+            session, topic.name(), groups.nameOf(groupId), 1 == tagCount && filterId <= 0, quotaHits);
     }
 
     /** Whether an offset past the end of a queue may be right: another replica, or the last start, was further. */

@@ -29,6 +29,7 @@ public final class Group
     private final Map<Integer, GroupStart> starts = new TreeMap<>();
     private final MutableInteger offsetCount;
     private final MutableInteger startCount;
+    private final TopicReaders readers;
 
     /**
      * Create.
@@ -36,12 +37,18 @@ public final class Group
      * @param offsetCount of all groups together, to be kept up to date.
      * @param startCount  the same for starts.
      */
-    Group(final int id, final String name, final MutableInteger offsetCount, final MutableInteger startCount)
+    Group(
+        final int id,
+        final String name,
+        final MutableInteger offsetCount,
+        final MutableInteger startCount,
+        final TopicReaders readers)
     {
         this.id = id;
         this.name = name;
         this.offsetCount = offsetCount;
         this.startCount = startCount;
+        this.readers = readers;
     }
 
     public int id()
@@ -57,10 +64,11 @@ public final class Group
     /** The offsets of the group, in the order in which its queues first appeared. */
     public List<CommittedOffset> offsets()
     {
+        compact();
         return offsets;
     }
 
-    /** The same for other threads, which may iterate while the offsets change. */
+    /** The same for other threads, which may iterate while the offsets change. Some may be of deleted topics. */
     public Iterable<CommittedOffset> sharedOffsets()
     {
         return sharedOffsets;
@@ -96,6 +104,7 @@ public final class Group
             offsets.add(offset);
             sharedOffsets.add(offset);
             offsetCount.increment();
+            readers.add(topicId, id);
         }
 
         return offset;
@@ -120,6 +129,7 @@ public final class Group
         if (replacedId == (null == stored ? GroupStart.NONE : stored.id()))
         {
             starts.put(start.topicId(), start);
+            readers.add(start.topicId(), id);
             startCount.addAndGet(null == stored ? 1 : 0);
         }
     }
@@ -138,20 +148,33 @@ public final class Group
         return candidates.anyMatch((it) -> null != it && topic.id() == it.topicId() && it.isCommitted());
     }
 
-    void removeOffsets(final int topicId)
+    void removeOffsets(final Topic topic)
     {
-        startCount.addAndGet(null == starts.remove(topicId) ? 0 : -1);
-        sharedOffsets.removeIf((offset) -> topicId == offset.topicId());
-        offsets.removeIf((offset) ->
+        startCount.addAndGet(null == starts.remove(topic.id()) ? 0 : -1);
+        for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
         {
-            final boolean isOfTopic = topicId == offset.topicId();
-            if (isOfTopic)
-            {
-                byQueue.remove(key(topicId, offset.queueId()));
-                offsetCount.decrement();
-            }
-            return isOfTopic;
-        });
+            offsetCount.addAndGet(null == byQueue.remove(key(topic.id(), queueId)) ? 0 : -1);
+        }
+        // A pass for each deletion would be quadratic.
+        if (offsets.size() - byQueue.size() > offsets.size() / 8)
+        {
+            compact();
+        }
+    }
+
+    /** Remove the offsets of deleted topics from the lists. */
+    private void compact()
+    {
+        if (offsets.size() > byQueue.size())
+        {
+            offsets.removeIf(this::isRemoved);
+            sharedOffsets.removeIf(this::isRemoved);
+        }
+    }
+
+    private boolean isRemoved(final CommittedOffset offset)
+    {
+        return null == offset(offset.topicId(), offset.queueId());
     }
 
     private static long key(final int topicId, final int queueId)

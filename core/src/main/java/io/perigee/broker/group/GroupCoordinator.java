@@ -3,13 +3,16 @@ package io.perigee.broker.group;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.ClientSession;
 import io.perigee.broker.request.Feature;
+import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestTable;
 import io.perigee.broker.topic.Lease;
 import io.perigee.broker.topic.TopicCoordinator;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
+import io.perigee.protocol.Limit;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.util.function.IntToLongFunction;
@@ -118,15 +121,15 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     }
 
     @Override
-    public boolean hasRoomForQueues(final int topicId, final int queueCount)
+    public boolean hasRoomForQueues(final Request request, final int topicId, final int queueCount)
     {
-        return queueCount <= 0 || groups.offsetCount() + queueCount * groups.countIn(topicId) <= ctx.get(MAX_OFFSETS);
+        return queueCount <= 0 || hasRoomForOffsets(request, queueCount * groups.countIn(topicId));
     }
 
     @Override
     public void onTopicChange(final int topicId, final String reason)
     {
-        for (int groupId = 1; groupId <= groups.lastId(); groupId++)
+        for (final int groupId : groups.readersOf(topicId))
         {
             if (members.of(groupId).length > 0 && null != groups.byId(groupId).offset(topicId, 0))
             {
@@ -196,6 +199,14 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         offset.owner.onLost(nowNs);
 
         return true;
+    }
+
+    /** Refuses the request if there is no room. */
+    boolean hasRoomForOffsets(final Request request, final long count)
+    {
+        final int max = ctx.get(MAX_OFFSETS);
+        return request.require(0 == count || groups.offsetCount() + count <= max, Limit.OFFSETS, max) &&
+            request.requireHeap(writer, RowCost.OFFSET, count);
     }
 
     long append(final CommittedOffset offset, final Lease lease)

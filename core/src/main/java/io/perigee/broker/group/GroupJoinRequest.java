@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.metadata.CreatedNames;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
@@ -77,7 +78,12 @@ final class GroupJoinRequest extends GroupRequest
         {
             return refuse(Limit.GROUPS, coordinator.ctx.get(MAX_GROUPS));
         }
+        if (!requireHeap(coordinator.writer, RowCost.GROUP, 1))
+        {
+            return true;
+        }
 
+        coordinator.writer.gate().onDeletedRows(groups.lastId() - groups.count());
         final int id = groups.lastId() + groups.created().count() + 1;
         final int length = GroupRecords.putGroup(coordinator.scratch, 0, id, name.getBytes(StandardCharsets.UTF_8));
         final long end = coordinator.writer.appendMetadata(RecordType.GROUP, 0, coordinator.scratch, length);

@@ -39,6 +39,7 @@ final class GroupQueryRequest extends GroupRequest
     private String requestedName;
     private String name = "";
     private int groupCount;
+    private int nextGroupId;
     private int rowCount;
     private long waitingRetries;
     private long deadLetters;
@@ -71,6 +72,7 @@ final class GroupQueryRequest extends GroupRequest
     {
         final Group group = requestedName.isEmpty() ? groups.byId(groupId) : groups.byName(requestedName);
         groupCount = groups.lastId();
+        nextGroupId = groups.idAfter(groupId);
         // In a listing, a group that the user may not see looks like a deleted one.
         if (null == group || null != session.user && !session.user.rights().maySeeGroup(group.name()))
         {
@@ -109,6 +111,7 @@ final class GroupQueryRequest extends GroupRequest
             .rowCount(rowCount)
             .waitingRetries(waitingRetries)
             .deadLetters(deadLetters)
+            .nextGroupId(nextGroupId)
             .rowsCount(rows.size());
         for (final Row row : rows)
         {

@@ -9,12 +9,12 @@ import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.Names;
 
-import java.util.Arrays;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The rows of groups in a snapshot: the groups in the order of their ids from 1 on, deleted ones too, then their
- * starts, then their leases.
+ * The rows of groups in a snapshot: the groups in the order of their ids, then their starts, then their leases.
+ * Deleted groups are listed too, unless the row LAST_GROUP_ID comes first.
  * <pre>
  *   GROUP           id: groupId; name UTF-8
  *   DELETED_GROUP   id: groupId
@@ -39,22 +39,30 @@ final class GroupRows
 
     void write(final RowWriter rows)
     {
-        rows.add(IntStream.rangeClosed(1, groups.lastId())::iterator, (final Integer id) -> writeGroup(id, rows));
+        if (topics.isSparse())
+        {
+            rows.add(List.of(groups.lastId()), (id) -> rows.row(RowType.LAST_GROUP_ID, id));
+            rows.add(groups.shared(), (group) -> writeGroup(group.id(), rows));
+        }
+        else
+        {
+            rows.add(IntStream.rangeClosed(1, groups.lastId())::iterator, (final Integer id) -> writeGroup(id, rows));
+        }
         rows.add(groups.shared(), (group) -> group.starts().forEach((start) ->
             writeLease(start.topicId(), 0, new Lease(group.id(), -1 - start.timeMs(), 0, start.id()), rows)));
-        rows.add(Arrays.asList(topics.all()), (topic) -> writeLeases(topic, rows));
+        rows.add(topics.all(), (topic) -> writeLeases(topic, rows));
     }
 
     boolean read(final RowReader row)
     {
         switch (row.type())
         {
-            case RowType.GROUP ->
+            case RowType.LAST_GROUP_ID ->
             {
-                final String name = row.getName();
-                row.check(row.id() == groups.lastId() + 1 && Names.isGroup(name) && null == groups.byName(name));
-                groups.add(row.id(), name);
+                row.check(topics.isSparse() && 0 == groups.lastId() && row.id() >= 0);
+                groups.restoreLastId(row.id());
             }
+            case RowType.GROUP -> readGroup(row, row.id(), row.getName());
             case RowType.DELETED_GROUP ->
             {
                 row.check(row.id() == groups.lastId() + 1);
@@ -110,6 +118,21 @@ final class GroupRows
             .putInt(lease.groupId()).putInt(lease.timeoutMs()).putLong(lease.generation()).putLong(lease.memberId());
     }
 
+    private void readGroup(final RowReader row, final int id, final String name)
+    {
+        row.check(Names.isGroup(name) && null == groups.byName(name));
+        if (topics.isSparse())
+        {
+            row.check(id > 0 && id <= groups.lastId() && null == groups.byId(id));
+            groups.restore(id, name);
+        }
+        else
+        {
+            row.check(id == groups.lastId() + 1);
+            groups.add(id, name);
+        }
+    }
+
     private void readOffsets(final RowReader row, final Group group)
     {
         row.check(null != group && row.hasMore());
@@ -134,7 +157,7 @@ final class GroupRows
         row.check(null != queue && null != group && (generation >= 0 ? timeoutMs >= 0 : timeoutMs > 0));
         if (generation >= 0)
         {
-            queue.lease(new Lease(group.id(), generation, memberId, timeoutMs));
+            groups.lease(queue, new Lease(group.id(), generation, memberId, timeoutMs));
         }
         else
         {

@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
 import io.perigee.protocol.ErrorCode;
@@ -112,8 +113,9 @@ final class GroupStartRequest extends QueueRequest
             return ErrorCode.TOPIC_NOT_FOUND;
         }
 
-        return null == stored && groups.startCount() >= coordinator.ctx.get(MAX_OFFSETS) ?
-            ErrorCode.LIMIT_REACHED : ErrorCode.OK;
+        final boolean hasRoom = groups.startCount() < coordinator.ctx.get(MAX_OFFSETS) &&
+            coordinator.writer.tableSpace().hasRoom(RowCost.OFFSET, groups.startCount() < groups.offsetCount() ? 0 : 1);
+        return null != stored || hasRoom ? ErrorCode.OK : ErrorCode.LIMIT_REACHED;
     }
 
     private boolean store()

@@ -1,11 +1,13 @@
 package io.perigee.broker.group;
 
 import io.perigee.broker.metadata.CreatedNames;
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.topic.Lease;
 import io.perigee.broker.topic.Topic;
+import io.perigee.broker.topic.TopicQueue;
 import io.perigee.broker.topic.TopicRecords;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.journal.record.RecordType;
@@ -13,29 +15,24 @@ import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.MutableInteger;
 
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
 
 /**
- * The consumer groups of the broker. A deleted group keeps its id, and one that is created again gets a new one. One
- * owner.
+ * The consumer groups of the broker. Ids are never reused. One owner.
  */
 public final class GroupTable implements ReplicatedTable
 {
     private final Map<String, Group> byName = new HashMap<>();
-    private final List<Group> byId = new ArrayList<>();
-    private final Collection<Group> shared = new ConcurrentLinkedQueue<>();
-    private final Map<Integer, String> sharedNames = new ConcurrentHashMap<>();
+    private final IdMap<Group> byId = new IdMap<>();
+    private final TopicReaders readers = new TopicReaders();
     private final MutableInteger offsetCount = new MutableInteger();
     private final MutableInteger startCount = new MutableInteger();
     private final CreatedNames created = new CreatedNames();
     private final TopicTable topics;
     private final GroupRows rows;
+    private int lastId;
 
     public GroupTable(final TopicTable topics)
     {
@@ -68,32 +65,38 @@ public final class GroupTable implements ReplicatedTable
      */
     public Group byId(final int groupId)
     {
-        return groupId > 0 && groupId <= byId.size() ? byId.get(groupId - 1) : null;
+        return byId.get(groupId);
     }
 
-    /** Null if there is no such group. */
+    /** Null if there is no such group. Any thread. */
     public String nameOf(final int groupId)
     {
         final Group group = byId(groupId);
         return null == group ? null : group.name();
     }
 
-    /** The same for other threads; may allocate. */
-    public String sharedNameOf(final int groupId)
+    /** The id of the next group; the largest number if there is none. */
+    int idAfter(final int groupId)
     {
-        return sharedNames.get(groupId);
+        return byId.idAfter(groupId);
+    }
+
+    /** The ids of the groups that have an offset, a start or a lease in a topic. */
+    int[] readersOf(final int topicId)
+    {
+        return readers.groupsOf(topicId);
     }
 
     /** The highest id of a group, also of a deleted one; 0 if there was never a group. */
     public int lastId()
     {
-        return byId.size();
+        return lastId;
     }
 
     /** All groups, for other threads, which may iterate while the groups change. */
     public Iterable<Group> shared()
     {
-        return shared;
+        return byId.values();
     }
 
     public int count()
@@ -123,11 +126,21 @@ public final class GroupTable implements ReplicatedTable
     public Group add(final int groupId, final String name)
     {
         checkNext(groupId);
-        final Group group = new Group(groupId, name, offsetCount, startCount);
-        byId.add(group);
+        lastId = groupId;
+        return restore(groupId, name);
+    }
+
+    /** The ids up to this one are used. */
+    void restoreLastId(final int groupId)
+    {
+        lastId = groupId;
+    }
+
+    Group restore(final int groupId, final String name)
+    {
+        final Group group = new Group(groupId, name, offsetCount, startCount, readers);
+        byId.put(groupId, group);
         byName.put(name, group);
-        shared.add(group);
-        sharedNames.put(groupId, name);
 
         return group;
     }
@@ -136,33 +149,38 @@ public final class GroupTable implements ReplicatedTable
     public void addDeleted(final int groupId)
     {
         checkNext(groupId);
-        byId.add(null);
+        lastId = groupId;
     }
 
     private void checkNext(final int groupId)
     {
-        if (groupId != byId.size() + 1)
+        if (groupId != lastId + 1)
         {
-            throw new IllegalStateException("group id " + groupId + " does not follow " + byId.size());
+            throw new IllegalStateException("group id " + groupId + " does not follow " + lastId);
         }
     }
 
     /** Delete a group with its offsets and leases. */
     private void delete(final int groupId)
     {
-        final Group group = byId.set(groupId - 1, null);
+        final Group group = byId(groupId);
         byName.remove(group.name());
-        shared.remove(group);
-        sharedNames.remove(groupId);
+        byId.remove(groupId);
         offsetCount.set(offsetCount.get() - group.offsets().size());
         startCount.set(startCount.get() - group.starts().size());
-        topics.removeLeases(groupId);
+        IntStream.of(readers.removeGroup(groupId)).forEach((topicId) -> topics.removeLeases(topicId, groupId));
+    }
+
+    void lease(final TopicQueue queue, final Lease lease)
+    {
+        queue.lease(lease);
+        readers.add(queue.topicId(), lease.groupId());
     }
 
     /** How many groups have a committed offset in a topic. */
     public long countIn(final int topicId)
     {
-        return byName.values().stream().filter((group) -> group.hasCommittedIn(topics.byId(topicId))).count();
+        return IntStream.of(readersOf(topicId)).filter((id) -> byId(id).hasCommittedIn(topics.byId(topicId))).count();
     }
 
     /**
@@ -175,8 +193,9 @@ public final class GroupTable implements ReplicatedTable
      */
     private void addQueues(final int topicId, final int firstQueueId, final int queueCount)
     {
-        for (final Group group : byName.values())
+        for (final int groupId : readersOf(topicId))
         {
+            final Group group = byId(groupId);
             if (firstQueueId < queueCount && group.hasCommittedIn(topics.byId(topicId)))
             {
                 for (int queueId = firstQueueId; queueId < queueCount; queueId++)
@@ -208,7 +227,8 @@ public final class GroupTable implements ReplicatedTable
             case RecordType.LEASES -> applyLeases(buffer, body, body + record.bodyLength());
             case RecordType.TOPIC_ALTER ->
                 addQueues(topicId, topics.byId(topicId).queueCount(), TopicRecords.queueCount(record));
-            case RecordType.TOPIC_DELETE -> byName.values().forEach((group) -> group.removeOffsets(topicId));
+            case RecordType.TOPIC_DELETE -> IntStream.of(readers.removeTopic(topicId))
+                .forEach((groupId) -> byId(groupId).removeOffsets(topics.byId(topicId)));
             default ->
             {
             }
@@ -244,7 +264,7 @@ public final class GroupTable implements ReplicatedTable
             final Lease lease = GroupRecords.lease(buffer, row);
             if (null != topic && null != byId(lease.groupId()))
             {
-                topic.queue(GroupRecords.leasesQueueId(buffer, row)).lease(lease);
+                lease(topic.queue(GroupRecords.leasesQueueId(buffer, row)), lease);
             }
         }
     }

@@ -4,12 +4,9 @@ import io.perigee.broker.request.Clients;
 import io.perigee.broker.topic.TopicQueue;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.OffsetReplyEncoder;
 import org.agrona.MutableDirectBuffer;
-
-import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 
 /** A request about the place of a group in a queue. Unless it has an answer of its own, that is an offset. */
 abstract class QueueRequest extends GroupRequest
@@ -82,8 +79,7 @@ abstract class QueueRequest extends GroupRequest
     /** Whether the group has an offset in the queue already, or may get one; refuses the request if not. */
     final boolean hasRoom(final Group group)
     {
-        return null != group.offset(topicId, queueId) || require(
-            groups.offsetCount() < coordinator.ctx.get(MAX_OFFSETS), Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS));
+        return null != group.offset(topicId, queueId) || coordinator.hasRoomForOffsets(this, 1);
     }
 
     /** Move the offset anywhere, in a new epoch, with the result of {@link #serve}. */

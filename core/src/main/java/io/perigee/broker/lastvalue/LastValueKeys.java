@@ -1,6 +1,6 @@
 package io.perigee.broker.lastvalue;
 
-import io.perigee.broker.metadata.IdArray;
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
@@ -39,7 +39,7 @@ public final class LastValueKeys implements ReplicatedTable
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
     private final ArrayDeque<Change> freeChanges = new ArrayDeque<>();
     private final LongHashSet newHashes = new LongHashSet();
-    private final IdArray<TopicKeys> topics = new IdArray<>();
+    private final IdMap<TopicKeys> topics = new IdMap<>();
     /** 0 if no topic keeps values. */
     private long reservedBytes;
     private LongSupplier commit = () -> 0;
@@ -244,9 +244,13 @@ public final class LastValueKeys implements ReplicatedTable
         {
             known.limits = limits;
         }
-        else if (null != known || limits.maxKeys() > 0)
+        else if (limits.maxKeys() > 0)
         {
-            topics.set(topicId, null == known ? new TopicKeys(topicId, limits) : null);
+            topics.put(topicId, new TopicKeys(topicId, limits));
+        }
+        else
+        {
+            topics.remove(topicId);
         }
     }
 

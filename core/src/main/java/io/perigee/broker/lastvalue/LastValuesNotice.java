@@ -32,7 +32,7 @@ record LastValuesNotice(List<Change> changes) implements Clients.Notice
             .requestSequence(TopicWatch.NOTICE_SEQUENCE)
             .topicId(changes.get(part).topicId)
             .keepsLastValues(changes.get(part).keepsLastValues ? 1 : 0)
-            .topicName("")
+            .nextTopicId(0).topicName("")
             .encodedLength();
     }
 

@@ -2,6 +2,7 @@ package io.perigee.broker.lastvalue;
 
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.Clients;
 import io.perigee.broker.request.Request;
 import io.perigee.broker.request.RequestKind;
@@ -153,7 +154,8 @@ public final class LastValuesRequest extends Request
         final long growth = wanted.reservedBytes() - limits.reservedBytes();
 
         return !require(
-            growth <= 0 || keys.reservedBytes() + growth <= maxReservedBytes, Limit.LAST_VALUES, maxReservedBytes);
+            growth <= 0 || keys.reservedBytes() + growth <= maxReservedBytes, Limit.LAST_VALUES, maxReservedBytes) ||
+            !requireHeap(writer, RowCost.LAST_VALUE_BYTE, growth);
     }
 
     /** Returns false after the append, too: the request is served again, and then finds its limits. */

@@ -187,7 +187,7 @@ public final class RaftSequencer implements Duty
         writer.term(node.term());
         writer.continueAfter(replica.lastStoreTimestampMs);
         writer.readClock();
-        if (raft.appendMembers(raft.firstMembers(writer.gate().maxVersion())) > 0)
+        if (raft.appendMembers(raft.firstMembers(writer.gate().foundingVersion())) > 0)
         {
             transition(State.COMMITTING, nowNs);
         }

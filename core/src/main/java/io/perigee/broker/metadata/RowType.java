@@ -24,6 +24,9 @@ public final class RowType
     public static final int LAST_VALUE = 21;
     public static final int POLICY = 22;
     public static final int TIMER_USAGE = 23;
+    public static final int LAST_TOPIC_ID = 24;
+    public static final int LATER_TOPIC = 25;
+    public static final int LAST_GROUP_ID = 26;
 
     private RowType()
     {

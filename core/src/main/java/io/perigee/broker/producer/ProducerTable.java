@@ -13,6 +13,7 @@ import io.perigee.journal.record.RecordView;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -22,7 +23,8 @@ import java.util.stream.Stream;
  *   row PRODUCER   id: epoch; producerId i64, forgottenSequence i64, for each send: sequence i64, position i64,
  *                  queueOffset i64, length of the first record i32, length of all its records i32
  * </pre>
- * Producers stand in the order of their last sends, each with one row or more.
+ * Producers stand in the order of their last sends, each with one row or more. A table that is smaller than the
+ * default one and incomplete starts with a row of the id -1 without sends, so that a larger one is incomplete too.
  */
 public final class ProducerTable implements ReplicatedTable
 {
@@ -30,6 +32,8 @@ public final class ProducerTable implements ReplicatedTable
     public static final int MAX_SENDS = 1024 * Producer.MAX_SENDS;
     private static final int SENDS_PER_ROW = 128;
     private static final long NONE_FORGOTTEN = -1;
+    /** No client may use it. */
+    private static final long INCOMPLETE_ID = DelayedMessages.PRODUCER_ID;
 
     private final Long2ObjectHashMap<Producer> producers = new Long2ObjectHashMap<>();
     private final int maxSends;
@@ -38,13 +42,14 @@ public final class ProducerTable implements ReplicatedTable
     private Producer newest;
     /** Whether the next message continues the send of the one before. */
     private boolean isInBatch;
+    private boolean wasIncomplete;
 
     public ProducerTable()
     {
         this(MAX_SENDS);
     }
 
-    ProducerTable(final int maxSends)
+    public ProducerTable(final int maxSends)
     {
         this.maxSends = maxSends;
     }
@@ -64,7 +69,7 @@ public final class ProducerTable implements ReplicatedTable
     public boolean isIncomplete()
     {
         // A producer that is forgotten takes much less than half of the table with it.
-        return capacity > maxSends / 2;
+        return wasIncomplete || capacity > maxSends / 2;
     }
 
     /** The producer whose last send is the oldest, null if there is none. */
@@ -158,6 +163,10 @@ public final class ProducerTable implements ReplicatedTable
     @Override
     public void writeRows(final RowWriter rows)
     {
+        if (isIncomplete() && capacity <= MAX_SENDS / 2)
+        {
+            rows.add(List.of(new Producer(INCOMPLETE_ID, 0, NONE_FORGOTTEN)), (mark) -> write(mark, rows));
+        }
         rows.add(Stream.iterate(oldest, Objects::nonNull, Producer::newer)::iterator,
             (final Producer producer) -> write(producer, rows));
     }
@@ -172,7 +181,14 @@ public final class ProducerTable implements ReplicatedTable
 
         final long producerId = row.getLong();
         row.check(0 != producerId);
-        begin(producerId, row.id(), row.getLong());
+        final long forgottenSequence = row.getLong();
+        if (INCOMPLETE_ID == producerId)
+        {
+            wasIncomplete = true;
+            return true;
+        }
+
+        begin(producerId, row.id(), forgottenSequence);
         while (row.hasMore())
         {
             final long sequence = row.getLong();

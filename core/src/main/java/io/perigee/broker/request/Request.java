@@ -1,6 +1,7 @@
 package io.perigee.broker.request;
 
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.session.Rights;
 import io.perigee.broker.state.AuditQueue;
 import io.perigee.protocol.ErrorCode;
@@ -135,6 +136,12 @@ public abstract class Request
         }
 
         return isWithin;
+    }
+
+    /** The same for new rows, which must fit the heap. */
+    public final boolean requireHeap(final RecordWriter writer, final RowCost table, final long newRows)
+    {
+        return require(writer.tableSpace().hasRoom(table, newRows), Limit.HEAP, writer.tableSpace().maxMib());
     }
 
     /** Refuse the request after a negative result of the {@link RecordWriter}; false if it can be tried again. */

@@ -5,6 +5,7 @@ import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordLoader;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.delay.DelayedRecords;
 import io.perigee.broker.group.Group;
@@ -206,6 +207,10 @@ public final class RetryCoordinator implements Feature
         if (!isTimer && delayed.count(topicId) >= maxDelayed - delayed.count())
         {
             return request.refuse(Limit.DELAYED_MESSAGES, maxDelayed);
+        }
+        if (!isTimer && !request.requireHeap(writer, RowCost.RETRY, 1))
+        {
+            return true;
         }
 
         final long level =

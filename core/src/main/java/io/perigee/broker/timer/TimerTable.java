@@ -1,5 +1,6 @@
 package io.perigee.broker.timer;
 
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
@@ -12,7 +13,6 @@ import io.perigee.journal.record.RecordView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -51,11 +51,22 @@ public final class TimerTable implements ReplicatedTable
     /** No span ends its wait before the cursor reaches this time. */
     private long nextEndMs = Long.MAX_VALUE;
     private boolean isEmpty = true;
-    private volatile long[] countByTopic = {};
-    private long[] lengthByTopic = {};
+    private final IdMap<TopicTotal> totals = new IdMap<>();
     private long count;
     private long lengthBytes;
     private long recalls;
+
+    private static final class TopicTotal
+    {
+        final int topicId;
+        long count;
+        long lengthBytes;
+
+        TopicTotal(final int topicId)
+        {
+            this.topicId = topicId;
+        }
+    }
 
     public TimerTable(final TopicTable topics, final int segmentLength)
     {
@@ -72,8 +83,8 @@ public final class TimerTable implements ReplicatedTable
     /** The same for a topic, with its recalled messages until they are due. */
     public long count(final int topicId)
     {
-        final long[] counts = countByTopic;
-        return topicId < counts.length ? counts[topicId] : 0;
+        final TopicTotal total = totals.get(topicId);
+        return null == total ? 0 : total.count;
     }
 
     /** Whether a retry of the message at a position waits for a topic, and is among the latest retries. */
@@ -123,8 +134,8 @@ public final class TimerTable implements ReplicatedTable
         if (timeMs > 0)
         {
             rows.add(List.of(this), (table) -> writeState(rows));
-            rows.add(IntStream.range(0, countByTopic.length).filter((id) -> count(id) > 0).boxed().toList(),
-                (id) -> rows.row(RowType.TIMERS, id).putLong(count(id)).putLong(lengthByTopic[id]));
+            rows.add(totals.values().stream().filter((total) -> total.count > 0).toList(),
+                (total) -> rows.row(RowType.TIMERS, total.topicId).putLong(total.count).putLong(total.lengthBytes));
             retries.writeRows(rows);
             usage.writeRows(rows, timeMs);
         }
@@ -285,7 +296,7 @@ public final class TimerTable implements ReplicatedTable
         if (isEmpty && 0 != (count | recalls | lengthBytes))
         {
             // Timers that were lost to damage are still counted.
-            IntStream.range(0, countByTopic.length).forEach(this::forget);
+            totals.values().forEach((total) -> forget(total.topicId));
             recalls = 0;
             recalled.clear();
         }
@@ -298,22 +309,25 @@ public final class TimerTable implements ReplicatedTable
             return;
         }
 
-        if (topicId >= countByTopic.length)
+        TopicTotal total = totals.get(topicId);
+        if (null == total)
         {
-            lengthByTopic = Arrays.copyOf(lengthByTopic, 2 * topicId);
-            countByTopic = Arrays.copyOf(countByTopic, 2 * topicId);
+            total = new TopicTotal(topicId);
+            totals.put(topicId, total);
         }
-        countByTopic[topicId] += timers;
-        lengthByTopic[topicId] += length;
+        total.count += timers;
+        total.lengthBytes += length;
         count += timers;
         lengthBytes += length;
     }
 
     private void forget(final int topicId)
     {
-        if (topicId < countByTopic.length)
+        final TopicTotal total = totals.get(topicId);
+        if (null != total)
         {
-            add(topicId, -countByTopic[topicId], -lengthByTopic[topicId]);
+            add(topicId, -total.count, -total.lengthBytes);
+            totals.remove(topicId);
         }
     }
 

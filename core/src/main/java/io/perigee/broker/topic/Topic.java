@@ -14,8 +14,6 @@ import java.util.stream.Stream;
  */
 public final class Topic
 {
-    static final TopicQueue[] NO_QUEUES = {};
-
     private final int id;
     private final String name;
     private final long version;
@@ -26,7 +24,7 @@ public final class Topic
 
     /**
      * @param version of all topics that has brought this one.
-     * @param queues  all that the topic has ever had; none if it is deleted.
+     * @param queues  all that the topic has ever had.
      */
     Topic(
         final int id,
@@ -56,7 +54,7 @@ public final class Topic
         return name;
     }
 
-    /** Version of all topics in which this one was created, changed or deleted last. */
+    /** Version of all topics in which this one was created or changed last. */
     public long version()
     {
         return version;
@@ -100,11 +98,6 @@ public final class Topic
     public int storedQueueCount()
     {
         return queues.length;
-    }
-
-    public boolean isDeleted()
-    {
-        return 0 == queues.length;
     }
 
     /**

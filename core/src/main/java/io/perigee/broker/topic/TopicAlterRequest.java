@@ -3,13 +3,10 @@ package io.perigee.broker.topic;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.journal.record.RecordType;
 import io.perigee.protocol.ErrorCode;
-import io.perigee.protocol.Limit;
 import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.Permission;
 import io.perigee.protocol.TopicAlterDecoder;
 import org.agrona.DirectBuffer;
-
-import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 
 /** Changes the numbers of queues or the permission of a topic. */
 final class TopicAlterRequest extends TopicRequest
@@ -77,7 +74,6 @@ final class TopicAlterRequest extends TopicRequest
     private boolean hasRoom(final Topic topic, final int queueCount)
     {
         return coordinator.hasRoomForQueues(this, queueCount - topic.storedQueueCount()) &&
-            require(coordinator.readers.hasRoomForQueues(topicId, queueCount - topic.queueCount()),
-            Limit.OFFSETS, coordinator.ctx.get(MAX_OFFSETS));
+            coordinator.readers.hasRoomForQueues(this, topicId, queueCount - topic.queueCount());
     }
 }

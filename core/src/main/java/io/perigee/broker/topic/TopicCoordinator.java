@@ -3,6 +3,7 @@ package io.perigee.broker.topic;
 import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.append.UncommittedMetadata;
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.metadata.CreatedNames;
 import io.perigee.broker.request.Feature;
 import io.perigee.broker.request.Request;
@@ -31,8 +32,8 @@ public final class TopicCoordinator implements Feature
     /** The groups that read the topics. */
     public interface Readers
     {
-        /** Whether each group of a topic can get an offset in so many new queues. */
-        boolean hasRoomForQueues(int topicId, int queueCount);
+        /** Refuse the request unless each group of a topic can get an offset in so many new queues. */
+        boolean hasRoomForQueues(Request request, int topicId, int queueCount);
 
         /** A record that alters or deletes a topic is appended. */
         void onTopicChange(int topicId, String reason);
@@ -161,15 +162,17 @@ public final class TopicCoordinator implements Feature
     /** Refuses the request if there is no room. */
     boolean hasRoomForTopic(final Request request, final int queueCount)
     {
+        writer.gate().onDeletedRows(topics.deletedCount());
         final int max = ctx.get(MAX_TOPICS);
         return request.require(topics.count() + topics.created().count() < max, Limit.TOPICS, max) &&
-            hasRoomForQueues(request, queueCount);
+            hasRoomForQueues(request, queueCount) && request.requireHeap(writer, RowCost.TOPIC, 1);
     }
 
     /** Refuses the request if there is no room. */
     boolean hasRoomForQueues(final Request request, final int queueCount)
     {
         final int total = topics.queueCount() + topics.created().queueCount() + queueCount;
-        return request.require(queueCount <= 0 || total <= ctx.get(MAX_QUEUES), Limit.QUEUES, ctx.get(MAX_QUEUES));
+        return request.require(queueCount <= 0 || total <= ctx.get(MAX_QUEUES), Limit.QUEUES, ctx.get(MAX_QUEUES)) &&
+            request.requireHeap(writer, RowCost.QUEUE, queueCount);
     }
 }

@@ -48,6 +48,7 @@ final class TopicDescribeRequest extends TopicRequest
         topicId = requestedId;
         final boolean isFound = name.isEmpty() ? isListed(topics.nameOf(topicId)) : 0 != find();
         topicId = isFound ? topicId : 0;
+        nextTopicId = isFound ? 0 : topics.idAfter(requestedId);
 
         return isFound || finish(ErrorCode.TOPIC_NOT_FOUND);
     }

@@ -17,6 +17,7 @@ abstract class TopicRequest extends Request
     final TopicCoordinator coordinator;
     final TopicTable topics;
     int topicId;
+    int nextTopicId;
     String name;
     private final TopicReplyEncoder reply = new TopicReplyEncoder();
 
@@ -69,6 +70,7 @@ abstract class TopicRequest extends Request
             .brokerPermission(null == topic ? topics.permission() : topic.allowedBy(topics.permission()))
             .reachedLimit(limit)
             .keepsLastValues(coordinator.keepsLastValues.test(topicId) ? 1 : 0)
+            .nextTopicId(nextTopicId)
             .topicName(null == topic ? "" : topic.name())
             .encodedLength();
     }

@@ -7,11 +7,12 @@ import io.perigee.journal.Names;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.protocol.Permission;
 
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
- * The rows of topics in a snapshot, in the order of their ids from 1 on, deleted ones too.
+ * The rows of topics in a snapshot, in the order of their ids. Deleted ones are listed too, unless the row
+ * LAST_TOPIC_ID comes first. After that row, LATER_TOPIC is a TOPIC whose directory is named with its id.
  * <pre>
  *   BROKER     id: permission
  *   TOPIC      id: topicId; queueCount i32, name UTF-8
@@ -58,7 +59,7 @@ final class TopicRows
             if (null == queue)
             {
                 queueId = 0;
-                topicId++;
+                topicId = topics.idAfter(topicId);
                 continue;
             }
             final long offset = consumeQueues.offsetAt(queue.consumeQueue(), queue.nextAppendOffset, position);
@@ -79,7 +80,15 @@ final class TopicRows
         {
             rows.add(List.of(topics.permission()), (permission) -> rows.row(RowType.BROKER, permission));
         }
-        rows.add(Arrays.asList(topics.all()), (topic) -> write(topic, rows));
+        if (topics.isSparse())
+        {
+            rows.add(List.of(topics.lastId()), (id) -> rows.row(RowType.LAST_TOPIC_ID, id));
+            rows.add(topics.all(), (topic) -> write(topic.id(), rows));
+        }
+        else
+        {
+            rows.add(IntStream.rangeClosed(1, topics.lastId())::iterator, (final Integer id) -> write(id, rows));
+        }
     }
 
     boolean read(final RowReader row)
@@ -91,14 +100,17 @@ final class TopicRows
                 row.check(Permission.isValid(row.id()));
                 topics.permission(row.id());
             }
-            case RowType.TOPIC ->
+            case RowType.LAST_TOPIC_ID ->
             {
-                // Each queue takes some bytes of the snapshot.
-                final int queueCount = row.getInt();
-                row.check(queueCount > 0 && queueCount <= row.contentLength() / QUEUE_LENGTH - topics.queueCount());
-                topics.add(row.id(), newName(row), queueCount);
+                row.check(0 == topics.lastId() && row.id() >= 0 && row.id() < Integer.MAX_VALUE);
+                topics.makeSparse(row.id());
             }
-            case RowType.DELETED -> topics.addDeleted(row.id(), newName(row));
+            case RowType.TOPIC, RowType.LATER_TOPIC -> readTopic(row);
+            case RowType.DELETED ->
+            {
+                row.check(!topics.isSparse());
+                topics.addDeleted(row.id(), newName(row));
+            }
             case RowType.SETTINGS -> readSettings(row, topics.byId(row.id()));
             case RowType.QUEUES -> readQueues(row, topics.byId(row.id()));
             default ->
@@ -110,16 +122,18 @@ final class TopicRows
         return true;
     }
 
-    private static void write(final Topic topic, final RowWriter rows)
+    private void write(final int id, final RowWriter rows)
     {
-        if (topic.isDeleted())
+        final Topic topic = topics.byId(id);
+        if (null == topic)
         {
-            rows.row(RowType.DELETED, topic.id()).putName(topic.name());
+            rows.row(RowType.DELETED, id).putName(topics.deletedName(id));
             return;
         }
 
         final int stored = topic.storedQueueCount();
-        rows.row(RowType.TOPIC, topic.id()).putInt(stored).putName(topic.name());
+        rows.row(topics.isSparse() && topics.hasLaterDirectory(id) ? RowType.LATER_TOPIC : RowType.TOPIC, id)
+            .putInt(stored).putName(topic.name());
         if (Permission.READ_WRITE != topic.permission() ||
             stored != topic.readQueueCount() || stored != topic.writeQueueCount())
         {
@@ -141,9 +155,28 @@ final class TopicRows
     private String newName(final RowReader row)
     {
         final String name = row.getName();
-        row.check(row.id() == topics.lastId() + 1 && Names.isTopic(name) && null == topics.byName(name));
+        final int id = row.id();
+        row.check(topics.isSparse() ?
+            id > 0 && id <= topics.lastId() && null == topics.byId(id) : id == topics.lastId() + 1);
+        row.check(Names.isTopic(name) && null == topics.byName(name));
 
         return name;
+    }
+
+    private void readTopic(final RowReader row)
+    {
+        // Each queue takes some bytes of the snapshot.
+        final int queueCount = row.getInt();
+        row.check(queueCount > 0 && queueCount <= row.contentLength() / QUEUE_LENGTH - topics.queueCount());
+        if (topics.isSparse())
+        {
+            topics.add(row.id(), newName(row), queueCount, RowType.LATER_TOPIC == row.type());
+        }
+        else
+        {
+            row.check(RowType.TOPIC == row.type());
+            topics.add(row.id(), newName(row), queueCount);
+        }
     }
 
     private void readSettings(final RowReader row, final Topic topic)

@@ -1,7 +1,7 @@
 package io.perigee.broker.topic;
 
 import io.perigee.broker.metadata.CreatedNames;
-import io.perigee.broker.metadata.IdArray;
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
 import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowWriter;
@@ -9,20 +9,27 @@ import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.journal.queue.ConsumeQueueStore;
 import io.perigee.journal.record.BatchLayout;
 import io.perigee.journal.record.MessageCursor;
+import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.Permission;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntHashSet;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Topics by id and name. One agent changes them; any agent may look them up by id. A deleted topic keeps its id and
- * name, and one that is created again gets a new id.
+ * Topics by id and name. One agent changes them; any agent may look them up by id. Ids are never reused, because
+ * old records and clients name them.
+ * <p>
+ * A topic must not find the files of an earlier one with its name, so its directory is then named with its id. Until
+ * the log has {@link RecordFormat#SPARSE_IDS_VERSION}, the names of deleted topics are kept to decide that as older
+ * programs do. From then on every new topic gets such a directory, and nothing of a deleted one is kept.
  */
 public final class TopicTable implements ReplicatedTable
 {
@@ -32,8 +39,12 @@ public final class TopicTable implements ReplicatedTable
     private final CreatedNames created = new CreatedNames();
     private final MessageCursor cursor = new MessageCursor();
     private final Map<String, Topic> byName = new HashMap<>();
+    private final IdMap<Topic> byId = new IdMap<>();
+    /** The topics whose directories are named with their ids. */
+    private final IntHashSet laterIds = new IntHashSet();
+    private final Map<Integer, String> deletedById = new HashMap<>();
     private final Set<String> deletedNames = new HashSet<>();
-    private final IdArray<Topic> byId = new IdArray<>();
+    private boolean isSparse;
     private volatile int lastId;
     private volatile long permissionVersion;
     private volatile int permission = Permission.READ_WRITE;
@@ -72,8 +83,7 @@ public final class TopicTable implements ReplicatedTable
      */
     public Topic byId(final int topicId)
     {
-        final Topic topic = byId.get(topicId);
-        return null == topic || topic.isDeleted() ? null : topic;
+        return byId.get(topicId);
     }
 
     /** Null if there is no such topic. Any agent. */
@@ -104,12 +114,47 @@ public final class TopicTable implements ReplicatedTable
         return lastId;
     }
 
-    /** All topics in the order of their ids, also deleted ones. Any agent. */
-    public Topic[] all()
+    /** A view of all topics in the order of their ids. Any agent. */
+    public Collection<Topic> all()
     {
-        final Topic[] topics = new Topic[lastId];
-        Arrays.setAll(topics, (index) -> byId.get(index + 1));
-        return topics;
+        return byId.values();
+    }
+
+    /** The id of the next topic; the largest number if there is none. Any agent. */
+    int idAfter(final int topicId)
+    {
+        return byId.idAfter(topicId);
+    }
+
+    /** Whether snapshots leave out deleted topics and groups. The owner only. */
+    public boolean isSparse()
+    {
+        return isSparse;
+    }
+
+    /** How many deleted topics are still kept. The owner only. */
+    public int deletedCount()
+    {
+        return deletedById.size();
+    }
+
+    String deletedName(final int topicId)
+    {
+        return deletedById.get(topicId);
+    }
+
+    boolean hasLaterDirectory(final int topicId)
+    {
+        return laterIds.contains(topicId);
+    }
+
+    /** Keep no deleted topics from now on; the ids up to this one are used. */
+    void makeSparse(final int usedId)
+    {
+        isSparse = true;
+        lastId = usedId;
+        deletedById.clear();
+        deletedNames.clear();
     }
 
     /** Rises with every change of a topic or of the broker's permission, after it. Any agent. */
@@ -170,6 +215,15 @@ public final class TopicTable implements ReplicatedTable
     public Topic add(final int topicId, final String name, final int queues)
     {
         checkNext(topicId);
+        return add(topicId, name, queues, isSparse || deletedNames.contains(name));
+    }
+
+    Topic add(final int topicId, final String name, final int queues, final boolean hasLaterDirectory)
+    {
+        if (hasLaterDirectory)
+        {
+            laterIds.add(topicId);
+        }
         return put(newTopic(topicId, name, queues, queues, Permission.READ_WRITE, queues(topicId, name, queues)));
     }
 
@@ -207,7 +261,11 @@ public final class TopicTable implements ReplicatedTable
         {
             consumeQueues.delete(topic.consumeQueues());
         }
-        put(newTopic(topicId, topic.name(), 0, 0, Permission.NONE, Topic.NO_QUEUES));
+        byId.remove(topicId);
+        byName.remove(topic.name());
+        laterIds.remove(topicId);
+        queueCount -= topic.storedQueueCount();
+        onDeleted(topicId, topic.name());
     }
 
     /**
@@ -219,18 +277,17 @@ public final class TopicTable implements ReplicatedTable
     public void addDeleted(final int topicId, final String name)
     {
         checkNext(topicId);
-        put(newTopic(topicId, name, 0, 0, Permission.NONE, Topic.NO_QUEUES));
+        lastId = topicId;
+        onDeleted(topicId, name);
     }
 
-    /** Forget the leases of a group, which is deleted. The owner only. */
-    public void removeLeases(final int groupId)
+    /** Forget the leases in a topic of a group, which is deleted. The owner only. */
+    public void removeLeases(final int topicId, final int groupId)
     {
-        for (final Topic topic : byName.values())
+        final Topic topic = byId(topicId);
+        for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
         {
-            for (int queueId = 0; queueId < topic.storedQueueCount(); queueId++)
-            {
-                topic.queue(queueId).removeLease(groupId);
-            }
+            topic.queue(queueId).removeLease(groupId);
         }
     }
 
@@ -253,6 +310,13 @@ public final class TopicTable implements ReplicatedTable
                 TopicRecords.field(record, 0), TopicRecords.field(record, 1), TopicRecords.field(record, 2));
             case RecordType.TOPIC_DELETE -> delete(record.topicId());
             case RecordType.BROKER_ALTER -> permission(TopicRecords.field(record, 0));
+            case RecordType.VERSION ->
+            {
+                if (RecordFormat.raisedVersion(record.buffer(), record.offset()) >= RecordFormat.SPARSE_IDS_VERSION)
+                {
+                    makeSparse(lastId);
+                }
+            }
             default ->
             {
             }
@@ -323,6 +387,16 @@ public final class TopicTable implements ReplicatedTable
         }
     }
 
+    private void onDeleted(final int topicId, final String name)
+    {
+        if (!isSparse)
+        {
+            deletedById.put(topicId, name);
+            deletedNames.add(name);
+        }
+        version = version + 1;
+    }
+
     private void checkNext(final int topicId)
     {
         if (topicId != lastId + 1)
@@ -344,8 +418,7 @@ public final class TopicTable implements ReplicatedTable
 
     private TopicQueue[] queues(final int topicId, final String name, final int count)
     {
-        final String directory =
-            deletedNames.contains(name) ? ConsumeQueueStore.laterDirectory(name, topicId) : name;
+        final String directory = hasLaterDirectory(topicId) ? ConsumeQueueStore.laterDirectory(name, topicId) : name;
         final ConsumeQueue[] ofTopic = consumeQueues.queues(directory, topicId, count);
         final TopicQueue[] queues = new TopicQueue[count];
         Arrays.setAll(queues, (queueId) -> new TopicQueue(topicId, queueId, ofTopic[queueId]));
@@ -357,17 +430,9 @@ public final class TopicTable implements ReplicatedTable
     {
         final Topic before = byId.get(topic.id());
         queueCount += topic.storedQueueCount() - (null == before ? 0 : before.storedQueueCount());
-        if (topic.isDeleted())
-        {
-            byName.remove(topic.name());
-            deletedNames.add(topic.name());
-        }
-        else
-        {
-            topic.allow(permission);
-            byName.put(topic.name(), topic);
-        }
-        byId.set(topic.id(), topic);
+        topic.allow(permission);
+        byName.put(topic.name(), topic);
+        byId.put(topic.id(), topic);
         lastId = Math.max(lastId, topic.id());
         version = topic.version();
 

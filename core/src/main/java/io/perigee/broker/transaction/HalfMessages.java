@@ -2,6 +2,7 @@ package io.perigee.broker.transaction;
 
 import io.perigee.broker.append.RecordFields;
 import io.perigee.broker.append.RecordWriter;
+import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.BrokerEvent;
 import io.perigee.broker.request.SendKind;
 import io.perigee.broker.topic.TopicTable;
@@ -57,7 +58,8 @@ final class HalfMessages implements SendKind
         }
 
         // A group takes no more places than it leaves free, so that it cannot stop the others.
-        if (table.ofGroup(properties.group()).size() >= maxOpen - table.count())
+        if (table.ofGroup(properties.group()).size() >= maxOpen - table.count() ||
+            !writer.tableSpace().hasRoom(RowCost.TRANSACTION, 1))
         {
             return ErrorCode.TOO_MANY_TRANSACTIONS;
         }

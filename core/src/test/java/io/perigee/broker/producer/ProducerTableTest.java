@@ -1,5 +1,11 @@
 package io.perigee.broker.producer;
 
+import io.perigee.broker.metadata.Metadata;
+import io.perigee.broker.metadata.RecordVersions;
+import io.perigee.broker.metadata.RowReader;
+import io.perigee.broker.metadata.RowWriter;
+import io.perigee.journal.record.RecordFormat;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -78,6 +84,24 @@ class ProducerTableTest
         assertEquals(0, table.get(2).find(0));
         assertEquals(Producer.NOT_STORED, table.get(1).find(1));
         assertEquals(Producer.NOT_STORED, table.get(2).find(1));
+    }
+
+    @Test
+    void shouldStayIncompleteInALargerHeap()
+    {
+        for (int id = 1; id <= 9; id++)
+        {
+            add(table, id, 0);
+        }
+        final RecordVersions versions = new RecordVersions(RecordFormat.CURRENT);
+        final RowWriter rows = new RowWriter(4096);
+        rows.begin(new Metadata(versions, table));
+        final ProducerTable large = new ProducerTable();
+
+        new RowReader(new Metadata(versions, large), 4096).read(new UnsafeBuffer(rows.nextSlice()));
+
+        assertTrue(large.isIncomplete());
+        assertEquals(2, large.oldest().id());
     }
 
     @Test

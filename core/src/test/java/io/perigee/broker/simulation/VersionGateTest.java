@@ -1,5 +1,6 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.InventedRecord;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.record.RecordFormat;
@@ -215,7 +216,7 @@ class VersionGateTest extends ReplicationFixture
         slave.isHeld = false;
 
         assertRefused(slave);
-        assertEquals(NEXT - 1, version(master));
+        assertEquals(InventedRecord.FORMAT.lowestWithTypesOf(NEXT - 1), version(master));
     }
 
     @Test

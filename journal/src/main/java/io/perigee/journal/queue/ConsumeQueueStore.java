@@ -9,6 +9,7 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
@@ -50,6 +51,8 @@ public final class ConsumeQueueStore implements AutoCloseable
     /** New queues, on their way from any agent into the list of housekeeping. */
     private final Queue<ConsumeQueue> added = new ConcurrentLinkedQueue<>();
     private final List<ConsumeQueue> list = new ArrayList<>();
+    /** Deleted queues that are still in the list. */
+    private final Set<ConsumeQueue> dropped = new HashSet<>();
     private volatile long readiness;
     private volatile long rebuiltBlocks;
     private int nextToWrite;
@@ -269,7 +272,10 @@ public final class ConsumeQueueStore implements AutoCloseable
         final int end = Math.min(all.size(), nextToWrite + queueLimit);
         while (nextToWrite < end)
         {
-            all.get(nextToWrite).writeOpen();
+            if (!dropped.contains(all.get(nextToWrite)))
+            {
+                all.get(nextToWrite).writeOpen();
+            }
             nextToWrite++;
         }
         final boolean isDone = end == all.size();
@@ -317,16 +323,22 @@ public final class ConsumeQueueStore implements AutoCloseable
      */
     public void delete(final List<ConsumeQueue> deleted)
     {
-        final Set<ConsumeQueue> set = Set.copyOf(deleted);
         for (final ConsumeQueue queue : deleted)
         {
             rebuild.remove(queue);
             queue.delete();
             queues.remove(queue.name());
         }
-        list().removeIf(set::contains);
-        nextToWrite = 0;
-        nextToTrim = 0;
+        dropped.addAll(deleted);
+        if (dropped.size() > list().size() / 8)
+        {
+            // Rounds go on where they are: frequent deletions would keep them from ending.
+            nextToWrite -= droppedBefore(nextToWrite);
+            nextToTrim -= droppedBefore(nextToTrim);
+            list.removeIf(dropped::contains);
+            dropped.clear();
+        }
+
         final Path topic = directory.resolve(deleted.get(0).name()).getParent();
         if (storage.storageIo().list(topic).isEmpty())
         {
@@ -411,6 +423,11 @@ public final class ConsumeQueueStore implements AutoCloseable
         return list;
     }
 
+    private int droppedBefore(final int index)
+    {
+        return (int)list.subList(0, index).stream().filter(dropped::contains).count();
+    }
+
     private int serveRequests()
     {
         final int count = Math.min(REQUESTS_PER_CYCLE, requests.size());
@@ -470,7 +487,7 @@ public final class ConsumeQueueStore implements AutoCloseable
 
     private void trim(final ConsumeQueue queue)
     {
-        if (queue.minOffset() >= queue.maxOffset() || queue.minPosition() >= trimPosition)
+        if (queue.minOffset() >= queue.maxOffset() || queue.minPosition() >= trimPosition || dropped.contains(queue))
         {
             return;
         }

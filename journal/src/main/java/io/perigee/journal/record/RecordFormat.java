@@ -18,6 +18,8 @@ public final class RecordFormat
     public static final int FIRST_VERSION = 1;
     /** From this version on the origin of a retry may exceed the longest payload of a message. */
     public static final int LONG_RETRIES_VERSION = 2;
+    /** From this version on snapshots have no rows of deleted topics and groups. */
+    public static final int SPARSE_IDS_VERSION = 6;
 
     /** The records of Perigee 0.2. */
     public static final RecordFormat FIRST = new RecordFormat().next(
@@ -28,7 +30,7 @@ public final class RecordFormat
     public static final RecordFormat CURRENT = FIRST.next(RecordType.VERSION).next(RecordType.BATCH)
         .next(RecordType.TIMER, RecordType.TIMER_COPY, RecordType.TIMER_MARK,
         RecordType.HALF, RecordType.TRANSACTION_END, RecordType.LAST_VALUES)
-        .next(RecordType.POLICY, RecordType.TIMER_USAGE);
+        .next(RecordType.POLICY, RecordType.TIMER_USAGE).next();
 
     private static final int TYPE_LIMIT = 256;
     private static final int UNKNOWN = Integer.MAX_VALUE;
@@ -68,6 +70,12 @@ public final class RecordFormat
     public int version()
     {
         return version;
+    }
+
+    /** The lowest version that has all types of a version. */
+    public int lowestWithTypesOf(final int maxVersion)
+    {
+        return Arrays.stream(versions).filter((ofType) -> ofType <= maxVersion).max().orElse(FIRST_VERSION);
     }
 
     /** The version that has introduced a type; higher than any version if the type is unknown. */

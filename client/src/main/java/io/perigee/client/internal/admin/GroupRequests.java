@@ -43,7 +43,8 @@ final class GroupRequests
     {
         final List<Group> groups = new ArrayList<>();
         int groupCount = 1;
-        for (int groupId = 1; groupId <= groupCount; groupId++)
+        int groupId = 1;
+        while (groupId <= groupCount)
         {
             final PendingRequest first = send("", groupId, 0);
             groupCount = first.groupCount();
@@ -51,6 +52,7 @@ final class GroupRequests
             {
                 groups.add(complete(check(first, "group id " + groupId)));
             }
+            groupId = Math.max(groupId + 1, first.nextId());
         }
 
         return groups;

@@ -53,6 +53,7 @@ final class PendingRequest implements AdminRequest
     private long queueOffset = -1;
     private int groupId;
     private int groupCount;
+    private int nextId;
     private int rowCount;
     private String groupName = "";
     private long waitingRetries;
@@ -184,6 +185,12 @@ final class PendingRequest implements AdminRequest
         return groupCount;
     }
 
+    /** The id from which a listing of topics or groups can go on; 0 or less if the broker names none. */
+    int nextId()
+    {
+        return nextId;
+    }
+
     String groupName()
     {
         return groupName;
@@ -256,6 +263,7 @@ final class PendingRequest implements AdminRequest
             new TopicInfo(name, topicId, readQueueCount, writeQueueCount, permission);
         brokerPermission = reply.brokerPermission();
         topicCount = reply.topicCount();
+        nextId = reply.nextTopicId();
         reachedLimit = reply.reachedLimit();
         onDone(ErrorCode.of(reply.status()), "");
     }
@@ -283,6 +291,7 @@ final class PendingRequest implements AdminRequest
     {
         groupId = reply.groupId();
         groupCount = reply.groupCount();
+        nextId = reply.nextGroupId();
         rowCount = reply.rowCount();
         waitingRetries = Math.max(Admin.UNKNOWN, reply.waitingRetries());
         deadLetters = Math.max(Admin.UNKNOWN, reply.deadLetters());

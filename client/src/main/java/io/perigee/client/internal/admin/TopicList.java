@@ -30,17 +30,19 @@ final class TopicList
         final List<TopicInfo> topics = new ArrayList<>();
         final Queue<PendingRequest> inFlight = new ArrayDeque<>();
         int topicCount = 1;
-        for (int topicId = 1; topicId <= topicCount; topicId++)
+        int nextId = 1;
+        while (nextId <= topicCount || !inFlight.isEmpty())
         {
-            while (inFlight.size() < WINDOW && topicId + inFlight.size() <= topicCount)
+            while (inFlight.size() < WINDOW && nextId <= topicCount)
             {
-                inFlight.add(sender.apply(topicId + inFlight.size()));
+                inFlight.add(sender.apply(nextId++));
             }
             final PendingRequest request = waiter.apply(inFlight.remove());
             topicCount = request.topicCount();
+            nextId = Math.max(nextId, request.nextId());
             if (ErrorCode.TOPIC_NOT_FOUND != request.status())
             {
-                topics.add(PendingRequest.check(request, "topic id " + topicId).topic());
+                topics.add(PendingRequest.check(request, "the list of topics").topic());
             }
         }
 
