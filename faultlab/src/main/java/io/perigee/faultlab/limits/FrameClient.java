@@ -5,6 +5,8 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.Publisher;
 import io.perigee.protocol.ErrorCode;
+import io.perigee.protocol.FilterPartEncoder;
+import io.perigee.protocol.FilterReplyDecoder;
 import io.perigee.protocol.GroupJoinEncoder;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.GroupStartAction;
@@ -18,11 +20,13 @@ import io.perigee.protocol.MessageHeaderEncoder;
 import io.perigee.protocol.OffsetCommitEncoder;
 import io.perigee.protocol.OffsetReplyDecoder;
 import io.perigee.protocol.SendAckDecoder;
+import io.perigee.protocol.SendBackEncoder;
 import io.perigee.protocol.SendEncoder;
 import io.perigee.protocol.TopicCreateEncoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import io.perigee.testkit.process.RunException;
 import io.perigee.testkit.process.Shutdown;
+import io.perigee.transport.ClientTransport;
 import io.perigee.transport.FrameAction;
 import io.perigee.transport.Lane;
 import io.perigee.transport.session.BrokerSession;
@@ -42,9 +46,12 @@ import java.util.function.BooleanSupplier;
 final class FrameClient implements SessionFrameHandler, AutoCloseable
 {
     private static final int MAX_IN_FLIGHT = 500;
+    private static final int LAST_LEVEL = 18;
 
     /** Of the joins and leases, in their order. */
     final LongArrayList generations = new LongArrayList();
+    /** Of the sends. */
+    final LongArrayList positions = new LongArrayList();
     /** Of the last send. */
     long queueOffset;
 
@@ -56,19 +63,32 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
 
     FrameClient(final PerigeeClient client)
     {
-        final BrokerInfo master;
+        this(client, client.context().transport(), findMaster(client), Lane.REQUEST);
+    }
+
+    FrameClient(final PerigeeClient client, final ClientTransport transport, final BrokerInfo master, final Lane lane)
+    {
+        final ClientContext context = client.context();
+        session = new BrokerSession(new SessionOptions(transport, context.nanoClock(),
+            context.random()::nextLong, context.clientId(), MAX_IN_FLIGHT, FullTables.TIMEOUT.toNanos(),
+            FullTables.TIMEOUT.toNanos(), context.keepAliveIntervalNs(), false, false), lane, this);
+        session.connect(master.address(), master.name(), System.nanoTime());
+        await(session::isOpen);
+    }
+
+    static BrokerInfo findMaster(final PerigeeClient client)
+    {
         try (Publisher publisher = client.addPublisher("", "", 0))
         {
             publisher.awaitConnected(FullTables.TIMEOUT);
-            master = publisher.broker();
+            return publisher.broker();
         }
+    }
 
-        final ClientContext context = client.context();
-        session = new BrokerSession(new SessionOptions(context.transport(), context.nanoClock(),
-            context.random()::nextLong, context.clientId(), MAX_IN_FLIGHT, context.sessionTimeoutNs(),
-            context.sessionTimeoutNs(), context.keepAliveIntervalNs(), false, false), Lane.REQUEST, this);
-        session.connect(master.address(), master.name(), System.nanoTime());
-        await(session::isOpen);
+    /** The code with its sentence and its fix. */
+    static String describe(final ErrorCode code)
+    {
+        return code + ": " + code.sentence() + ". " + code.hint();
     }
 
     void createTopic(final String name, final int queueCount)
@@ -108,6 +128,24 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
             .putPayload(payload, 0, payload.length).limit());
     }
 
+    /** Have a message of queue 0 retried after the longest delay. */
+    void sendBack(final int groupId, final int topicId, final long position)
+    {
+        write(new SendBackEncoder().wrapAndApplyHeader(frame, 0, header)
+            .groupId(groupId).topicId(topicId).position(position).delayLevel(LAST_LEVEL).maxReconsumeCount(1).limit());
+    }
+
+    void addFilter(final int filterId, final String text)
+    {
+        write(new FilterPartEncoder().wrapAndApplyHeader(frame, 0, header).filterId(filterId).takesRefusal(1)
+            .lengthBytes(text.length()).putSlice(text.getBytes(StandardCharsets.US_ASCII), 0, text.length()).limit());
+    }
+
+    int poll()
+    {
+        return session.poll(System.nanoTime(), MAX_IN_FLIGHT);
+    }
+
     void awaitAnswers()
     {
         await(() -> 0 == inFlight && null == failure);
@@ -125,8 +163,13 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
                 onAnswer(new TopicReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder).status(), Limit.NONE);
             case GroupStartReplyDecoder.TEMPLATE_ID ->
                 onAnswer(new GroupStartReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder).status(), Limit.NONE);
+            case FilterReplyDecoder.TEMPLATE_ID ->
+                onAnswer(new FilterReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder).status(), Limit.NONE);
             case OffsetReplyDecoder.TEMPLATE_ID ->
-                onAnswer(new OffsetReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder).status(), Limit.NONE);
+            {
+                final OffsetReplyDecoder reply = new OffsetReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder);
+                onAnswer(reply.status(), reply.reachedLimit());
+            }
             case GroupReplyDecoder.TEMPLATE_ID ->
             {
                 final GroupReplyDecoder reply = new GroupReplyDecoder().wrapAndApplyHeader(buffer, offset, decoder);
@@ -157,6 +200,7 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         queueOffset = result.queueOffset() + result.runLength() - 1;
         for (int i = 0; i < result.runLength(); i++)
         {
+            positions.addLong(result.position() + (long)i * result.recordLengthBytes());
             onAnswer(result.status(), Limit.NONE);
         }
     }
@@ -166,7 +210,7 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
         inFlight--;
         if (ErrorCode.OK.status() != status)
         {
-            failure = ErrorCode.of(status) + " " + Limit.describe(limit);
+            failure = describe(ErrorCode.of(status)) + " " + Limit.describe(limit);
         }
     }
 
@@ -186,11 +230,12 @@ final class FrameClient implements SessionFrameHandler, AutoCloseable
             Shutdown.check();
             if (null != failure || session.isIdle() || System.nanoTime() - endNs > 0)
             {
-                final String reason = null == failure ? "the broker does not answer: " + session.endCode() : failure;
+                final String reason = null != failure ? failure :
+                    session.isIdle() ? describe(session.endCode()) : "the broker does not answer";
                 failure = null;
                 throw new RunException(reason);
             }
-            if (0 == session.poll(System.nanoTime(), MAX_IN_FLIGHT))
+            if (0 == poll())
             {
                 Thread.yield();
             }

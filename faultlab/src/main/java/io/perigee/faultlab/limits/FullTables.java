@@ -14,22 +14,31 @@ import io.perigee.faultlab.process.BrokerSettings;
 import io.perigee.journal.record.RecordView;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.ProducerSequence;
+import io.perigee.protocol.access.Policy;
+import io.perigee.protocol.access.Quotas;
+import io.perigee.protocol.access.UserRules;
 import io.perigee.settings.Setting;
 import io.perigee.testkit.process.RunException;
+import io.perigee.transport.Lane;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import static io.perigee.broker.config.BrokerContext.MAX_DELAYED_MESSAGES;
+import static io.perigee.broker.config.BrokerContext.MAX_FILTERS_LENGTH;
 import static io.perigee.broker.config.BrokerContext.MAX_GROUPS;
 import static io.perigee.broker.config.BrokerContext.MAX_LAST_VALUES_LENGTH;
 import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 import static io.perigee.broker.config.BrokerContext.MAX_QUEUES;
 import static io.perigee.broker.config.BrokerContext.MAX_QUEUES_PER_TOPIC;
+import static io.perigee.broker.config.BrokerContext.MAX_SESSIONS;
 import static io.perigee.broker.config.BrokerContext.MAX_TOPICS;
 import static io.perigee.broker.config.BrokerContext.MAX_TRANSACTIONS;
 
@@ -52,10 +61,17 @@ final class FullTables
     private static final int INDEXED_KEYS = 2_800_000;
     private static final int KEYS_OF_A_MESSAGE = 128;
     private static final long REFUSAL_LIMIT_MS = 5_000;
+    private static final Pattern FIX = Pattern.compile("(?i)\\b(raise|remove|use|choose)\\b");
+    /** The least length that a filter counts with, in many short terms. */
+    private static final String FILTER = "a=1 OR ".repeat(36) + "a=10";
+    /** Of a user with a name of six characters and no rights, and of a policy without users. */
+    private static final int USER_LENGTH = policy(2).encode().length - policy(1).encode().length;
+    private static final int EMPTY_POLICY_LENGTH = policy(0).encode().length;
 
     private final double share;
     private final int producerCount;
     private long lastSendOffset;
+    private int retryTopicCount;
 
     FullTables(final double share)
     {
@@ -66,8 +82,51 @@ final class FullTables
     BrokerSettings limit(final BrokerSettings settings)
     {
         List.of(MAX_TOPICS, MAX_QUEUES, MAX_QUEUES_PER_TOPIC, MAX_GROUPS, MAX_OFFSETS, MAX_LAST_VALUES_LENGTH,
-            MAX_TRANSACTIONS).forEach((setting) -> settings.property(setting.toString(), limit(setting)));
+            MAX_TRANSACTIONS, MAX_DELAYED_MESSAGES, MAX_SESSIONS, MAX_FILTERS_LENGTH)
+            .forEach((setting) -> settings.property(setting.toString(), limit(setting)));
         return settings;
+    }
+
+    /** The first step. Only a log without timers puts retries into the heap, and they stay there after an upgrade. */
+    void fillRetries(final PerigeeClient client)
+    {
+        try (FrameClient frames = new FrameClient(client))
+        {
+            frames.createTopic(name(PLAIN_TOPIC), 1);
+            frames.createTopic(name(VALUES_TOPIC), 1);
+            frames.awaitAnswers();
+            IntStream.rangeClosed(0, limit(MAX_DELAYED_MESSAGES) / 2)
+                .forEach((i) -> frames.send(PLAIN_TOPIC, 0, 0, ""));
+            for (int free = limit(MAX_DELAYED_MESSAGES); free > 0; free /= 2)
+            {
+                frames.join(name(++retryTopicCount), 0);
+                frames.awaitAnswers();
+                IntStream.range(0, free - free / 2)
+                    .forEach((i) -> frames.sendBack(retryTopicCount, PLAIN_TOPIC, frames.positions.getLong(i)));
+            }
+            frames.awaitAnswers();
+            checkRefused(MAX_DELAYED_MESSAGES,
+                () -> frames.sendBack(retryTopicCount, PLAIN_TOPIC, frames.positions.getLong(1)), frames::awaitAnswers);
+        }
+    }
+
+    /** Take a measurement while all sessions and SQL filters are in use, and one more of each is refused. */
+    long withAllSessions(final PerigeeClient client, final LongSupplier measurement)
+    {
+        try (FullSessions sessions = new FullSessions(client))
+        {
+            final FrameClient reader = sessions.open(Lane.DELIVERY);
+            final int filterCount = limit(MAX_FILTERS_LENGTH) / FILTER.length();
+            IntStream.rangeClosed(1, filterCount).forEach((id) -> reader.addFilter(id, FILTER));
+            reader.awaitAnswers();
+            checkRefused(MAX_FILTERS_LENGTH, () -> reader.addFilter(filterCount + 1, FILTER), reader::awaitAnswers);
+
+            IntStream.range(1, limit(MAX_SESSIONS)).forEach((i) -> sessions.open(Lane.DELIVERY));
+            IntStream.range(0, limit(MAX_SESSIONS)).forEach((i) -> sessions.open(Lane.REQUEST));
+            checkRefused(MAX_SESSIONS, () -> sessions.open(Lane.DELIVERY));
+            checkRefused(MAX_SESSIONS, () -> sessions.open(Lane.REQUEST));
+            return measurement.getAsLong();
+        }
     }
 
     void fill(final PerigeeClient client)
@@ -84,14 +143,14 @@ final class FullTables
         fillMessages(client);
     }
 
-    /** Check that each table is still full: one more is refused, quickly and with the name of its limit. */
+    /** Check that each table is still full: one more is refused, quickly and with its limit and the fix. */
     void check(final PerigeeClient client)
     {
         final String topic = name(PLAIN_TOPIC);
         try (FrameClient frames = new FrameClient(client))
         {
             checkRefused(MAX_GROUPS, () -> frames.join("more", 0), frames::awaitAnswers);
-            checkRefused(ErrorCode.TOO_MANY_KEYS, () -> frames.send(VALUES_TOPIC, 0, 0, "more"), frames::awaitAnswers);
+            checkRefused("--max-keys", () -> frames.send(VALUES_TOPIC, 0, 0, "more"), frames::awaitAnswers);
             frames.send(PLAIN_TOPIC, producerCount, ProducerSequence.repeated(SENDS_OF_A_PRODUCER), "");
             frames.awaitAnswers();
             checkEqual("the offset of a repeated send", lastSendOffset, frames.queueOffset);
@@ -104,24 +163,28 @@ final class FullTables
             checkRefused(MAX_QUEUES_PER_TOPIC, () -> admin.createTopic("more", limit(MAX_QUEUES_PER_TOPIC) + 1));
             checkRefused(MAX_OFFSETS, () -> admin.resetOffsets(name(limit(MAX_GROUPS)), topic, 0));
             checkRefused(MAX_LAST_VALUES_LENGTH, () -> admin.keepLastValues(name(VALUES_TOPIC), keyCount() + 1, 0));
-            checkEqual("the number of delayed messages",
-                limit(MAX_DELAYED_MESSAGES), admin.describeReplica().storage().delayedMessages());
+            checkRefused(Policy.MAX_LENGTH_BYTES, () -> admin.applyPolicy(policy(userCount() + 1)));
+            checkEqual("the digest of the policy", policy(userCount()).digest(), admin.accessStatus().policyDigest());
+            checkEqual("the number of delayed messages and retries",
+                2L * limit(MAX_DELAYED_MESSAGES), admin.describeReplica().storage().delayedMessages());
         }
-        checkRefused(ErrorCode.TOO_MANY_TRANSACTIONS, () -> prepare(client, "more", 1));
+        checkRefused(MAX_TRANSACTIONS, () -> prepare(client, "more", 1));
     }
 
     private void fillTopics(final PerigeeClient client)
     {
-        final int topicCount = limit(MAX_TOPICS);
-        final int queueCount = limit(MAX_QUEUES);
+        final int existing = VALUES_TOPIC + retryTopicCount;
+        final int topicCount = limit(MAX_TOPICS) - existing;
+        final int queueCount = limit(MAX_QUEUES) - existing;
         try (FrameClient frames = new FrameClient(client); Admin admin = client.admin().timeout(TIMEOUT))
         {
             for (int id = 1; id <= topicCount; id++)
             {
-                frames.createTopic(name(id), (queueCount + id - 1) / topicCount);
+                frames.createTopic(name(existing + id), (queueCount + id - 1) / topicCount);
             }
             frames.awaitAnswers();
             admin.keepLastValues(name(VALUES_TOPIC), keyCount(), VALUE_LENGTH);
+            admin.applyPolicy(policy(userCount()));
         }
     }
 
@@ -200,7 +263,8 @@ final class FullTables
         }
         if (handler.preparedCount < count)
         {
-            throw new RunException("a half message was not stored: " + handler.failure);
+            throw new RunException("a half message was not stored: " +
+                (null == handler.failure ? "no answer" : FrameClient.describe(handler.failure)));
         }
     }
 
@@ -212,13 +276,13 @@ final class FullTables
         {
             List.of(steps).forEach(Runnable::run);
         }
-        catch (final PerigeeException | RunException refusal)
+        catch (final PerigeeException | RunException | IllegalArgumentException refusal)
         {
             outcome = refusal.getMessage();
         }
 
         final long durationMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-        if (!outcome.contains(limit.toString()) || durationMs > REFUSAL_LIMIT_MS)
+        if (!outcome.contains(limit.toString()) || !FIX.matcher(outcome).find() || durationMs > REFUSAL_LIMIT_MS)
         {
             throw new RunException("one more than " + limit + ", after " + durationMs + " ms: " + outcome);
         }
@@ -230,6 +294,18 @@ final class FullTables
         {
             throw new RunException(subject + " is " + actual + " instead of " + expected);
         }
+    }
+
+    private static int userCount()
+    {
+        return (Policy.MAX_LENGTH_BYTES - EMPTY_POLICY_LENGTH) / USER_LENGTH;
+    }
+
+    private static Policy policy(final int userCount)
+    {
+        final UserRules none = new UserRules(List.of(), List.of(), List.of(), List.of(), false, Quotas.NONE);
+        return new Policy(IntStream.range(0, userCount).boxed()
+            .collect(Collectors.toMap((i) -> "u" + (10_000 + i), (i) -> none)), Quotas.NONE, Set.of());
     }
 
     private int keyCount()

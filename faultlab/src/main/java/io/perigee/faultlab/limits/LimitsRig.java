@@ -1,5 +1,6 @@
 package io.perigee.faultlab.limits;
 
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Admin;
 import io.perigee.client.BrokerInfo;
 import io.perigee.client.PerigeeClient;
@@ -49,14 +50,21 @@ final class LimitsRig implements AutoCloseable
         this.tables = tables;
     }
 
-    /** Start a new NameServer, and a master with the data directory of this name. Returns its ms until it is ready. */
-    long startCluster(final String name)
+    /**
+     * Start a new NameServer, and a master with the data directory of this name. Returns its ms until it is ready.
+     *
+     * @param maxRecordVersion of this start only; 0 for any.
+     */
+    long startCluster(final String name, final int maxRecordVersion)
     {
         killAll();
         final int port = FreePorts.find(HOST, 1);
         nameServer = BrokerCluster.startNameServer(HOST, port, directory.resolve("nameserver.out"));
         settings = settings(name, HOST + ":" + port);
-        return start();
+        settings.property(BrokerContext.MAX_RECORD_VERSION.toString(), maxRecordVersion);
+        final long readyMs = start();
+        settings.property(BrokerContext.MAX_RECORD_VERSION.toString(), 0);
+        return readyMs;
     }
 
     /** Start the master, and return the ms until it is ready. */
