@@ -333,7 +333,7 @@
     <field name="status" id="4" type="int32"/>
     <field name="remaining" id="5" type="int32" description="Messages in further frames to this request"/>
     <field name="cut" id="6" type="int32" description="1: older messages were not searched"/>
-    <field name="backlogBytes" id="13" type="int64" sinceVersion="8" description="For kind 5: length of the message and all after it; an estimate if they are more than 256"/>
+    <field name="backlogBytes" id="13" type="int64" sinceVersion="8" description="For kind 5: length of the message and all after it; an estimate if they are more than 256. For kind 3, from version 13: length of the payload"/>
     <field name="ageMs" id="14" type="int64" sinceVersion="8" description="For kind 5: time since the message was stored"/>
     <group name="messages" id="7" dimensionType="groupSizeEncoding">
       <field name="position" id="8" type="int64" description="Log position; -1 for kinds 4 and 5 if there is no such message"/>

@@ -301,6 +301,25 @@ class AccessTest
         assertEquals(SUCCESS, call("ops", send.apply("DELAY\00118")).code());
     }
 
+    @Test
+    void shouldLimitTheWaitingBytesOfAUser()
+    {
+        final Function<String, Command> send = (properties) -> call("ops",
+            request(RequestCode.SEND_MESSAGE).with("properties", properties).body(new byte[60_000]));
+        final String half = "TRAN_MSG\001true\002PGROUP\001ann";
+        final Command open = send.apply(half);
+        assertEquals(SUCCESS, open.code());
+        assertEquals(ResultCode.SYSTEM_BUSY, send.apply("DELAY\00118").code());
+        assertEquals(SUCCESS, call("ops", request(RequestCode.END_TRANSACTION)
+            .with("tranStateTableOffset", open.longValue("queueOffset")).with("commitOrRollback", 12)).code());
+
+        assertEquals(SUCCESS, send.apply("DELAY\00118").code());
+        assertTrue(send.apply(half).remark().contains("perigee.broker.max.user.waiting.length"));
+        final long position = Long.parseLong(send.apply("").text("msgId").substring(16), 16);
+        assertEquals(ResultCode.SYSTEM_BUSY,
+            call("ops", request(RequestCode.CONSUMER_SEND_MSG_BACK).with("offset", position)).code());
+    }
+
     @ParameterizedTest
     @CsvSource({ "required, false, 16, signature is not valid", "optional, true, 0, needs TLS" })
     void shouldFollowModeOfBrokerOverSharedMemory(
@@ -366,6 +385,7 @@ class AccessTest
         final String file = AUTHORITY.issue(directory, Principal.Kind.BROKER, "b0").toString();
 
         return new GatewayFixture((server) -> server.topic("ann", 1).set(PerigeeServerContext.BROKER_PORT, 0)
+            .set(BrokerContext.MAX_USER_WAITING_LENGTH, 100_000L)
             .set(BrokerContext.NAME, "b0").set(RegistrationContext.CLUSTER, "prod")
             .set(PerigeeServerContext.CREDENTIALS, file).set(PerigeeServerContext.SECURITY_MODE, mode), gatewaySetup);
     }

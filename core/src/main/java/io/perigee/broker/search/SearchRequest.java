@@ -55,7 +55,7 @@ public final class SearchRequest
 
     public int status;
     public boolean isCut;
-    /** Length of the messages from the found one to the end of its queue. */
+    /** Length of the messages from the found one to the end of its queue; by position, of its payload. */
     public long backlogBytes;
     /** Time since the found message was stored. */
     public long ageMs;

@@ -320,6 +320,8 @@ public final class Searcher implements Duty
             return true;
         }
         addRow();
+        final MessageCursor message = reader.message();
+        search.backlogBytes = message.keysLength() + message.propertiesLength() + message.bodyLength();
         return answer(ErrorCode.OK);
     }
 

@@ -6,6 +6,7 @@ import io.perigee.gateway.loop.Loop;
 import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.PolicySession;
+import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.Delay;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
@@ -40,6 +41,7 @@ final class BrokerPolicy
     private final Map<String, Set<Connection>> connections = new HashMap<>();
     private final Map<String, WaitingMessages> delayed = new HashMap<>();
     private final Map<String, WaitingMessages> recalls = new HashMap<>();
+    private final Map<String, WaitingMessages> waitingBytes = new HashMap<>();
     private final Loop loop;
     private final Broker broker;
     private final String brokerName;
@@ -49,6 +51,7 @@ final class BrokerPolicy
     private volatile EncodedPolicy encoded = EncodedPolicy.EMPTY;
     private SecurityMode mode;
     private long digest;
+    private long maxWaitingBytes = Long.MAX_VALUE;
     private boolean isFailing;
     private long lastAnswerNs;
 
@@ -135,7 +138,17 @@ final class BrokerPolicy
         final WaitingMessages waiting =
             (Delay.RECALL == delayKind ? recalls : delayed).computeIfAbsent(user, (key) -> new WaitingMessages());
         final long nowMs = loop.epochMs();
-        return waiting.count(nowMs) < quotas(rules).waiting() ? waiting.add(delayKind, delay, nowMs) : null;
+        return waiting.count(nowMs) < quotas(rules).waiting() ? waiting.add(1, delayKind, delay, nowMs) : null;
+    }
+
+    /** The same for the length of the message's record. */
+    Runnable tryChargeWaitingBytes(final String user, final int delayKind, final long delay, final long payloadLength)
+    {
+        final WaitingMessages waiting = waitingBytes.computeIfAbsent(user, (key) -> new WaitingMessages());
+        final long length = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH + payloadLength;
+        final long nowMs = loop.epochMs();
+
+        return waiting.count(nowMs) + length <= maxWaitingBytes ? waiting.add(length, delayKind, delay, nowMs) : null;
     }
 
     private Quotas quotas(final UserRules rules)
@@ -161,6 +174,7 @@ final class BrokerPolicy
     {
         lastAnswerNs = loop.nowNs();
         broker.autoQueueCount(status.autoQueues());
+        maxWaitingBytes = status.maxUserBytes();
         if (mode != status.mode())
         {
             mode = status.mode();

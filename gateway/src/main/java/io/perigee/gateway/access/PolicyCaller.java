@@ -124,6 +124,19 @@ final class PolicyCaller implements Caller
     }
 
     @Override
+    public Runnable chargeWaitingBytes(final int delayKind, final long delay, final long payloadLength)
+    {
+        final Runnable refund = null == rules() ? () -> {} :
+            broker.tryChargeWaitingBytes(login.principal().name(), delayKind, delay, payloadLength);
+        if (null == refund)
+        {
+            onRefusal("send-delayed", "", ErrorCode.TOO_MUCH_WAITING);
+            throw Refusals.of(ErrorCode.TOO_MUCH_WAITING, name());
+        }
+        return refund;
+    }
+
+    @Override
     public void onChange(final String action, final String resource)
     {
         audit.onEvent(name(), login.serial(), connection.source(), action, resource, ErrorCode.OK, true);

@@ -29,8 +29,8 @@ final class WaitingMessages
         return count;
     }
 
-    /** Returns the action that takes the message back. */
-    Runnable add(final int delayKind, final long delay, final long nowMs)
+    /** Returns the action that takes the amount back: 1 for a message, or its bytes. */
+    Runnable add(final long amount, final int delayKind, final long delay, final long nowMs)
     {
         final long delayMs = Math.min(Delay.MAX_MS, switch (delayKind)
         {
@@ -40,8 +40,8 @@ final class WaitingMessages
         });
         final long slotMs = Long.highestOneBit(Math.max(MIN_SLOT_MS, delayMs / SLOTS_PER_DELAY));
         final long endMs = nowMs + delayMs | slotMs - 1;
-        change(endMs, 1);
-        return () -> change(endMs, -1);
+        change(endMs, amount);
+        return () -> change(endMs, -amount);
     }
 
     private void change(final long endMs, final long amount)

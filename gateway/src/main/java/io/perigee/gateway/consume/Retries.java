@@ -1,5 +1,6 @@
 package io.perigee.gateway.consume;
 
+import io.perigee.client.MessageLocation;
 import io.perigee.client.internal.Names;
 import io.perigee.gateway.cluster.Broker;
 import io.perigee.gateway.message.IncomingMessage;
@@ -75,17 +76,23 @@ public final class Retries
         final String group = Names.checkGroup(command.text("group"));
         final int delayLevel = command.intValue("delayLevel", 0);
         final int maxRetries = command.intValue("maxReconsumeTimes", MAX_RETRIES);
+        final int waitLevel = 0 == delayLevel ? FIRST_LEVEL : delayLevel;
         if (delayLevel >= 0)
         {
-            request.chargeWaiting(Delay.LEVEL, 0 == delayLevel ? FIRST_LEVEL : delayLevel);
+            request.chargeWaiting(Delay.LEVEL, waitLevel);
         }
-        then(request, groups.session().messageAt(command.longValue("offset")), (message) ->
-            then(request, groups.session().topicName(message.topicId()), (topic) ->
+        then(request, groups.session().messageAndLengthAt(command.longValue("offset")), (found) ->
+            then(request, groups.session().topicName(found.getKey().topicId()), (topic) ->
             {
                 if (!request.caller().may(Right.READ, topic))
                 {
                     throw new Refusal(ResultCode.NO_PERMISSION, "the user may not read the topic of this message");
                 }
+                if (delayLevel >= 0)
+                {
+                    request.chargeWaitingBytes(Delay.LEVEL, waitLevel, found.getValue());
+                }
+                final MessageLocation message = found.getKey();
                 final GroupQueue queue =
                     groups.queue(request.caller().owner(), group, new QueueName(topic, message.queueId()));
                 then(request, queue.sendBack(message, delayLevel, maxRetries),

@@ -31,6 +31,7 @@ class MessageSend extends Send
         if (Delay.NONE != message.delayKind())
         {
             request.chargeWaiting(message.delayKind(), message.delay());
+            request.chargeWaitingBytes(message.delayKind(), message.delay(), incoming.lengthBytes());
         }
     }
 

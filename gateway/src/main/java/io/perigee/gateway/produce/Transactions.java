@@ -26,6 +26,7 @@ import io.perigee.gateway.request.Request;
 import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.journal.record.RecordView;
+import io.perigee.protocol.Delay;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.Right;
 
@@ -55,6 +56,8 @@ final class Transactions
     private static final int MAX_LISTED = 256;
     private static final long LOOKUP_PAUSE_MS = 500;
     private static final long REVIEW_INTERVAL_MS = 5_000;
+    /** A half message that ends elsewhere counts for its user this long. By default its checks are over by then. */
+    private static final long CHARGED_MS = 600_000;
     /** Longer than the time until the first heartbeat of a producer. */
     private static final long LINGER_NS = SECONDS.toNanos(40);
 
@@ -93,12 +96,13 @@ final class Transactions
         final String group = half.transactionGroup();
         request.caller().require(Right.GROUPS, group);
         use(request.caller().owner(), group).onSend(request, half);
+        final Runnable refund = request.chargeWaitingBytes(Delay.AFTER, CHARGED_MS, half.lengthBytes());
         return new MessageSend(request, half)
         {
             @Override
             void describe(final Command response, final long id, final long position)
             {
-                remember(id, topic);
+                remember(id, topic).refund = refund;
                 super.describe(response, id, position);
             }
         };
@@ -262,6 +266,7 @@ final class Transactions
         private final String topic;
         /** Includes those without an answer, which the broker does not count. */
         private int relayedChecks;
+        private Runnable refund = () -> {};
 
         private Open(final String topic)
         {
@@ -334,7 +339,12 @@ final class Transactions
                 unanswered.remove(end);
             }
             endCount--;
-            openById.remove(id);
+            // A refused end leaves the transaction open.
+            final Open open = openById.remove(id);
+            if (null != open && (ErrorCode.OK == status || ErrorCode.SLAVE_NOT_AVAILABLE == status))
+            {
+                open.refund.run();
+            }
 
             // RocketMQ too reports success for an end that its slaves lack.
             if (ErrorCode.OK == status || ErrorCode.SLAVE_NOT_AVAILABLE == status)

@@ -48,6 +48,11 @@ public interface Caller
     Runnable chargeWaiting(int delayKind, long delay);
 
     /**
+     * The same for the broker's limit of waiting bytes for each user.
+     */
+    Runnable chargeWaitingBytes(int delayKind, long delay, long payloadLength);
+
+    /**
      * Audit an administrative change.
      */
     void onChange(String action, String resource);

@@ -25,6 +25,7 @@ public final class Request
     private final int heldBytes;
     private Caller caller;
     private Runnable refund = () -> {};
+    private Runnable bytesRefund = () -> {};
     private boolean isAnswered;
 
     Request(
@@ -83,6 +84,15 @@ public final class Request
     }
 
     /**
+     * The same for its bytes. Returns the action that takes this charge back after a success.
+     */
+    public Runnable chargeWaitingBytes(final int delayKind, final long delay, final long payloadLength)
+    {
+        bytesRefund = caller.chargeWaitingBytes(delayKind, delay, payloadLength);
+        return bytesRefund;
+    }
+
+    /**
      * End the request; further calls have no effect. A one-way request needs this too, but nothing is sent for it.
      */
     public void reply(final Command response)
@@ -104,6 +114,7 @@ public final class Request
         if (!isAnswered)
         {
             refund.run();
+            bytesRefund.run();
             if (command.isOneWay())
             {
                 oneWayRefusals.add(this, remark);

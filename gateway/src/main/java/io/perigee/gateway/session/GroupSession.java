@@ -119,6 +119,13 @@ public final class GroupSession
         return requests.run(() -> searchReply(proxy.messageAt(position)));
     }
 
+    /** The same, with the length of its payload: 0 from an older broker. */
+    public CompletableFuture<Map.Entry<MessageLocation, Long>> messageAndLengthAt(final long position)
+    {
+        return requests.run(() -> requests.answer(proxy.messageAt(position), MessageQueryReplyDecoder.class,
+            (reply) -> Map.entry(location(reply), Math.max(0, reply.backlogBytes()))));
+    }
+
     public CompletableFuture<String> topicName(final int topicId)
     {
         return requests.run(() -> topicReply(proxy.topicDescribe("", topicId), "", TopicReplyDecoder::topicName))
@@ -243,18 +250,20 @@ public final class GroupSession
 
     private CompletableFuture<MessageLocation> searchReply(final long sequence)
     {
-        return requests.answer(sequence, MessageQueryReplyDecoder.class, (reply) ->
+        return requests.answer(sequence, MessageQueryReplyDecoder.class, GroupSession::location);
+    }
+
+    private static MessageLocation location(final MessageQueryReplyDecoder reply)
+    {
+        check(reply.status(), "");
+        final MessageQueryReplyDecoder.MessagesDecoder row = reply.messages();
+        if (!row.hasNext())
         {
-            check(reply.status(), "");
-            final MessageQueryReplyDecoder.MessagesDecoder row = reply.messages();
-            if (!row.hasNext())
-            {
-                throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, "");
-            }
-            row.next();
-            return new MessageLocation(
-                row.topicId(), row.queueId(), row.queueOffset(), row.position(), row.storeTimestampMs());
-        });
+            throw new PerigeeException(ErrorCode.MESSAGE_NOT_FOUND, "");
+        }
+        row.next();
+        return new MessageLocation(
+            row.topicId(), row.queueId(), row.queueOffset(), row.position(), row.storeTimestampMs());
     }
 
     private static void check(final int status, final String detail)

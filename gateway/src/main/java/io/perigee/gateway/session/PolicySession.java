@@ -33,8 +33,9 @@ public final class PolicySession
      * @param mode         of the broker.
      * @param policyDigest changes with the policy.
      * @param autoQueues   as {@link Broker#autoQueueCount()}.
+     * @param maxUserBytes of the waiting messages of one user; unlimited at an older broker.
      */
-    public record Status(SecurityMode mode, long policyDigest, int autoQueues)
+    public record Status(SecurityMode mode, long policyDigest, int autoQueues, long maxUserBytes)
     {
     }
 
@@ -58,7 +59,7 @@ public final class PolicySession
     {
         return requests.run(() ->
             requests.connection.session().handshake().schemaVersion() < FIRST_SCHEMA_VERSION ?
-            CompletableFuture.completedFuture(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED)) :
+            CompletableFuture.completedFuture(new Status(SecurityMode.OFF, 0, Broker.UNREPORTED, Long.MAX_VALUE)) :
             requests.answer(proxy.accessQuery(), AccessReplyDecoder.class, PolicySession::decode));
     }
 
@@ -94,7 +95,8 @@ public final class PolicySession
         check(reply.status());
 
         return new Status(SecurityMode.values()[reply.mode()], reply.policyDigest(),
-            Math.max(Broker.UNREPORTED, reply.autoQueues()));
+            Math.max(Broker.UNREPORTED, reply.autoQueues()),
+            reply.maxUserWaitingBytes() < 0 ? Long.MAX_VALUE : reply.maxUserWaitingBytes());
     }
 
     private static void check(final int status)
