@@ -276,7 +276,11 @@ final class FullTables
         {
             List.of(steps).forEach(Runnable::run);
         }
-        catch (final PerigeeException | RunException | IllegalArgumentException refusal)
+        catch (final PerigeeException refusal)
+        {
+            outcome = refusal.getMessage() + ". " + refusal.code().hint();
+        }
+        catch (final RunException | IllegalArgumentException refusal)
         {
             outcome = refusal.getMessage();
         }
