@@ -202,8 +202,8 @@ public final class DelayedMessages implements ReplicatedTable
     /** Forget the messages of a topic, which is deleted. */
     private void removeTopic(final int topicId)
     {
-        final List<DelayedMessage> ofTopic =
-            byPosition.values().stream().filter((message) -> topicId == message.topicId()).toList();
+        final List<DelayedMessage> ofTopic = byPosition.values().stream()
+            .filter((message) -> topicId == message.topicId()).limit(count(topicId)).toList();
         ofTopic.forEach((message) -> remove(message.position()));
     }
 

@@ -49,6 +49,8 @@ final class KnownSlaves
     private final StorageIo storageIo;
     private final Path path;
     private final long absenceNs;
+    /** From this version on, no request waits for a raise. */
+    private final int allTypesVersion;
     private final boolean isMaster;
     /** From then on the list is complete. */
     private final long completeNs;
@@ -72,8 +74,9 @@ final class KnownSlaves
         storageIo = ctx.journal().storageIo();
         path = ctx.journal().get(JournalContext.DIRECTORY).resolve(DirectoryLayout.ASIDE).resolve(FILE_NAME);
         absenceNs = ctx.get(BrokerContext.SLAVE_ABSENCE);
+        allTypesVersion = versions.format().lowestWithTypesOf(versions.format().version());
         // No older program has used a new log.
-        reportedVersion = 0 == ctx.positions().append().get() ? versions.format().version() : versions.committed();
+        reportedVersion = 0 == ctx.positions().append().get() ? allTypesVersion : versions.committed();
         final long nowNs = ctx.nanoClock().nanoTime();
         nextWriteNs = nowNs;
         nextReportNs = nowNs;
@@ -192,7 +195,7 @@ final class KnownSlaves
     {
         final Term term = ctx.positions().term();
         if (isMaster && slaves.isEmpty() && loneTerm != term.number() && nowNs - completeNs >= 0 &&
-            versions.committed() < versions.format().version() &&
+            versions.committed() < allTypesVersion &&
             ctx.positions().commit().get() >= term.readyPosition())
         {
             loneTerm = term.number();

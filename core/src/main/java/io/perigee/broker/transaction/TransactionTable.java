@@ -48,6 +48,7 @@ public final class TransactionTable implements ReplicatedTable
     private final Map<String, TreeSet<Transaction>> byGroup = new HashMap<>();
     private final Map<Long, TransactionOutcome> outcomes = new LinkedHashMap<>();
     private final Long2LongCounterMap lengthByUser = new Long2LongCounterMap(0);
+    private final Long2LongCounterMap lengthByTopic = new Long2LongCounterMap(0);
     private final TopicTable topics;
     private long lengthBytes;
     private volatile int count;
@@ -101,7 +102,7 @@ public final class TransactionTable implements ReplicatedTable
         {
             end(TransactionRecords.id(record), TransactionRecords.outcome(record));
         }
-        else if (RecordType.TOPIC_DELETE == type)
+        else if (RecordType.TOPIC_DELETE == type && lengthByTopic.containsKey(record.topicId()))
         {
             all().stream().filter((open) -> record.topicId() == open.topicId).toList().forEach(this::remove);
         }
@@ -286,6 +287,7 @@ public final class TransactionTable implements ReplicatedTable
     {
         lengthBytes += addedLength;
         lengthByUser.addAndGet(open.userId, addedLength);
+        lengthByTopic.addAndGet(open.topicId, addedLength);
         count = byId.size();
         oldestStartMs = byPosition.isEmpty() ? 0 : byPosition.firstEntry().getValue().startMs;
     }
