@@ -110,6 +110,15 @@ final class FullTables
         }
     }
 
+    /** The second step, after a restart. It raises the record version, for which the broker may wait. */
+    void fillPolicy(final PerigeeClient client)
+    {
+        try (Admin admin = client.admin().timeout(TIMEOUT))
+        {
+            admin.applyPolicy(policy(userCount()));
+        }
+    }
+
     /** Take a measurement while all sessions and SQL filters are in use, and one more of each is refused. */
     long withAllSessions(final PerigeeClient client, final LongSupplier measurement)
     {
@@ -184,7 +193,6 @@ final class FullTables
             }
             frames.awaitAnswers();
             admin.keepLastValues(name(VALUES_TOPIC), keyCount(), VALUE_LENGTH);
-            admin.applyPolicy(policy(userCount()));
         }
     }
 

@@ -100,6 +100,7 @@ public final class LimitsCommand extends ExperimentCommand
             rig.use(tables::fillRetries);
             rig.stop();
             rig.start();
+            rig.use(tables::fillPolicy);
             final long fillMs = counted.applyAsLong("ms to fill", durationMs(() -> rig.use(tables::fill)));
             rig.use(tables::check);
             counted.applyAsLong("KiB of heap when filled", rig.heapKib());

@@ -96,9 +96,12 @@ final class LimitsRig implements AutoCloseable
 
     void use(final Consumer<PerigeeClient> action)
     {
-        try (PerigeeClient client = settings.connect(ChannelPreference.AUTO); Admin admin = client.admin())
+        try (PerigeeClient client = settings.connect(ChannelPreference.AUTO))
         {
-            awaitAccepted(admin::isBrokerDrained);
+            try (Admin admin = client.admin())
+            {
+                awaitAccepted(admin::isBrokerDrained);
+            }
             action.accept(client);
         }
         finally
