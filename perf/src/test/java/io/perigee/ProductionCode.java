@@ -135,7 +135,8 @@ final class ProductionCode
     static final DescribedPredicate<JavaClass> BROKER_API = topLevelNames("io.perigee.broker.", Set.of(
         "Broker", "BrokerTopics", "config.BrokerContext", "state.BrokerCounters", "config.FailureCode",
         "config.FlushMode", "config.MasterAccess", "BrokerLauncher", "BrokerMonitor", "latency.Stage",
-        "latency.StageHistogram", "FlushMode", "config.AuditEvent", "access.PolicyTable", "state.StoredPolicy"))
+        "latency.StageHistogram", "FlushMode", "config.AuditEvent", "access.PolicyTable", "state.StoredPolicy",
+        "config.RowCost"))
         .as("the API of the broker");
 
     /** Types of the journal that other modules may use, besides its settings and the records. */

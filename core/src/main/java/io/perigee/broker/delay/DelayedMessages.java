@@ -6,9 +6,9 @@ import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.broker.topic.TopicTotal;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
-import org.agrona.collections.MutableInteger;
 
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ public final class DelayedMessages implements ReplicatedTable
     private final TreeSet<DelayedMessage> unscheduled = new TreeSet<>();
     private final Set<Source> sources = new HashSet<>();
     private final TopicTable topics;
-    private final IdMap<MutableInteger> countByTopic = new IdMap<>();
+    private final IdMap<TopicTotal> countByTopic = new IdMap<>();
     private long lengthBytes;
 
     public DelayedMessages(final TopicTable topics)
@@ -63,9 +63,9 @@ public final class DelayedMessages implements ReplicatedTable
     /** Messages that wait for a topic. Any thread; others than the owner may read an older value. */
     public int count(final int topicId)
     {
-        final MutableInteger count = countByTopic.get(topicId);
+        final TopicTotal total = countByTopic.get(topicId);
 
-        return null == count ? 0 : count.get();
+        return null == total ? 0 : (int)total.count;
     }
 
     /** Length of all messages together. */
@@ -167,9 +167,9 @@ public final class DelayedMessages implements ReplicatedTable
             lengthBytes += message.lengthBytes();
             if (null == countByTopic.get(message.topicId()))
             {
-                countByTopic.put(message.topicId(), new MutableInteger());
+                countByTopic.put(new TopicTotal(message.topicId()));
             }
-            countByTopic.get(message.topicId()).increment();
+            countByTopic.get(message.topicId()).count++;
         }
         sources.add(Source.of(message));
         putBack(message.position());
@@ -188,7 +188,7 @@ public final class DelayedMessages implements ReplicatedTable
             return position;
         }
         lengthBytes -= removed.lengthBytes();
-        if (0 == countByTopic.get(removed.topicId()).decrementAndGet())
+        if (0 == --countByTopic.get(removed.topicId()).count)
         {
             countByTopic.remove(removed.topicId());
         }

@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.topic.Topic;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableInteger;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * A consumer group and its offsets. One owner.
  */
-public final class Group
+public final class Group implements IdMap.Value
 {
     /** Stands for the offset of a queue in which the group has never committed one. */
     public static final long NO_OFFSET = -1;
@@ -51,6 +52,7 @@ public final class Group
         this.readers = readers;
     }
 
+    @Override
     public int id()
     {
         return id;

@@ -139,7 +139,7 @@ public final class GroupTable implements ReplicatedTable
     Group restore(final int groupId, final String name)
     {
         final Group group = new Group(groupId, name, offsetCount, startCount, readers);
-        byId.put(groupId, group);
+        byId.put(group);
         byName.put(name, group);
 
         return group;

@@ -246,7 +246,7 @@ public final class LastValueKeys implements ReplicatedTable
         }
         else if (limits.maxKeys() > 0)
         {
-            topics.put(topicId, new TopicKeys(topicId, limits));
+            topics.put(new TopicKeys(topicId, limits));
         }
         else
         {

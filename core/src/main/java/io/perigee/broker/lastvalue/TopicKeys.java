@@ -1,9 +1,10 @@
 package io.perigee.broker.lastvalue;
 
+import io.perigee.broker.metadata.IdMap;
 import org.agrona.collections.LongHashSet;
 
 /** The keys of a topic that have a value, as hashes of 64 bits. Owned by the sequencer. */
-public final class TopicKeys
+public final class TopicKeys implements IdMap.Value
 {
     final int topicId;
     final LongHashSet hashes = new LongHashSet();
@@ -25,5 +26,11 @@ public final class TopicKeys
     public int count()
     {
         return hashes.size();
+    }
+
+    @Override
+    public int id()
+    {
+        return topicId;
     }
 }

@@ -11,11 +11,17 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
  *
  * @param <T> of the values.
  */
-public final class IdMap<T>
+public final class IdMap<T extends IdMap.Value>
 {
     private static final long GOLDEN_RATIO = 0x9E37_79B9L;
 
-    private record Node<T>(int id, T value, Node<T> next)
+    /** A value that has its id. */
+    public interface Value
+    {
+        int id();
+    }
+
+    private record Node<T extends Value>(int id, T value, Node<T> next)
     {
     }
 
@@ -34,7 +40,7 @@ public final class IdMap<T>
         return null == node ? null : node.value;
     }
 
-    public void put(final int id, final T value)
+    public void put(final T value)
     {
         if (2 * sorted.size() >= buckets.length())
         {
@@ -42,8 +48,8 @@ public final class IdMap<T>
             sorted.forEach((knownId, known) -> replace(longer, knownId, known));
             buckets = longer;
         }
-        replace(buckets, id, value);
-        sorted.put(id, value);
+        replace(buckets, value.id(), value);
+        sorted.put(value.id(), value);
     }
 
     public void remove(final int id)

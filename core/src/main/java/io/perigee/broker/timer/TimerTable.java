@@ -6,6 +6,7 @@ import io.perigee.broker.metadata.RowReader;
 import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.topic.TopicTable;
+import io.perigee.broker.topic.TopicTotal;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
@@ -55,18 +56,6 @@ public final class TimerTable implements ReplicatedTable
     private long count;
     private long lengthBytes;
     private long recalls;
-
-    private static final class TopicTotal
-    {
-        final int topicId;
-        long count;
-        long lengthBytes;
-
-        TopicTotal(final int topicId)
-        {
-            this.topicId = topicId;
-        }
-    }
 
     public TimerTable(final TopicTable topics, final int segmentLength)
     {
@@ -135,7 +124,7 @@ public final class TimerTable implements ReplicatedTable
         {
             rows.add(List.of(this), (table) -> writeState(rows));
             rows.add(totals.values().stream().filter((total) -> total.count > 0).toList(),
-                (total) -> rows.row(RowType.TIMERS, total.topicId).putLong(total.count).putLong(total.lengthBytes));
+                (total) -> rows.row(RowType.TIMERS, total.id()).putLong(total.count).putLong(total.lengthBytes));
             retries.writeRows(rows);
             usage.writeRows(rows, timeMs);
         }
@@ -296,7 +285,7 @@ public final class TimerTable implements ReplicatedTable
         if (isEmpty && 0 != (count | recalls | lengthBytes))
         {
             // Timers that were lost to damage are still counted.
-            totals.values().forEach((total) -> forget(total.topicId));
+            totals.values().forEach((total) -> forget(total.id()));
             recalls = 0;
             recalled.clear();
         }
@@ -313,7 +302,7 @@ public final class TimerTable implements ReplicatedTable
         if (null == total)
         {
             total = new TopicTotal(topicId);
-            totals.put(topicId, total);
+            totals.put(total);
         }
         total.count += timers;
         total.lengthBytes += length;

@@ -1,5 +1,6 @@
 package io.perigee.broker.topic;
 
+import io.perigee.broker.metadata.IdMap;
 import io.perigee.journal.queue.ConsumeQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.Permission;
@@ -12,7 +13,7 @@ import java.util.stream.Stream;
  * A topic. Immutable except for the fields of its queues, each of which has its own owner: a change makes another topic
  * with the same queues.
  */
-public final class Topic
+public final class Topic implements IdMap.Value
 {
     private final int id;
     private final String name;
@@ -44,6 +45,7 @@ public final class Topic
         this.queues = queues;
     }
 
+    @Override
     public int id()
     {
         return id;

@@ -432,7 +432,7 @@ public final class TopicTable implements ReplicatedTable
         queueCount += topic.storedQueueCount() - (null == before ? 0 : before.storedQueueCount());
         topic.allow(permission);
         byName.put(topic.name(), topic);
-        byId.put(topic.id(), topic);
+        byId.put(topic);
         lastId = Math.max(lastId, topic.id());
         version = topic.version();
 
