@@ -58,7 +58,7 @@ public enum FaultKind
         {
             case RAFT_REPLICATED -> share(Topology.RAFT);
             case RAFT_LEADER -> sparesLeader() ? share(Topology.RAFT) : 0;
-            default -> topologies.isEmpty() ? 0.22 : topologies.contains(topology) ? 0.4 : 0;
+            default -> weight() * (topologies.isEmpty() ? 0.22 : topologies.contains(topology) ? 0.4 : 0);
         };
     }
 
@@ -78,6 +78,12 @@ public enum FaultKind
     public Fault create(final Scene scene)
     {
         return factory.apply(scene);
+    }
+
+    /** These two take the most time to simulate. */
+    private double weight()
+    {
+        return LOAD_PEAK == this || UNEQUAL_DISKS == this ? 0.6 : 1;
     }
 
     /** Whether it causes no election, which the level {@code leader} does not survive. */

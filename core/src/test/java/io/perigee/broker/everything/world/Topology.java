@@ -16,10 +16,10 @@ public enum Topology
 {
     ONE_BROKER, THREE_BROKERS, SLAVES, RAFT, RAFT_REPLICATED, RAFT_LEADER;
 
-    /** The weaker levels of a Raft group are drawn less often. */
+    /** The levels of a Raft group share their runs. */
     public double weight()
     {
-        return RAFT_REPLICATED == this || RAFT_LEADER == this ? 0.4 : 1;
+        return RAFT == this ? 0.65 : RAFT_REPLICATED == this || RAFT_LEADER == this ? 0.3 : 1;
     }
 
     SimulatedSet create(final Simulation simulation, final BrokerSwarm swarm, final RandomGenerator random)
