@@ -26,6 +26,7 @@
       <type name="varData" primitiveType="uint8" length="0"/>
     </composite>
     <type name="clusterName" primitiveType="char" length="32" characterEncoding="US-ASCII" description="Padded with zeros"/>
+    <type name="clockSteps" primitiveType="int64" length="16" description="Pairs of the store time after a step and its size in milliseconds, the oldest first; padded with zeros"/>
   </types>
 
   <!-- Session: the first frames on a lane, in both directions. -->
@@ -237,7 +238,8 @@
     <field name="topicId" id="4" type="int32"/>
     <field name="queueId" id="5" type="int32"/>
     <field name="groupId" id="6" type="int32"/>
-    <field name="release" id="7" type="int32" description="0 acquire; 1 release; 2 offer, and keep the lease (since 9); 3 leave the group, and keep all leases until their release or the end of the session (since 13)"/>
+    <field name="release" id="7" type="int32" description="0 acquire; 1 release; 2 offer, and keep the lease (since 9); 3 leave the group, and keep all leases until their release or the end of the session; 4 give all leases of the session the timeout orderlyMs (both since 13)"/>
+    <field name="orderlyMs" id="8" type="int32" sinceVersion="13" description="Of an orderly member: how long the lease lasts after its last frame; else 0"/>
   </sbe:message>
 
   <sbe:message name="LeaseReply" id="39" sinceVersion="6">
@@ -396,6 +398,8 @@
     <field name="startId" id="6" type="int32" description="0: no start is stored"/>
     <field name="hasOffsets" id="7" type="int32" description="1: the group has committed an offset in the topic"/>
     <field name="status" id="8" type="int32"/>
+    <field name="reserved" id="9" type="int32" sinceVersion="13"/>
+    <field name="steps" id="10" type="clockSteps" sinceVersion="13" description="Where store times may have advanced by more than the elapsed time"/>
   </sbe:message>
 
   <sbe:message name="TransactionEnd" id="106" sinceVersion="12" description="Commits a transaction or rolls it back; answered by TransactionReply">

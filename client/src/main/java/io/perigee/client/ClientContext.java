@@ -53,6 +53,9 @@ public class ClientContext extends Settings<ClientContext>
         "perigee.client.credit", "1m", "4k", "1g", "Bytes of a queue that may be in flight to a subscriber.");
     public static final Setting<Long> SESSION_TIMEOUT = duration(
         "perigee.client.session.timeout", "5s", "10ms", "1h", "Silence of the broker after which a session ends.");
+    public static final Setting<Long> ORDERLY_LEASE = duration(
+        "perigee.client.orderly.lease", "0", "0", "1h",
+        "Least time that an orderly consumer keeps its queues when it is cut off or killed, even with quick calls.");
     public static final Setting<Long> NAMESERVER_TIMEOUT = duration(
         "perigee.client.nameserver.timeout", "1800ms", "1ms", "1h", "How long to wait for a reply of any NameServer.");
     public static final Setting<Long> ROUTE_INTERVAL = duration(

@@ -1,6 +1,7 @@
 package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.OrderlyLeases;
 import io.perigee.client.internal.start.TopicStart;
 
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ public final class GroupAssignment
     private final Set<String> separateBrokers = new TreeSet<>();
     private final Set<Queue> own = new HashSet<>();
     private final Map<String, TopicStart> starts = new HashMap<>();
+    private OrderlyLeases orderlyLeases;
     private long subscriptionHash;
     private long tagsHash;
     private long version;
@@ -147,6 +149,20 @@ public final class GroupAssignment
     public TopicStart start(final String topic)
     {
         return starts.computeIfAbsent(topic, (name) -> new TopicStart(memberId));
+    }
+
+    /** Null unless the member has an orderly listener. */
+    @Internal
+    public OrderlyLeases orderlyLeases()
+    {
+        return orderlyLeases;
+    }
+
+    /** The member has an orderly listener. Called before its first subscriber is added. */
+    @Internal
+    public void orderlyLeases(final OrderlyLeases leases)
+    {
+        orderlyLeases = leases;
     }
 
     /** Rises when {@link #isOwn} may have another result. */

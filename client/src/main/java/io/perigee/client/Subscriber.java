@@ -286,6 +286,20 @@ public interface Subscriber extends AutoCloseable
         return false;
     }
 
+    /** After {@link #leaveGroup()}: release the queues that are done, and return whether the broker has confirmed. */
+    @Internal
+    default boolean tryRelease()
+    {
+        return true;
+    }
+
+    /** Like {@link #closeNow()}, but the leases stay until their timeout, as those of a member that is cut off. */
+    @Internal
+    default void closeKeepingLeases()
+    {
+        closeNow();
+    }
+
     /**
      * End both sessions. Commits are stored first, also if that means to wait for a broker that is starting, but no
      * longer than the close timeout of the context. Messages whose commit could not be stored come again. An interrupt

@@ -445,7 +445,7 @@ public final class Broker implements AutoCloseable
         final LogReader replay = commitLog.newReader();
         replay.seek(recovery.startPosition());
         final UncommittedMetadata uncommitted = new UncommittedMetadata(tables.all, replay);
-        writer = new RecordWriter(ctx, commitLog, space, uncommitted);
+        writer = new RecordWriter(ctx, commitLog, space, uncommitted, tables.clock);
         final Features features = new Features(ctx, commitLog, tables, writer, uncommitted);
         final LogSequencer sequencer = new LogSequencer(
             ctx, stages[0], ring, writer,

@@ -1,6 +1,7 @@
 package io.perigee.broker;
 
 import io.perigee.broker.access.PolicyTable;
+import io.perigee.broker.append.ClockTable;
 import io.perigee.broker.config.RowCost;
 import io.perigee.broker.delay.DelayedMessages;
 import io.perigee.broker.group.GroupTable;
@@ -18,6 +19,7 @@ import io.perigee.journal.queue.ConsumeQueueStore;
 /** One instance of each replicated table. */
 final class Tables
 {
+    final ClockTable clock = new ClockTable();
     final MembersTable members = new MembersTable();
     final PolicyTable policy = new PolicyTable();
     final ProducerTable producers;
@@ -46,7 +48,7 @@ final class Tables
         delayed = new DelayedMessages(topics);
         timers = new TimerTable(topics, segmentLength);
         transactions = new TransactionTable(topics);
-        all = new Metadata(versions, members, topics, groups, producers, delayed, timers, transactions,
+        all = new Metadata(versions, clock, members, topics, groups, producers, delayed, timers, transactions,
             isServed ? lastValues : new LastValueTable(), policy);
     }
 

@@ -80,7 +80,7 @@ final class TestMember extends TestClient
     {
         new LeaseRequestEncoder().wrapAndApplyHeader(buffer, 0, header)
             .sessionId(sessionId).sequence(nextSequence++).generation(generation).topicId(1).queueId(0)
-            .groupId(groupId).release(release);
+            .groupId(groupId).release(release).orderlyMs(0);
         deliver(LeaseRequestEncoder.BLOCK_LENGTH);
     }
 

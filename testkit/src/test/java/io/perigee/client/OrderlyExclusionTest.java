@@ -38,6 +38,93 @@ class OrderlyExclusionTest extends ConsumerFixture
     }
 
     @Test
+    void shouldKeepItWhileCutOff() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            join();
+            cutOff();
+        });
+    }
+
+    @Test
+    void shouldKeepItWhileCutOffOverAFailover() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            join();
+            cutOff();
+            cluster.kill(cluster.leader());
+        });
+    }
+
+    @Test
+    void shouldKeepItOverAFailoverAfterShutdown() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            owner.shutdown();
+            join();
+            passSeconds(1);
+            cluster.kill(cluster.leader());
+        });
+    }
+
+    @Test
+    void shouldKeepItInARecreatedTopicForLongerThanALease() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            recreate(2);
+            join();
+            send(SECOND, "next");
+        });
+    }
+
+    @Test
+    void shouldKeepItWhileTheQueueGoesAndReturns() throws Exception
+    {
+        duringASlowCall(() ->
+        {
+            admin((admin) -> admin.alterTopic("orders", 1, 1, Admin.UNCHANGED));
+            join();
+            passSeconds(2);
+            admin((admin) -> admin.alterTopic("orders", 2, 2, Admin.UNCHANGED));
+        });
+    }
+
+    @Test
+    void shouldHandAnIdleQueueOfARecreatedTopicOverSoon() throws Exception
+    {
+        member("a", calls::add).start();
+        join();
+        recreate(4);
+        send(SECOND, "next");
+
+        cluster.await(Duration.ofSeconds(4), () -> calls.contains("next"));
+    }
+
+    @Test
+    void shouldTakeOverFromAKilledOwnerWithQuickCallsAfterTheSessionTimeout() throws Exception
+    {
+        killAfterACall(Duration.ofMillis(100));
+
+        cluster.await(Duration.ofMillis(5_100), () -> calls.contains("next"));
+    }
+
+    @Test
+    void shouldTakeOverFromAKilledOwnerWithSlowCallsAfterItsLease() throws Exception
+    {
+        killAfterACall(Duration.ofMillis(1_950));
+
+        cluster.advance(Duration.ofSeconds(18));
+        assertEquals(List.of(), calls);
+        assertEquals(1, logged.stream().filter((line) -> line.contains("may still run")).count());
+        cluster.advance(Duration.ofSeconds(3));
+        assertEquals(List.of("first", "next"), calls);
+    }
+
+    @Test
     void shouldKeepItOverAReset() throws Exception
     {
         duringASlowCall(() ->
@@ -82,6 +169,34 @@ class OrderlyExclusionTest extends ConsumerFixture
             awaitCall("other");
             calls.remove("other");
         });
+    }
+
+    private void killAfterACall(final Duration duration) throws Exception
+    {
+        owner = member("a", (body) -> cluster.advance(duration));
+        owner.start();
+        send(FIRST, "first");
+        passSeconds(3);
+        join();
+        cluster.kill(cluster.node(owner));
+        send(FIRST, "next");
+    }
+
+    private void cutOff()
+    {
+        passSeconds(1);
+        cluster.isolate(cluster.node(owner));
+        cluster.schedule(Duration.ofSeconds(11), cluster::heal);
+    }
+
+    /** The simulation skips no time after a change of the network. */
+    private void passSeconds(final int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            cluster.heal();
+            cluster.advance(Duration.ofSeconds(1));
+        }
     }
 
     private void join() throws MQClientException

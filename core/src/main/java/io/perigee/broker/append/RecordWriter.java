@@ -26,11 +26,12 @@ public final class RecordWriter
     public static final int TOO_OLD = NOT_READY - 2;
 
     /** Store times stand still after a step back of the clock up to this long, and follow a longer one. */
-    private static final long MAX_HOLD_MS = 2_000;
+    static final long MAX_HOLD_MS = 2_000;
 
     private final LogAppender appender;
     private final Position durable;
     private final EpochClock epochClock;
+    private final ClockRecorder clock;
     private final AppendBudget space;
     private final UncommittedMetadata uncommitted;
     private final RecordVersions versions;
@@ -50,7 +51,11 @@ public final class RecordWriter
     private boolean dropsMetadata;
 
     public RecordWriter(
-        final BrokerContext ctx, final CommitLog log, final AppendBudget space, final UncommittedMetadata uncommitted)
+        final BrokerContext ctx,
+        final CommitLog log,
+        final AppendBudget space,
+        final UncommittedMetadata uncommitted,
+        final ClockTable clockTable)
     {
         this.space = space;
         this.uncommitted = uncommitted;
@@ -62,6 +67,7 @@ public final class RecordWriter
         windowLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
         waitingReserveLength = Math.min(ctx.journal().get(JournalContext.METADATA_RESERVE), windowLength) / 2;
         epochClock = ctx.epochClock();
+        clock = new ClockRecorder(ctx, this, clockTable);
         versions = ctx.versions();
         gate = new VersionGate(ctx, this);
         waiting = new WaitingSpace(ctx, log.retention(), this);
@@ -124,10 +130,16 @@ public final class RecordWriter
             lastStoreTimestampMs - clockMs > MAX_HOLD_MS ? clockMs : Math.max(lastStoreTimestampMs, clockMs);
     }
 
-    /** Records of another leader were copied, up to a store time. */
-    public void continueAfter(final long storeTimestampMs)
+    /** Continue with the log's last store time until the next reading: only a TERM record may change the clock. */
+    public void continueStoreTime()
     {
-        lastStoreTimestampMs = Math.max(lastStoreTimestampMs, storeTimestampMs);
+        final long lastMs = appender.lastStoreTimestampMs();
+        lastStoreTimestampMs = 0 == lastMs ? epochClock.time() : lastMs;
+    }
+
+    public ClockRecorder clock()
+    {
+        return clock;
     }
 
     /** The last reading of the clock. Unlike the store time, it does not stand still after a step back. */
@@ -343,6 +355,20 @@ public final class RecordWriter
         return publishMetadata();
     }
 
+    /** Append a TERM record with the fields of {@link ClockTable}; it may use the reserve of a full disk. */
+    long appendTerm(final DirectBuffer body, final long skewMs, final long stepMs)
+    {
+        final int record = claimMetadata(RecordType.TERM, 0, body.capacity());
+        if (record < 0)
+        {
+            return record;
+        }
+        appender.header().queueOffset(skewMs).tagHashAndUserFlag(stepMs, (int)(stepMs >> Integer.SIZE));
+        appender.buffer().putBytes(record + RecordLayout.HEADER_LENGTH, body, 0, body.capacity());
+
+        return publishMetadata();
+    }
+
     private int claimMetadata(final int type, final int topicId, final int length)
     {
         final int record = claim(length);
@@ -364,7 +390,7 @@ public final class RecordWriter
     {
         return switch (type)
         {
-            case RecordType.OFFSETS, RecordType.LEASES, RecordType.TERM, RecordType.MEMBERS -> true;
+            case RecordType.OFFSETS, RecordType.LEASES, RecordType.MEMBERS -> true;
             case RecordType.TOPIC_DELETE, RecordType.TOPIC_ALTER, RecordType.LAST_VALUES -> true;
             case RecordType.GROUP_DELETE, RecordType.BROKER_ALTER, RecordType.POLICY, RecordType.TIMER_MARK -> true;
             default -> false;

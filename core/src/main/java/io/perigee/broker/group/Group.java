@@ -136,6 +136,12 @@ public final class Group implements IdMap.Value
         }
     }
 
+    /** The starts keep their age, and stay before the messages that follow. */
+    void onClockBack(final long backMs)
+    {
+        starts.replaceAll((topicId, start) -> start.before(backMs));
+    }
+
     /** Whether a committed record holds an offset in a topic, which is null if it was deleted. */
     public boolean hasCommittedIn(final Topic topic)
     {

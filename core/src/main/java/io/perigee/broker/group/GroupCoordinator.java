@@ -40,7 +40,6 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     /** The owners of the term before may be alive, and keep their queues for their full timeouts from here on. */
     long termStartNs;
     private final IntToLongFunction delayed;
-    private final StartTimes startTimes;
     private final long logId;
     private final long intervalNs;
     private long nextWriteNs;
@@ -60,7 +59,6 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
         this.uncommitted = uncommitted;
         this.logId = logId;
         topics = groups.topics();
-        startTimes = new StartTimes(writer, groups);
         intervalNs = ctx.get(OFFSETS_INTERVAL);
     }
 
@@ -96,7 +94,6 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     public boolean beginTerm(final long nowNs)
     {
         standIn(nowNs);
-        startTimes.beginTerm();
         return true;
     }
 
@@ -118,6 +115,7 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     {
         changedOffsets.clear();
         groups.revertOffsets();
+        groups.orphanedLeases.endTerm();
     }
 
     @Override
@@ -153,15 +151,14 @@ public final class GroupCoordinator implements Feature.Timed, TopicCoordinator.R
     @Override
     public int perform(final long nowNs)
     {
-        final int moved = startTimes.poll();
         if (!isDue(nowNs))
         {
-            return moved;
+            return 0;
         }
         final long end = appendChanged();
         nextWriteNs = RecordWriter.NOT_READY == end ? nowNs : nowNs + intervalNs;
 
-        return moved + (end < 0 ? 0 : 1);
+        return end < 0 ? 0 : 1;
     }
 
     /**

@@ -11,4 +11,9 @@ public record GroupStart(int topicId, int id, long timeMs)
 {
     /** In the place of an id: no start is stored. */
     public static final int NONE = 0;
+
+    GroupStart before(final long durationMs)
+    {
+        return new GroupStart(topicId, id, Math.max(0, timeMs - durationMs));
+    }
 }

@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.append.ClockSteps;
 import io.perigee.broker.config.RowCost;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
@@ -11,6 +12,8 @@ import io.perigee.protocol.MessageHeaderDecoder;
 import io.perigee.protocol.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import java.util.List;
 
 import static io.perigee.broker.config.BrokerContext.MAX_OFFSETS;
 
@@ -29,6 +32,7 @@ final class GroupStartRequest extends QueueRequest
     private int startId;
     private int replacedId;
     private long nowMs;
+    private List<ClockSteps.Step> steps = List.of();
     /** Null if none is stored. */
     private GroupStart stored;
     private boolean hasOffsets;
@@ -59,7 +63,10 @@ final class GroupStartRequest extends QueueRequest
         // The client relies on a reading that is not older than its request.
         coordinator.writer.readClock();
         nowMs = coordinator.writer.storeTimestampMs();
-        stored = null == group ? null : group.start(topicId);
+        final ClockSteps clock = coordinator.writer.clock().steps();
+        steps = clock.forward();
+        final GroupStart committed = null == group ? null : group.start(topicId);
+        stored = null == committed ? null : committed.before(coordinator.writer.clock().uncommittedBackMs(clock));
         hasOffsets = null != group && group.hasCommittedIn(coordinator.topics.byId(topicId));
         if (GroupStartAction.READ == action)
         {
@@ -78,7 +85,14 @@ final class GroupStartRequest extends QueueRequest
     @Override
     public int encode(final MutableDirectBuffer buffer, final MessageHeaderEncoder header)
     {
-        return reply.wrapAndApplyHeader(buffer, 0, header)
+        reply.wrapAndApplyHeader(buffer, 0, header);
+        for (int i = 0; i < GroupStartReplyEncoder.stepsLength() / 2; i++)
+        {
+            reply.steps(2 * i, i < steps.size() ? steps.get(i).endMs() : 0)
+                .steps(2 * i + 1, i < steps.size() ? steps.get(i).sizeMs() : 0);
+        }
+
+        return reply.reserved(0)
             .nowMs(nowMs)
             .startMs(null == stored ? 0 : stored.timeMs())
             .startId(storedId())

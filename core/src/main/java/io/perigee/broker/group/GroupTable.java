@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.append.ClockTable;
 import io.perigee.broker.metadata.CreatedNames;
 import io.perigee.broker.metadata.IdMap;
 import io.perigee.broker.metadata.ReplicatedTable;
@@ -24,6 +25,8 @@ import java.util.stream.IntStream;
  */
 public final class GroupTable implements ReplicatedTable
 {
+    final OrphanedLeases orphanedLeases = new OrphanedLeases();
+
     private final Map<String, Group> byName = new HashMap<>();
     private final IdMap<Group> byId = new IdMap<>();
     private final TopicReaders readers = new TopicReaders();
@@ -222,13 +225,19 @@ public final class GroupTable implements ReplicatedTable
         {
             case RecordType.GROUP ->
                 created.remove(add(GroupRecords.groupId(buffer, body), TopicRecords.name(record)).name());
+            case RecordType.TERM ->
+                byName.values().forEach((group) -> group.onClockBack(Math.max(0, -ClockTable.stepMs(record))));
             case RecordType.GROUP_DELETE -> delete(GroupRecords.groupId(buffer, body));
             case RecordType.OFFSETS -> applyOffsets(buffer, body, body + record.bodyLength());
             case RecordType.LEASES -> applyLeases(buffer, body, body + record.bodyLength());
             case RecordType.TOPIC_ALTER ->
                 addQueues(topicId, topics.byId(topicId).queueCount(), TopicRecords.queueCount(record));
-            case RecordType.TOPIC_DELETE -> IntStream.of(readers.removeTopic(topicId))
-                .forEach((groupId) -> byId(groupId).removeOffsets(topics.byId(topicId)));
+            case RecordType.TOPIC_DELETE ->
+            {
+                orphanedLeases.onDeleted(topics.byId(topicId), this);
+                IntStream.of(readers.removeTopic(topicId))
+                    .forEach((groupId) -> byId(groupId).removeOffsets(topics.byId(topicId)));
+            }
             default ->
             {
             }
@@ -265,6 +274,7 @@ public final class GroupTable implements ReplicatedTable
             if (null != topic && null != byId(lease.groupId()))
             {
                 lease(topic.queue(GroupRecords.leasesQueueId(buffer, row)), lease);
+                orphanedLeases.onLease(lease.groupId(), topic.name(), GroupRecords.leasesQueueId(buffer, row));
             }
         }
     }

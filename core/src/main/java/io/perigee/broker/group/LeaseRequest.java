@@ -1,5 +1,6 @@
 package io.perigee.broker.group;
 
+import io.perigee.broker.append.RecordWriter;
 import io.perigee.broker.request.RequestKind;
 import io.perigee.broker.request.Server;
 import io.perigee.broker.topic.Lease;
@@ -27,10 +28,15 @@ final class LeaseRequest extends QueueRequest
     private static final int OFFER = 2;
     /** The member leaves its group. Its session keeps each lease until it releases it, or ends. */
     private static final int LEAVE = 3;
+    /** All leases of the session get a new timeout. */
+    private static final int SET_TIMEOUT = 4;
+    private static final int MAX_ORDERLY_MS = 3_600_000;
 
     private final LeaseRequestDecoder frame = new LeaseRequestDecoder();
     private final LeaseReplyEncoder reply = new LeaseReplyEncoder();
     private int action;
+    /** The timeout that an orderly member needs; not positive for other members. */
+    private int orderlyMs;
     /** Whether another member had the queue since the last lease. */
     private boolean wasTaken;
     /** Of a queue that is taken: when its lost owner loses it; 0 if the owner is connected. */
@@ -48,6 +54,7 @@ final class LeaseRequest extends QueueRequest
         begin(frame.groupId(), frame.topicId(), frame.queueId());
         generation = frame.generation();
         action = frame.release();
+        orderlyMs = Math.min(frame.orderlyMs(), MAX_ORDERLY_MS);
         wasTaken = false;
         retryMs = 0;
 
@@ -59,8 +66,8 @@ final class LeaseRequest extends QueueRequest
     {
         final Group group = groups.byId(groupId);
         final GroupMembers.Member member = members.find(session, groupId);
-        final boolean isAllowed =
-            null == member ? RELEASE == action && session.groupIds.contains(groupId) : 0 != member.memberId();
+        final boolean isAllowed = null == member ?
+            (RELEASE == action || SET_TIMEOUT == action) && session.groupIds.contains(groupId) : 0 != member.memberId();
         if (null == group || !isAllowed)
         {
             return finish(ErrorCode.NOT_A_MEMBER);
@@ -68,6 +75,10 @@ final class LeaseRequest extends QueueRequest
         if (LEAVE == action)
         {
             return leave();
+        }
+        if (SET_TIMEOUT == action)
+        {
+            return setTimeout(group);
         }
         final TopicQueue queue = queue();
         if (null == queue || !hasRoom(group))
@@ -79,8 +90,7 @@ final class LeaseRequest extends QueueRequest
         final Lease stored = queue.lease(groupId);
         if (null == offset.owner && null != stored)
         {
-            offset.owner =
-                new QueueOwner(stored, null, coordinator.termStartNs + (stored.isOwned() ? stored.timeoutNs() : 0));
+            offset.owner = QueueOwner.ofEarlierTerm(stored, coordinator.termStartNs);
         }
 
         return ACQUIRE == action ? acquire(member.ownedId(), offset, nowNs) : release(offset, nowNs);
@@ -108,9 +118,33 @@ final class LeaseRequest extends QueueRequest
         return true;
     }
 
+    private boolean setTimeout(final Group group)
+    {
+        for (final CommittedOffset offset : group.offsets())
+        {
+            final QueueOwner owner = offset.owner;
+            if (null != owner && owner.isIn(session) && timeoutMs() != owner.lease().timeoutMs())
+            {
+                if (RecordWriter.NOT_READY == coordinator.append(offset, owner.lease().withTimeout(timeoutMs())))
+                {
+                    return false;
+                }
+                owner.timeoutMs(timeoutMs());
+            }
+        }
+
+        return true;
+    }
+
+    private int timeoutMs()
+    {
+        return Math.max(orderlyMs, (int)TimeUnit.NANOSECONDS.toMillis(session.timeoutNs()));
+    }
+
     private boolean acquire(final long newOwnerId, final CommittedOffset offset, final long nowNs)
     {
-        final QueueOwner owner = offset.owner;
+        final QueueOwner owner = null != offset.owner || orderlyMs <= 0 ?
+            offset.owner : groups.orphanedLeases.owner(groupId, topicName(), queueId, coordinator.termStartNs);
         if (null != owner && owner.isTakenFor(newOwnerId, nowNs))
         {
             owner.waiting = session;
@@ -124,8 +158,7 @@ final class LeaseRequest extends QueueRequest
             return finish(ErrorCode.QUEUE_TAKEN);
         }
 
-        final int timeoutMs = (int)TimeUnit.NANOSECONDS.toMillis(session.timeoutNs());
-        final Lease lease = new Lease(groupId, members.nextGeneration(), newOwnerId, timeoutMs);
+        final Lease lease = new Lease(groupId, members.nextGeneration(), newOwnerId, timeoutMs());
         final long end = coordinator.append(offset, lease);
         if (end < 0)
         {

@@ -9,7 +9,7 @@ import io.perigee.broker.topic.Lease;
  */
 final class QueueOwner
 {
-    private final Lease lease;
+    private Lease lease;
     private ClientSession session;
     private long endNs;
     /** The member that was refused last, and is notified when the queue is free; null if none. */
@@ -30,9 +30,20 @@ final class QueueOwner
         this.endNs = endNs;
     }
 
+    /** The owner may be alive, and keeps the queue for its full timeout from the start of this term on. */
+    static QueueOwner ofEarlierTerm(final Lease lease, final long termStartNs)
+    {
+        return new QueueOwner(lease, null, termStartNs + (lease.isOwned() ? lease.timeoutNs() : 0));
+    }
+
     Lease lease()
     {
         return lease;
+    }
+
+    void timeoutMs(final int timeoutMs)
+    {
+        lease = lease.withTimeout(timeoutMs);
     }
 
     /** Null if the owner is lost, or has released the queue. */

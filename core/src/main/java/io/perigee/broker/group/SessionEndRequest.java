@@ -52,9 +52,31 @@ final class SessionEndRequest extends GroupRequest
             members.leave(session, groupId);
             notice = new MembersNotice(groupId, members.of(groupId), null);
         }
+        if (!session.groupIds.isEmpty())
+        {
+            leaveDeletedQueues(nowNs);
+        }
         session.groupIds.clear();
 
         return true;
+    }
+
+    private void leaveDeletedQueues(final long nowNs)
+    {
+        for (final QueueOwner owner : groups.orphanedLeases.owners())
+        {
+            if (owner.isIn(session))
+            {
+                owner.onLost(leaseEndNs(owner, nowNs));
+            }
+        }
+    }
+
+    /** The lease of an orderly member is longer than the timeout of its session. */
+    private long leaseEndNs(final QueueOwner owner, final long nowNs)
+    {
+        return session.isLeft() ?
+            nowNs : session.leaseEndNs + Math.max(0, owner.lease().timeoutNs() - session.timeoutNs());
     }
 
     private boolean leaveQueues(final Group group, final long nowNs)
@@ -63,9 +85,10 @@ final class SessionEndRequest extends GroupRequest
         {
             if (null != offset.owner && offset.owner.isIn(session))
             {
-                if (session.leaseEndNs - nowNs > 0)
+                final long endNs = leaseEndNs(offset.owner, nowNs);
+                if (endNs - nowNs > 0)
                 {
-                    offset.owner.onLost(session.leaseEndNs);
+                    offset.owner.onLost(endNs);
                 }
                 else if (!coordinator.release(offset, nowNs))
                 {

@@ -185,8 +185,7 @@ public final class RaftSequencer implements Duty
         }
 
         writer.term(node.term());
-        writer.continueAfter(replica.lastStoreTimestampMs);
-        writer.readClock();
+        writer.continueStoreTime();
         if (raft.appendMembers(raft.firstMembers(writer.gate().foundingVersion())) > 0)
         {
             transition(State.COMMITTING, nowNs);

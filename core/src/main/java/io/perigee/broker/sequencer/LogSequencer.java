@@ -12,7 +12,6 @@ import io.perigee.broker.request.Server;
 import io.perigee.broker.state.BrokerPositions;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.broker.state.Term;
-import io.perigee.journal.record.RecordType;
 import io.perigee.pipeline.EventRing;
 import io.perigee.pipeline.Position;
 import io.perigee.pipeline.RingStage;
@@ -168,7 +167,7 @@ public final class LogSequencer
     public int appendFirstRecords(final long nowNs)
     {
         writer.readClock();
-        hasTermRecord = hasTermRecord || writer.appendMetadata(RecordType.TERM, 0, termBody, termBody.capacity()) >= 0;
+        hasTermRecord = hasTermRecord || writer.clock().tryAppend(termBody);
         if (hasTermRecord && writer.gate().beginTerm() &&
             Stream.of(features).allMatch((feature) -> feature.beginTerm(nowNs)))
         {
@@ -193,6 +192,10 @@ public final class LogSequencer
         }
 
         writer.readClock();
+        if (writer.clock().hasStepped(nowNs) && isBetweenEvents())
+        {
+            writer.clock().tryAppend(termBody);
+        }
         // Messages that wait for slaves may fill half of the tail window.
         messages.beginCycle(
             replica.lacksSlaves && writer.appendPosition() - positions.dispatch().get() > windowLength / 2);
@@ -259,6 +262,7 @@ public final class LogSequencer
     /** End the term that this broker leads. Its uncommitted records are still in the log and in the tables. */
     public void endTerm()
     {
+        writer.clock().endTerm();
         loop.abandon(server, term);
         publish();
         term.end(commit.get());

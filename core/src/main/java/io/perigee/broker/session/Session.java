@@ -86,6 +86,12 @@ public abstract class Session
         return timeoutNs;
     }
 
+    /** Whether the client has ended the session itself. Other agents may read it once the session is over. */
+    public final boolean isLeft()
+    {
+        return isLeft;
+    }
+
     /** Until when the client of an ended session may take it for alive. The receiver only. */
     public final long leaseEndNs(final long nowNs)
     {

@@ -17,6 +17,11 @@ public record Lease(int groupId, long generation, long memberId, int timeoutMs)
         return 0 != memberId;
     }
 
+    public Lease withTimeout(final int newTimeoutMs)
+    {
+        return new Lease(groupId, generation, memberId, newTimeoutMs);
+    }
+
     public long timeoutNs()
     {
         return TimeUnit.MILLISECONDS.toNanos(timeoutMs);

@@ -89,8 +89,8 @@ final class GroupRules
     private void onLeaseRequest(final int memberId, final LeaseRequestDecoder request)
     {
         groupIdByActor.put(memberId, request.groupId());
-        final boolean isOffer = 2 == request.release();
-        asked.put(new Request(request.sessionId(), request.sequence()), isOffer ? null : new Asked(
+        final boolean isKept = request.release() >= 2;
+        asked.put(new Request(request.sessionId(), request.sequence()), isKept ? null : new Asked(
             new GroupQueue(request.groupId(), request.topicId(), request.queueId()),
             request.generation(), 0 != request.release()));
     }

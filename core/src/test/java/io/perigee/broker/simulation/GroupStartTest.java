@@ -2,6 +2,8 @@ package io.perigee.broker.simulation;
 
 import io.perigee.client.Subscription;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,45 @@ class GroupStartTest extends SubscriberCluster
         final Member member = member().connect(first);
         send("new", first, second);
         member.connect(second);
+
+        assertReceived(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"step", "step send step", "stop step start", "step send stop start",
+        "step send crash start", "back send step", "back send stop step start"})
+    void shouldCarryTheStartAcrossClockStepsOfTheLaterBroker(final String events)
+    {
+        passMs(5_000);
+        final Member member = member().connect(first);
+        send("new", second);
+        for (final String event : events.split(" "))
+        {
+            switch (event)
+            {
+                case "step" -> second.clock.stepEpochMs(3_000);
+                case "back" -> second.clock.stepEpochMs(-3_000);
+                case "stop" -> second.stop();
+                case "crash" -> second.kill();
+                case "start" -> second.restart();
+                default -> send("later", second);
+            }
+        }
+
+        member.connect(second);
+
+        assertReceived(expected);
+    }
+
+    @Test
+    void shouldKeepTheAgeOfAStoredStartOverAStepBack()
+    {
+        member().connect(first).stop();
+        send("new", second);
+        passMs(5_000);
+        first.clock.stepEpochMs(-3_000);
+
+        member().connect(first, second);
 
         assertReceived(expected);
     }

@@ -130,6 +130,12 @@ abstract class SubscriberCluster
             crash(false);
         }
 
+        void kill()
+        {
+            crash(false);
+            storage.kill();
+        }
+
         void hangMs(final long durationMs)
         {
             actor().pause(TimeUnit.MILLISECONDS.toNanos(durationMs));

@@ -229,6 +229,12 @@ public final class LogAppender
         return lastCrc;
     }
 
+    /** Store time of the last record, or of the first one that was cut off; 0 for an empty log. */
+    public long lastStoreTimestampMs()
+    {
+        return NOT_READY == lastOffset ? lastStoreTimestampMs : RecordLayout.storeTimestampMs(buffer, lastOffset);
+    }
+
     /** Abandon the claim, if there is one. */
     public void abandon()
     {
@@ -290,6 +296,7 @@ public final class LogAppender
         {
             return false;
         }
+        lastStoreTimestampMs = lastStoreTimestampMs();
         final int remaining = (int)(segmentEnd - position);
         buffer.setMemory(window.offset(position), remaining, (byte)0);
         if (remaining < RecordLayout.HEADER_LENGTH)
@@ -318,7 +325,6 @@ public final class LogAppender
         {
             // Padding continues the record before it, which is looked at here so that not every record has to be.
             term = Math.max(term, RecordLayout.term(buffer, lastOffset));
-            lastStoreTimestampMs = RecordLayout.storeTimestampMs(buffer, lastOffset);
         }
         final int offset = window.offset(position);
         header.moveTo(offset, 0, lastCrc);

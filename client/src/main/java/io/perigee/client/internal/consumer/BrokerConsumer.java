@@ -105,7 +105,7 @@ public final class BrokerConsumer
         {
             // Frames after these messages may confirm positions, without which commits are held back.
             final int workCount = subscriber.poll(DISCARD, DISCARD_LIMIT);
-            if (isHolding() && (!subscriber.isConnected() || !ownership.holdsQueues()))
+            if (isHolding() && (!subscriber.isConnected() || !ownership.holdsQueues() && subscriber.tryRelease()))
             {
                 close();
             }
@@ -205,16 +205,10 @@ public final class BrokerConsumer
             ownership.close();
             transition(State.STORING);
         }
-        if (State.STORING == state && (subscriber.areCommitsStored() || clock.nanoTime() - stateSinceNs >= timeoutNs))
+        final boolean isLate = clock.nanoTime() - stateSinceNs >= timeoutNs;
+        if (State.STORING == state && (subscriber.areCommitsStored() || isLate))
         {
-            if (ownership.holdsQueues() && subscriber.leaveGroup())
-            {
-                transition(State.HOLDING);
-            }
-            else
-            {
-                close();
-            }
+            leave(isLate);
         }
 
         return State.CLOSED == state || isHolding();
@@ -235,7 +229,14 @@ public final class BrokerConsumer
         }
         ownership.close();
         transition(State.CLOSED);
-        subscriber.closeNow();
+        if (null == localOffsets && ownership.holdsQueues())
+        {
+            subscriber.closeKeepingLeases();
+        }
+        else
+        {
+            subscriber.closeNow();
+        }
     }
 
     /**
@@ -407,6 +408,25 @@ public final class BrokerConsumer
         else if (isConnected())
         {
             log.onAccessGranted();
+        }
+    }
+
+    /** The last frame of a session can be lost, so an orderly member first releases its leases, which can be long. */
+    private void leave(final boolean isLate)
+    {
+        final boolean hasLeft = dispatcher.isOrderly() && subscriber.leaveGroup();
+        if (hasLeft && !subscriber.tryRelease() && !isLate)
+        {
+            return;
+        }
+
+        if (hasLeft && ownership.holdsQueues())
+        {
+            transition(State.HOLDING);
+        }
+        else
+        {
+            close();
         }
     }
 

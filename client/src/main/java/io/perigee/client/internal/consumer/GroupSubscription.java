@@ -5,7 +5,9 @@ import io.perigee.client.ClientContext;
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.Subscription;
 import io.perigee.client.consumer.AllocateMessageQueueStrategy;
+import io.perigee.client.internal.OrderlyLeases;
 import io.perigee.client.internal.TopicRoutes;
+import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
@@ -40,8 +42,8 @@ final class GroupSubscription
     private final long fromTimestampMs;
     private final QueueAllocation allocation;
     private final GroupAssignment assignment;
-    /** When each topic was subscribed to; 0 until the start is over. */
-    private final Map<String, Long> subscribedMs = new HashMap<>();
+    /** When each topic was subscribed to; null until the start is over. */
+    private final Map<String, Long> subscribedNs = new HashMap<>();
     /** What all members must share; null if the application chooses the queues. */
     private Subscription shared;
     private long changedNs;
@@ -52,6 +54,7 @@ final class GroupSubscription
      */
     GroupSubscription(
         final ConsumerOptions settings,
+        final MessageDispatcher dispatcher,
         final ClientContext context,
         final Executor background,
         final Executor ioThread)
@@ -66,25 +69,29 @@ final class GroupSubscription
         this.fromTimestampMs = settings.consumeTimestampMs();
         this.allocation = new QueueAllocation(strategy, background, ioThread, this::onChanged);
         this.assignment = new GroupAssignment("", new Subscription().group(group), allocation, context.random());
+        if (dispatcher.isOrderly())
+        {
+            assignment.orderlyLeases(new OrderlyLeases(
+                context.get(ClientContext.ORDERLY_LEASE), dispatcher::runningCallNs, context.nanoClock()));
+        }
     }
 
     /**
      * Let the strategy divide the queues of these topics.
      *
-     * @param nowMs time of the application's call.
-     * @param nowNs the same time, of the other clock.
+     * @param nowNs time of the application's call.
      */
-    void subscribe(final Map<String, SubscriptionExpression> topics, final long nowMs, final long nowNs)
+    void subscribe(final Map<String, SubscriptionExpression> topics, final long nowNs)
     {
-        select(topics.keySet(), nowMs, nowNs);
+        select(topics.keySet(), nowNs);
         shared = subscription(topics);
         onChanged();
     }
 
     /** Read the queues that the application has chosen, of these topics. */
-    void assign(final Set<MessageQueue> queues, final Set<String> topics, final long nowMs, final long nowNs)
+    void assign(final Set<MessageQueue> queues, final Set<String> topics, final long nowNs)
     {
-        select(topics, nowMs, nowNs);
+        select(topics, nowNs);
         allocation.assign(queues);
         shared = null;
         onChanged();
@@ -94,14 +101,17 @@ final class GroupSubscription
     void onStarted()
     {
         isStarted = true;
-        final long nowMs = context.epochClock().time();
         final long nowNs = context.nanoClock().nanoTime();
-        List.copyOf(subscribedMs.keySet()).forEach((topic) -> onSubscribed(topic, nowMs, nowNs));
+        List.copyOf(subscribedNs.keySet()).forEach((topic) -> onSubscribed(topic, nowNs));
     }
 
     void poll(final long nowNs)
     {
         allocation.retryFailed(nowNs);
+        if (null != assignment.orderlyLeases())
+        {
+            assignment.orderlyLeases().poll(nowNs);
+        }
     }
 
     /** Whether the application chooses the queues. */
@@ -164,22 +174,30 @@ final class GroupSubscription
         return ofBroker;
     }
 
-    private void select(final Set<String> topics, final long nowMs, final long nowNs)
+    private void select(final Set<String> topics, final long nowNs)
     {
-        subscribedMs.keySet().retainAll(topics);
+        subscribedNs.keySet().retainAll(topics);
         for (final String topic : topics)
         {
-            if (null == subscribedMs.putIfAbsent(topic, 0L) && isStarted)
+            if (null == subscribedNs.putIfAbsent(topic, null) && isStarted)
             {
-                onSubscribed(topic, nowMs, nowNs);
+                onSubscribed(topic, nowNs);
             }
         }
     }
 
-    private void onSubscribed(final String topic, final long nowMs, final long nowNs)
+    private void onSubscribed(final String topic, final long nowNs)
     {
-        subscribedMs.put(topic, nowMs);
+        subscribedNs.put(topic, nowNs);
         assignment.onSubscribed(topic, nowNs);
+    }
+
+    /** The time of the subscription on the wall clock as it is set now; 0 until the start is over. */
+    private long subscribedMs(final String topic)
+    {
+        final Long timeNs = subscribedNs.get(topic);
+        return null == timeNs ? 0 : context.epochClock().time() +
+            Math.floorDiv(timeNs - context.nanoClock().nanoTime(), TimeUnit.MILLISECONDS.toNanos(1));
     }
 
     private void onChanged()
@@ -199,7 +217,7 @@ final class GroupSubscription
             {
                 case CONSUME_FROM_FIRST_OFFSET -> selected.fromEarliest();
                 case CONSUME_FROM_TIMESTAMP -> selected.fromTime(fromTimestampMs);
-                default -> selected.fromLatest(() -> subscribedMs.getOrDefault(topic, 0L));
+                default -> selected.fromLatest(() -> subscribedMs(topic));
             }
         });
         return selected;

@@ -2,6 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.Publisher;
 import io.perigee.client.Subscriber;
+import io.perigee.client.Subscription;
 import io.perigee.client.SubscriptionListener;
 import io.perigee.client.consumer.SnapshotListener;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Follows which queues a subscriber reads, and where: opens, restarts and drops their caches, hands a queue over when
@@ -29,6 +31,7 @@ final class QueueOwnership implements SubscriptionListener
     final long handOverTimeoutNs;
 
     private final Map<String, SubscriptionExpression> topics;
+    private final String retryTopic;
     /** Null for none. */
     private final SnapshotListener snapshots;
     private final MessageDispatcher dispatcher;
@@ -51,6 +54,7 @@ final class QueueOwnership implements SubscriptionListener
         final NanoClock clock)
     {
         this.topics = topics;
+        this.retryTopic = Subscription.RETRY_TOPIC_PREFIX + settings.getConsumerGroup();
         this.snapshots = settings.snapshotListener();
         this.dispatcher = dispatcher;
         this.localOffsets = localOffsets;
@@ -85,8 +89,9 @@ final class QueueOwnership implements SubscriptionListener
     /** Whether an orderly call still runs for a queue that was dropped. */
     boolean holdsQueues()
     {
-        return null != subscriber.broker() && topics.keySet().stream().anyMatch((topic) ->
-            IntStream.range(0, subscriber.queueCount(topic)).anyMatch((id) -> dispatcher.isHeld(queue(topic, id))));
+        return null != subscriber.broker() && Stream.concat(topics.keySet().stream(), Stream.of(retryTopic))
+            .flatMap((topic) -> IntStream.range(0, subscriber.queueCount(topic)).mapToObj((id) -> queue(topic, id)))
+            .anyMatch(dispatcher::isHeld);
     }
 
     /** The queue continues at another offset. */

@@ -93,7 +93,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.background = threadOnDemand("PerigeeConsumer_");
         try
         {
-            this.group = new GroupSubscription(settings, client.context(), background, this::execute);
+            this.group = new GroupSubscription(settings, dispatcher, client.context(), background, this::execute);
             this.localOffsets = !settings.isBroadcasting() ? null : LocalOffsets.open(client.context(),
                 settings.buildMQClientId(), settings.namespace().qualify(settings.getConsumerGroup()));
         }
@@ -196,11 +196,10 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public void subscribe(final Map<String, SubscriptionExpression> subscription)
     {
         final Map<String, SubscriptionExpression> copy = new LinkedHashMap<>(subscription);
-        final long nowMs = client.context().epochClock().time();
         final long nowNs = clock.nanoTime();
         execute(() ->
         {
-            group.subscribe(copy, nowMs, nowNs);
+            group.subscribe(copy, nowNs);
             consumers.subscribe(copy);
         });
     }
@@ -268,11 +267,10 @@ public final class RunningConsumer implements Agent, AutoCloseable
         final Map<String, SubscriptionExpression> subscription = new TreeMap<>();
         queues.forEach((queue) -> subscription.put(
             queue.getTopic(), expressions.getOrDefault(queue.getTopic(), SubscriptionExpression.ALL_MESSAGES)));
-        final long nowMs = client.context().epochClock().time();
         final long nowNs = clock.nanoTime();
         return () ->
         {
-            group.assign(queues, subscription.keySet(), nowMs, nowNs);
+            group.assign(queues, subscription.keySet(), nowNs);
             consumers.assign(queues, subscription);
         };
     }

@@ -343,6 +343,20 @@ public final class BrokerSubscriber implements Subscriber
         }
     }
 
+    @Override
+    public boolean tryRelease()
+    {
+        return sessions.tryRelease();
+    }
+
+    @Override
+    public void closeKeepingLeases()
+    {
+        // A session that has ended sends no CloseSession.
+        connection.session().end(ErrorCode.SHUTTING_DOWN, "");
+        closeNow();
+    }
+
     private boolean hasSessionFault()
     {
         return !isConnected() || ErrorCode.OK != connection.fault();

@@ -2,6 +2,7 @@ package io.perigee.client.internal.subscribe;
 
 import io.perigee.client.GroupAssignment;
 import io.perigee.client.SubscriptionListener;
+import io.perigee.client.internal.OrderlyLeases;
 import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.subscribe.delivery.Pulls;
 import io.perigee.client.internal.subscribe.queue.GroupMembership;
@@ -20,7 +21,6 @@ import io.perigee.protocol.Limit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Asks the broker for the queues that this member of a group is to read, gives up the others, and renews the leases.
@@ -29,7 +29,7 @@ final class QueueLeases
 {
     private static final int MAX_REQUESTS = 128;
     private static final int OFFER_VERSION = 9;
-    private static final int LEAVE_VERSION = 13;
+    private static final int ORDERLY_VERSION = 13;
     /** Renewals in the time of a lease. */
     private static final int RENEWALS = 16;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -41,6 +41,8 @@ final class QueueLeases
     private final GroupMembership membership;
     private final SubscriberTopics topics;
     private final GroupAssignment assignment;
+    /** Null unless the listener is orderly. */
+    private final OrderlyLeases orderly;
     private final SubscriptionListener listener;
     private final SubscriptionSetup setup;
     private final OffsetCommits commits;
@@ -50,6 +52,8 @@ final class QueueLeases
     private boolean wasMember;
     private long assignedVersion;
     private int pendingRequests;
+    /** Of the last release after the member has left; 0 when it is answered. */
+    private long releaseSequence;
     private long pollSequence;
     private long pollSentNs;
     private long nextPollNs;
@@ -61,6 +65,8 @@ final class QueueLeases
     private boolean isStepDue;
     private boolean isSettled;
     private boolean hasLeft;
+    /** Whether leases may have been requested with another timeout. */
+    private boolean isTimeoutDue;
 
     QueueLeases(
         final Connection connection,
@@ -77,6 +83,7 @@ final class QueueLeases
         this.membership = membership;
         this.topics = topics;
         this.assignment = membership.assignment();
+        this.orderly = assignment.orderlyLeases();
         this.listener = listener;
         this.setup = setup;
         this.commits = commits;
@@ -99,6 +106,11 @@ final class QueueLeases
         for (final TopicSubscription topic : topics.topics())
         {
             assignment.onQueues(brokerName(), topic.name(), topic.isDescribed() ? topic.queueIds() : new int[0]);
+        }
+        for (final QueueSubscription queue : topics.queues())
+        {
+            queue.lease().isUnreleased(
+                null != orderly && orderly.contains(brokerName(), queue.topic().name(), queue.queueId()));
         }
     }
 
@@ -144,6 +156,7 @@ final class QueueLeases
             return;
         }
         nowNs = newNowNs;
+        updateTimeout();
         if (0 == pollSequence && nowNs - nextPollNs >= 0)
         {
             pollSequence = Math.max(0, requests.groupPoll(membership));
@@ -164,10 +177,7 @@ final class QueueLeases
     /** Leave the group, and keep the leases. Returns false if there is none, or the broker cannot do it. */
     boolean leave()
     {
-        final QueueSubscription held =
-            Stream.of(topics.queues()).filter((queue) -> queue.lease().isHeld()).findFirst().orElse(null);
-        hasLeft = null != held && connection.session().handshake().schemaVersion() >= LEAVE_VERSION &&
-            requests.lease(membership, held, SubscriberProxy.LEAVE) > 0;
+        hasLeft = requestForAll(SubscriberProxy.LEAVE);
         if (hasLeft)
         {
             releaseAll();
@@ -183,19 +193,27 @@ final class QueueLeases
     /** In the place of {@link #poll} after the member has left: release the queues that the listener is done with. */
     void releaseAll()
     {
+        updateTimeout();
         for (final QueueSubscription queue : topics.queues())
         {
             if (queue.lease().isHeld())
             {
                 pulls.stop(queue);
                 queue.stop();
-                if (listener.onQueueWanted(queue.topic().name(), queue.queueId()) &&
-                    requests.lease(membership, queue, SubscriberProxy.RELEASE) > 0)
+                final long sequence = listener.onQueueWanted(queue.topic().name(), queue.queueId()) ?
+                    requests.lease(membership, queue, SubscriberProxy.RELEASE) : 0;
+                if (sequence > 0)
                 {
+                    releaseSequence = sequence;
                     queue.lease().onReleased();
                 }
             }
         }
+    }
+
+    boolean areRequestsAnswered()
+    {
+        return 0 == releaseSequence && 0 == pendingRequests;
     }
 
     void onMembers(final GroupMembersDecoder frame)
@@ -249,6 +267,7 @@ final class QueueLeases
     void onReply(final LeaseReplyDecoder reply)
     {
         final long sequence = reply.requestSequence();
+        releaseSequence = sequence == releaseSequence ? 0 : releaseSequence;
         for (final QueueSubscription queue : topics.queues())
         {
             if (queue.lease().isAnsweredBy(sequence))
@@ -266,6 +285,32 @@ final class QueueLeases
                 return;
             }
         }
+    }
+
+    private void updateTimeout()
+    {
+        if (null != orderly)
+        {
+            final int timeoutMs = orderly.timeoutMs(timeoutNs());
+            isTimeoutDue |= 0 != membership.orderlyMs() && timeoutMs != membership.orderlyMs();
+            membership.orderlyMs(timeoutMs);
+            isTimeoutDue = isTimeoutDue && !requestForAll(SubscriberProxy.SET_TIMEOUT);
+        }
+    }
+
+    /** A request about all leases names one of them. Returns false if it was not sent. */
+    private boolean requestForAll(final int action)
+    {
+        for (final QueueSubscription queue : topics.queues())
+        {
+            if (queue.lease().isHeld())
+            {
+                return connection.session().handshake().schemaVersion() >= ORDERLY_VERSION &&
+                    requests.lease(membership, queue, action) > 0;
+            }
+        }
+
+        return false;
     }
 
     /** Whether a queue that was this member's before the session may belong to another one now. */
@@ -331,11 +376,11 @@ final class QueueLeases
             {
                 stepAt(lease.retryNs());
             }
-            if (!lease.isAssigned() && !lease.isHeld())
+            if (lease.isForeign())
             {
                 queue.clearRefusal();
             }
-            isAnyHeld |= lease.isHeld();
+            isAnyHeld |= lease.isHeld() || lease.isUnreleased() && lease.isAwaitingReply();
             areAllRead &= !lease.isAssigned() || isReadOrRefused(queue);
         }
         isSettled |= areAllRead;
@@ -366,6 +411,10 @@ final class QueueLeases
             {
                 queue.lease().onRequested(sequence);
                 pendingRequests++;
+                if (null != orderly)
+                {
+                    orderly.add(brokerName(), queue.topic().name(), queue.queueId());
+                }
             }
             else
             {
@@ -397,6 +446,7 @@ final class QueueLeases
         if (isReleased)
         {
             queue.lease().onReleased();
+            onNotOwned(queue);
             queue.forget();
         }
         isStepDue |= !isReleased;
@@ -428,7 +478,7 @@ final class QueueLeases
                 {
                     lose(queue);
                 }
-                onLeaseAnswered(queue, status, reply.reachedLimit());
+                queue.clearRefusal();
                 queue.lease().onGranted(reply.generation());
                 onGranted(queue, reply, !wasOwn || isLost);
             }
@@ -438,9 +488,10 @@ final class QueueLeases
                 {
                     lose(queue);
                 }
-                onLeaseAnswered(queue, status, reply.reachedLimit());
-                queue.lease().onRefused(
-                    nowNs + (reply.retryMs() > 0 ? TimeUnit.MILLISECONDS.toNanos(reply.retryMs()) : RETRY_NS));
+                final long remainingNs = TimeUnit.MILLISECONDS.toNanos(reply.retryMs());
+                onRefused(queue, status, reply.reachedLimit(), remainingNs);
+                // A lost owner can return, and release the queue early.
+                queue.lease().onRefused(nowNs + (remainingNs > 0 ? Math.min(remainingNs, RETRY_NS) : RETRY_NS));
             }
             default -> connection.session().end(status, queue.toString());
         }
@@ -451,15 +502,35 @@ final class QueueLeases
         }
     }
 
-    private void onLeaseAnswered(final QueueSubscription queue, final ErrorCode status, final long reachedLimit)
+    private void onRefused(
+        final QueueSubscription queue, final ErrorCode status, final long reachedLimit, final long remainingNs)
     {
-        if (ErrorCode.OK == status || ErrorCode.QUEUE_TAKEN == status)
+        if (ErrorCode.QUEUE_TAKEN != status)
         {
-            queue.clearRefusal();
+            pulls.refusals().report(queue, status, Limit.describe(reachedLimit));
+            return;
+        }
+
+        onNotOwned(queue);
+        if (null != orderly && queue.lease().isAssigned() && remainingNs > timeoutNs())
+        {
+            orderly.onWaiting(remainingNs);
+            pulls.refusals().report(queue, status, "it is disconnected, and keeps the queue for up to " +
+                TimeUnit.NANOSECONDS.toSeconds(remainingNs) + " s more, because its orderly call may still run");
         }
         else
         {
-            pulls.refusals().report(queue, status, Limit.describe(reachedLimit));
+            queue.clearRefusal();
+        }
+    }
+
+    private void onNotOwned(final QueueSubscription queue)
+    {
+        queue.lease().isUnreleased(false);
+        // The master does not learn of a release at a slave.
+        if (null != orderly && connection.broker().isMaster())
+        {
+            orderly.remove(brokerName(), queue.topic().name(), queue.queueId());
         }
     }
 

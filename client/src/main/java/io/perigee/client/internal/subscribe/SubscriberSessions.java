@@ -116,7 +116,13 @@ final class SubscriberSessions implements ConnectionHandler
 
     boolean leaveGroup()
     {
-        return isConnected && leases.leave();
+        return isConnected && (leases.hasLeft() || leases.leave());
+    }
+
+    boolean tryRelease()
+    {
+        leases.releaseAll();
+        return leases.areRequestsAnswered();
     }
 
     void close()

@@ -16,6 +16,8 @@ public final class BrokerLog
     public final List<Stored> records = new ArrayList<>();
     public long endPosition;
     public int takeBackCount;
+    /** Whether the log was taken back, or a term has begun after the deletion of a topic. */
+    public boolean mayLackLeases;
 
     private final Checker checker;
     private final Map<Integer, StoredTopic> topics = new TreeMap<>();
@@ -33,20 +35,12 @@ public final class BrokerLog
     public void onTerm()
     {
         termErrorsMs.merge(checker.nowMs(), clockErrorMs, Long::sum);
+        mayLackLeases |= !topics.values().stream().allMatch(StoredTopic::exists);
     }
 
     public void onClockStep(final long stepMs)
     {
         clockErrorMs += Math.abs(stepMs);
-        if (stepMs > 0)
-        {
-            onClockAhead();
-        }
-    }
-
-    public void onClockAhead()
-    {
-        checker.groups().forEach((group) -> group.onClockAhead(this));
     }
 
     public void onTopic(final int topicId, final String name, final long position)
@@ -123,6 +117,7 @@ public final class BrokerLog
         topics.values().forEach((topic) -> topic.takeBack(position));
         endPosition = position;
         takeBackCount++;
+        mayLackLeases = true;
     }
 
     /** The entries of a queue; none if its topic does not exist. */

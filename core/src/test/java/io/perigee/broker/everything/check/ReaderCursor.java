@@ -65,11 +65,11 @@ public final class ReaderCursor
         last.computeIfPresent(place, (key, record) -> record.topic.exists() && !record.isRevived ? record : null);
     }
 
-    public void onOrderlyCall(final Place place, final BooleanSupplier isAlive)
+    public void onOrderlyCall(final Place place, final BooleanSupplier isExclusive)
     {
         checker.require(calls.add(place), Verdict.OVERLAPPED, () -> name + " has two calls for " + place);
-        final BooleanSupplier other = reading.calls.put(place, isAlive);
-        checker.require(null == other || !other.getAsBoolean() || checker.risks.contains(Risk.LEASES),
+        final BooleanSupplier other = reading.calls.put(place, isExclusive);
+        checker.require(null == other || !other.getAsBoolean(),
             Verdict.OVERLAPPED, () -> name + " and another member have calls for " + place);
     }
 

@@ -22,7 +22,7 @@ public final class Reading
 
     final Checker checker;
     final Predicate<Sent> filter;
-    /** The running orderly calls of all members, each with whether its process still exists. */
+    /** The running orderly calls of all members, each with whether it still excludes the others. */
     final Map<Place, BooleanSupplier> calls = new HashMap<>();
 
     private final Set<Sent> seen = new HashSet<>();
@@ -93,18 +93,6 @@ public final class Reading
             .filter((record) -> wants(record) && isOwed(record))
             .map((record) -> new Violation(Verdict.UNREAD, name + (consumed.containsKey(record.sent) ?
                 " after a reset" : seen.contains(record.sent) ? " again" : "") + " lacks " + record.sent));
-    }
-
-    /**
-     * A known limit: a new group takes its start to a broker as an age. If the broker's clock jumps ahead before that,
-     * the messages stored so far look older than the start.
-     */
-    void onClockAhead(final BrokerLog log)
-    {
-        if (firstId > 0 && log.records.stream().noneMatch((record) -> seen.contains(record.sent)))
-        {
-            waived.addAll(log.records);
-        }
     }
 
     void onSeen(final Sent sent)

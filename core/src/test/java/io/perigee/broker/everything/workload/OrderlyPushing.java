@@ -3,8 +3,10 @@ package io.perigee.broker.everything.workload;
 import io.perigee.broker.everything.check.Place;
 import io.perigee.broker.everything.check.ReaderCursor;
 import io.perigee.broker.everything.check.Reading;
+import io.perigee.broker.everything.check.Risk;
 import io.perigee.broker.everything.check.Violation;
 import io.perigee.broker.everything.world.Application;
+import io.perigee.broker.everything.world.Topology;
 import io.perigee.broker.everything.world.World;
 import io.perigee.client.consumer.DefaultMQPushConsumer;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
@@ -38,7 +40,8 @@ final class OrderlyPushing extends Pushing
         consumer.registerMessageListener((MessageListenerOrderly)(messages, context) ->
         {
             final Place place = Place.of(context.getMessageQueue());
-            cursor.onOrderlyCall(place, () -> !life.actor.isStopped());
+            final long startMs = world.nowMs();
+            cursor.onOrderlyCall(place, () -> !life.actor.isStopped() && !mayHaveLost(place, startMs));
             life.onListenerCall();
             cursor.onOrderlyReturn(place);
             if (!life.isAlive() || 0 == random.nextInt(20))
@@ -53,5 +56,13 @@ final class OrderlyPushing extends Pushing
             progress++;
             return ConsumeOrderlyStatus.SUCCESS;
         });
+    }
+
+    /** A call starts within a session timeout of its lease's renewal. A master lacks the leases of its slaves. */
+    private boolean mayHaveLost(final Place place, final long callStartMs)
+    {
+        return checker.risks.contains(Risk.LEASES) &&
+            (world.nowMs() - callStartMs >= Application.ORDERLY_LEASE_MS - Application.SESSION_TIMEOUT_MS ||
+            checker.log(place.broker()).mayLackLeases || Topology.SLAVES == world.cluster.topology);
     }
 }

@@ -25,6 +25,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 /** One life of a process with clients of either API. Events take the place of its threads. */
 public final class Application implements SimulatedProcess, IdleStrategy
 {
+    public static final long SESSION_TIMEOUT_MS = 700;
+    public static final long ORDERLY_LEASE_MS = 3_000;
+
     private static final long ALERT_NS = MILLISECONDS.toNanos(8);
     private static final long REST_NS = MILLISECONDS.toNanos(40);
 
@@ -221,7 +224,8 @@ public final class Application implements SimulatedProcess, IdleStrategy
             .set(ClientContext.ADMIN_TOKEN, SimulatedServer.ADMIN_TOKEN)
             .set(ClientContext.KEEP_ALIVE_INTERVAL, Cluster.KEEP_ALIVE_NS)
             .set(ClientContext.LONG_POLL, SECONDS.toNanos(1))
-            .set(ClientContext.SESSION_TIMEOUT, MILLISECONDS.toNanos(700))
+            .set(ClientContext.SESSION_TIMEOUT, MILLISECONDS.toNanos(SESSION_TIMEOUT_MS))
+            .set(ClientContext.ORDERLY_LEASE, MILLISECONDS.toNanos(ORDERLY_LEASE_MS))
             .set(ClientContext.CONNECT_TIMEOUT, MILLISECONDS.toNanos(400))
             .set(ClientContext.NAMESERVER_TIMEOUT, MILLISECONDS.toNanos(200))
             .set(ClientContext.NAMESERVER_RESEND, MILLISECONDS.toNanos(50))

@@ -73,7 +73,6 @@ public final class World
     public void skip(final long durationNs)
     {
         simulation.queue().skip(durationNs);
-        cluster.brokers.forEach((broker) -> checker.log(broker).onClockAhead());
     }
 
     public void pass(final long durationNs)

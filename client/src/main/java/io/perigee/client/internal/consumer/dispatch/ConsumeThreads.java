@@ -209,6 +209,13 @@ public final class ConsumeThreads implements AutoCloseable
         return calls.values().stream().anyMatch(Calls::isRunning);
     }
 
+    /** Duration of the oldest running call; 0 without one. */
+    long runningCallNs()
+    {
+        final long nowNs = nanoClock.nanoTime();
+        return calls.values().stream().filter(Calls::isRunning).mapToLong((it) -> nowNs - it.startNs).max().orElse(0);
+    }
+
     String group()
     {
         return group;
@@ -271,6 +278,7 @@ public final class ConsumeThreads implements AutoCloseable
     {
         final Calls own = ownCalls();
         final boolean isNested = own.isRunning();
+        final long outerStartNs = own.startNs;
         own.begin(whenSlow);
         try
         {
@@ -291,6 +299,7 @@ public final class ConsumeThreads implements AutoCloseable
             {
                 // A simulation has run this task while an earlier one of the thread waits.
                 own.begin(NOTHING);
+                own.startNs = outerStartNs;
             }
         }
     }

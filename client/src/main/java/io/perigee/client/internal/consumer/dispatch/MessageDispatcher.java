@@ -63,6 +63,18 @@ public interface MessageDispatcher
         return false;
     }
 
+    /** Duration of the oldest orderly call that runs; 0 without one. */
+    default long runningCallNs()
+    {
+        return 0;
+    }
+
+    /** Whether two calls of one queue must never overlap. */
+    default boolean isOrderly()
+    {
+        return false;
+    }
+
     /**
      * Run a task of the application, in a thread of its listener if it has one. Called by the I/O thread.
      */

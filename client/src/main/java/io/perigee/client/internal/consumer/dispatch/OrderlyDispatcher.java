@@ -114,6 +114,18 @@ public final class OrderlyDispatcher implements MessageDispatcher
         return threads.hasCalls();
     }
 
+    @Override
+    public boolean isOrderly()
+    {
+        return true;
+    }
+
+    @Override
+    public long runningCallNs()
+    {
+        return threads.runningCallNs();
+    }
+
     private void begin(final Line line)
     {
         threads.execute(() -> consume(line));

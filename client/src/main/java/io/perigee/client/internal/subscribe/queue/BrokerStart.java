@@ -66,6 +66,8 @@ public final class BrokerStart
     /** The broker's clock has shown this time, or a later one, at {@link #clockNs}. */
     private long clockMs;
     private long clockNs;
+    /** The forward steps of that clock, the oldest first: pairs of the store time after a step, and its size. */
+    private final long[] steps = new long[GroupStartReplyDecoder.stepsLength()];
     private int storedId;
     private long storedMs;
     private long storedReadNs;
@@ -264,6 +266,8 @@ public final class BrokerStart
     private void onReading(final GroupStartReplyDecoder reply)
     {
         clockMs = reply.nowMs();
+        // An older broker reports no steps, which read as negative.
+        Arrays.setAll(steps, (i) -> Math.max(0, reply.steps(i)));
         clockNs = context.nanoClock().nanoTime();
         if (clockNs - sentNs > SLOW_READING_NS && ++readings < MAX_READINGS)
         {
@@ -361,8 +365,18 @@ public final class BrokerStart
             return 0;
         }
 
-        return point.id() == storedId ?
-            storedMs : Math.max(0, clockMs + Math.floorDiv(point.earliestNs() - clockNs, MILLISECOND_NS));
+        if (point.id() == storedId)
+        {
+            return storedMs;
+        }
+
+        long timeMs = clockMs + Math.floorDiv(point.earliestNs() - clockNs, MILLISECOND_NS);
+        for (int i = steps.length - 2; i >= 0; i -= 2)
+        {
+            timeMs -= timeMs <= steps[i] ? steps[i + 1] : 0;
+        }
+
+        return Math.max(0, timeMs);
     }
 
     private static long before(final long timeNs, final long ageMs)

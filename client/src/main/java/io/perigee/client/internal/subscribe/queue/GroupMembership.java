@@ -14,6 +14,7 @@ public final class GroupMembership
     private final GroupAssignment assignment;
     private int groupId;
     private long generation;
+    private int orderlyMs;
     private volatile boolean hasLeases;
     private volatile long leaseEndNs;
 
@@ -72,6 +73,17 @@ public final class GroupMembership
     public boolean mayCommit(final QueueLease lease)
     {
         return !hasLeases || lease.isHeld() || 0 != lease.lastGeneration();
+    }
+
+    /** The timeout of its leases that an orderly member requests; 0 for other members. */
+    public int orderlyMs()
+    {
+        return orderlyMs;
+    }
+
+    public void orderlyMs(final int timeoutMs)
+    {
+        orderlyMs = timeoutMs;
     }
 
     public int groupId()

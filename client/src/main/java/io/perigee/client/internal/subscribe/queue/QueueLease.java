@@ -29,6 +29,7 @@ public final class QueueLease
     private long requestSequence;
     private boolean isAssigned;
     private boolean isRefused;
+    private boolean isUnreleased;
     /** Whether a session has ended during the hand-over, which continues in the next one. */
     private boolean wasEnding;
     private long retryNs;
@@ -111,7 +112,24 @@ public final class QueueLease
     /** Whether to ask for the queue: it is assigned to this member, or was its own before the session. */
     public boolean isWanted()
     {
-        return State.FREE == state && (isAssigned || 0 != lastGeneration);
+        return State.FREE == state && (isAssigned || 0 != lastGeneration || isUnreleased);
+    }
+
+    /** Whether the member neither has the queue nor needs it. */
+    public boolean isForeign()
+    {
+        return !isAssigned && !isHeld() && !isUnreleased;
+    }
+
+    /** Whether an orderly member may have a lease of this queue, or of its predecessor in a deleted topic. */
+    public boolean isUnreleased()
+    {
+        return isUnreleased;
+    }
+
+    public void isUnreleased(final boolean value)
+    {
+        isUnreleased = value;
     }
 
     public boolean isRequestDue(final long nowNs)

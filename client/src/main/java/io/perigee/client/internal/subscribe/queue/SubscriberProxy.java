@@ -31,6 +31,7 @@ public final class SubscriberProxy extends RequestProxy
     public static final int RELEASE = 1;
     public static final int OFFER = 2;
     public static final int LEAVE = 3;
+    public static final int SET_TIMEOUT = 4;
 
     private final GroupJoinEncoder groupJoinEncoder = new GroupJoinEncoder();
     private final GroupPollEncoder groupPollEncoder = new GroupPollEncoder();
@@ -109,6 +110,7 @@ public final class SubscriberProxy extends RequestProxy
     public long lease(final GroupMembership membership, final QueueSubscription queue, final int action)
     {
         leaseRequestEncoder.wrapAndApplyHeader(scratch, 0, headerEncoder)
+            .orderlyMs(membership.orderlyMs())
             .generation(ACQUIRE == action ? queue.lease().lastGeneration() : queue.lease().generation())
             .topicId(queue.topic().topicId())
             .queueId(queue.queueId())
