@@ -356,7 +356,7 @@ class AccessTest
                 .object("brokerAddrTable").object("b0").object("brokerAddrs").text("0")))
         {
             assertNotEquals(SUCCESS, raw.call(sign("ann", request(RequestCode.SEND_MESSAGE))).code());
-            assertTrue(notices.toString().contains(reason), notices::toString);
+            Await.until(() -> notices.toString().contains(reason));
         }
         assertEquals(end, call("ann", request(RequestCode.GET_MAX_OFFSET)).longValue("offset"));
     }

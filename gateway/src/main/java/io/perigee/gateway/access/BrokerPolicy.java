@@ -8,6 +8,7 @@ import io.perigee.gateway.session.Futures;
 import io.perigee.gateway.session.PolicySession;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.protocol.Delay;
+import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.access.EncodedPolicy;
 import io.perigee.protocol.access.Policy;
 import io.perigee.protocol.access.Quotas;
@@ -52,7 +53,8 @@ final class BrokerPolicy
     private SecurityMode mode;
     private long digest;
     private long maxWaitingBytes = Long.MAX_VALUE;
-    private boolean isFailing;
+    /** Since the last answer. Each is reported once, so that a timeout does not hide the refusal after it. */
+    private final Set<ErrorCode> failures = new HashSet<>();
     private long lastAnswerNs;
 
     /** @param hasUsers whether the gateway has secrets or credentials, without which it needs only the mode. */
@@ -77,12 +79,12 @@ final class BrokerPolicy
 
     boolean isReachable()
     {
-        return null != mode && !isFailing;
+        return null != mode && failures.isEmpty();
     }
 
     boolean isAbsent()
     {
-        return isFailing && loop.nowNs() - lastAnswerNs >= ABSENCE_NS;
+        return !failures.isEmpty() && loop.nowNs() - lastAnswerNs >= ABSENCE_NS;
     }
 
     /** Any thread. */
@@ -162,11 +164,14 @@ final class BrokerPolicy
         {
             loop.after(POLL_INTERVAL_MS, this::poll);
             firstAttempt.complete(null);
-            if (null != failure && !isFailing)
+            if (null == failure)
+            {
+                failures.clear();
+            }
+            else if (failures.add(Futures.code(failure)))
             {
                 loop.notice("cannot read the policy of " + brokerName + ": " + Futures.cause(failure).getMessage());
             }
-            isFailing = null != failure;
         });
     }
 
