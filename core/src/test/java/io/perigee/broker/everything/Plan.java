@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 public record Plan(long seed, Topology topology, Set<Feature> features, Set<FaultKind> faults)
 {
     private static final double FEATURE_SHARE = 0.14;
+    /** Runs with twice the features and only faults that weaken no promise. In nearly all others some fault does. */
+    private static final double STRICT_SHARE = 0.15;
 
     /** The topologies, features and faults of a list with commas. */
     public static List<Enum<?>> parse(final String names)
@@ -42,10 +44,13 @@ public record Plan(long seed, Topology topology, Set<Feature> features, Set<Faul
             isAlone && !(each instanceof Topology) ? 1 : source.random(each.name()).nextDouble();
         final Topology topology = Stream.of(Topology.values())
             .min(Comparator.comparingDouble((each) -> lot.applyAsDouble(each) / each.weight())).orElseThrow();
+        final boolean isStrict = wanted.isEmpty() && source.random("strict").nextDouble() < STRICT_SHARE;
+        final int factor = isStrict ? 2 : 1;
         final Set<Feature> features = EnumSet.allOf(Feature.class);
-        features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= FEATURE_SHARE);
+        features.removeIf((each) -> Feature.IDEMPOTENT != each && lot.applyAsDouble(each) >= factor * FEATURE_SHARE);
         final Set<FaultKind> faults = EnumSet.allOf(FaultKind.class);
-        faults.removeIf((each) -> lot.applyAsDouble(each) >= each.share(topology));
+        faults.removeIf((each) -> lot.applyAsDouble(each) >= factor * each.share(topology) ||
+            isStrict && !each.risks().isEmpty());
         if (faults.isEmpty())
         {
             faults.add(Topology.RAFT_LEADER == topology ? FaultKind.HAND_OVER : FaultKind.CRASH);

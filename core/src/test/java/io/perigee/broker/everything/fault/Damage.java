@@ -9,6 +9,7 @@ import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.protocol.ReplicaAction;
 import io.perigee.sim.server.SimulatedServer;
 
 import java.util.Arrays;
@@ -76,6 +77,17 @@ final class Damage extends Fault
             world.skip(SECONDS.toNanos(10));
         }
         return true;
+    }
+
+    /** The last readers and timers depend on the damaged member. */
+    @Override
+    public void afterOthers()
+    {
+        if (null != victim && cluster.set instanceof RaftSet)
+        {
+            world.operator.attempt(
+                cluster.nameOf(victim), (admin) -> admin.members(ReplicaAction.TRANSFER_LEADER, victim.number, ""));
+        }
     }
 
     @Override

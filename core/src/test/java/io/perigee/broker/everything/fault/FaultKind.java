@@ -80,10 +80,10 @@ public enum FaultKind
         return factory.apply(scene);
     }
 
-    /** These two take the most time to simulate. */
+    /** The first two take the most time to simulate, and a promotion is often not possible. */
     private double weight()
     {
-        return LOAD_PEAK == this || UNEQUAL_DISKS == this ? 0.6 : 1;
+        return LOAD_PEAK == this || UNEQUAL_DISKS == this ? 0.6 : PROMOTION == this ? 1.3 : 1;
     }
 
     /** Whether it causes no election, which the level {@code leader} does not survive. */
