@@ -23,6 +23,7 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.remoting.exception.RemotingException;
 import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.exception.RemotingTooMuchRequestException;
+import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.ArrayList;
@@ -46,6 +47,8 @@ public final class MessageSender implements AutoCloseable
     private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
     private static final long GRACE_MS = 500;
     private static final int TURN_COUNT = 64;
+    /** Gives each counter a cache line of its own: the threads of a pool have consecutive ids. */
+    private static final int TURN_STRIDE = BitUtil.CACHE_LINE_LENGTH / Integer.BYTES;
 
     private final DefaultMQProducer settings;
     private final ClientInstance instance;
@@ -75,7 +78,8 @@ public final class MessageSender implements AutoCloseable
         this.clock = clock;
         final SimulatorThread simulator = SimulatorThread.current();
         final int turn = 0xFFFF & (null == simulator ? System.identityHashCode(this) : simulator.random().nextInt());
-        this.turns = new AtomicIntegerArray(IntStream.range(turn, turn + TURN_COUNT).toArray());
+        this.turns = new AtomicIntegerArray(
+            IntStream.range(0, TURN_COUNT * TURN_STRIDE).map((index) -> turn + index / TURN_STRIDE).toArray());
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
@@ -370,7 +374,7 @@ public final class MessageSender implements AutoCloseable
     @SuppressWarnings("deprecation")
     private static int turnIndex()
     {
-        return null == SimulatorThread.current() ? (int)(Thread.currentThread().getId() % TURN_COUNT) : 0;
+        return null == SimulatorThread.current() ? (int)(Thread.currentThread().getId() % TURN_COUNT) * TURN_STRIDE : 0;
     }
 
     /** A reply has its queue, whatever the caller wants. */
