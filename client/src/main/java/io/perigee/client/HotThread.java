@@ -1,13 +1,16 @@
 package io.perigee.client;
 
+import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.PlacementSettings;
 import io.perigee.transport.thread.ThreadPlacement;
 
 /**
  * Places a thread that sends or polls on the hot cores, and keeps all other threads of the process off them: those of
  * the JVM and of the application, and later ones. The I/O threads of producers and consumers join the placed thread.
- * Give the broker on this host the same choice with {@code --cores}.
+ * Give the broker on this host the same choice with {@code --cores}. Producers and consumers need no call: the system
+ * property {@code perigee.cores} places their I/O threads.
  * <pre>{@code
  * HotThread.place();
  * while (isRunning)
@@ -24,7 +27,7 @@ import io.perigee.transport.thread.ThreadPlacement;
  */
 public final class HotThread implements AutoCloseable
 {
-    /** Null if the choice is off. */
+    /** Null if the thread is not placed. */
     private final ThreadPlacement placement;
 
     private HotThread(final ThreadPlacement placement)
@@ -33,35 +36,38 @@ public final class HotThread implements AutoCloseable
     }
 
     /**
-     * Place the calling thread to suit a broker with {@code --cores auto}. Takes some ten milliseconds.
+     * Place the calling thread as the system property {@code perigee.cores} says, and without it as {@code auto}.
+     * Takes some ten milliseconds.
      *
      * @return the placement, which need not be closed.
-     * @throws PerigeeException with the reason and the fix, if threads cannot be placed here.
+     * @throws PerigeeException with the reason and the fix, if the property is not valid or names unusable cores.
      */
     public static HotThread place()
     {
-        return place(CoreLayout.AUTO);
+        try
+        {
+            return place(PlacementSettings.CORES.isConfigured() ? PlacementSettings.cores() : CoreLayout.AUTO);
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new PerigeeException(ErrorCode.CONFIGURATION_INVALID, ex.getMessage(), ex);
+        }
     }
 
     /**
      * Place the calling thread. Takes some ten milliseconds.
      *
      * @param cores {@code auto}; a list of hot cores such as {@code 2-3}, whose highest is left to the broker unless it
-     *              is the only one; or {@code off}, which changes nothing.
+     *              is the only one; or {@code off}, which changes nothing. Where no placement is possible, as on one
+     *              core, {@code auto} only logs a warning.
      * @return the placement, which need not be closed.
      * @throws PerigeeException with the reason and the fix, if threads cannot be placed in this way.
      */
     public static HotThread place(final String cores)
     {
-        if (CoreLayout.isOff(cores))
-        {
-            return new HotThread(null);
-        }
-
         try
         {
-            final CoreLayout layout = ThreadPlacement.layout(cores);
-            return new HotThread(ThreadPlacement.place(layout, layout.clientCores()));
+            return new HotThread(ThreadPlacement.tryPlaceClient(cores));
         }
         catch (final TransportException ex)
         {
@@ -72,7 +78,7 @@ public final class HotThread implements AutoCloseable
     /**
      * The cores of the thread.
      *
-     * @return a list such as {@code 4-6}; empty if the choice is off.
+     * @return a list such as {@code 4-6}; empty if the thread is not placed.
      */
     public String cores()
     {

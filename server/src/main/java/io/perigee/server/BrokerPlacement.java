@@ -18,32 +18,60 @@ import java.util.function.Consumer;
 import static io.perigee.server.PerigeeServerContext.CORES;
 
 /**
- * Makes the threads of a broker, and places the hot ones as {@link PerigeeServerContext#CORES} says. Each does that as
- * it starts, so the recovery of the log still has all cores.
+ * Makes the threads of a broker, and places the hot ones and the flusher as {@link PerigeeServerContext#CORES} says.
+ * Each does that as it starts, so the recovery of the log still has all cores.
  */
 public final class BrokerPlacement implements ThreadFactory, AutoCloseable
 {
+    private static final String FLUSHER = "perigee-flusher";
     private static final int DEDICATED_HOT_THREADS = 5;
     /** The media driver spins, too, and must leave a core to the compilers and the disk. */
     private static final int MIN_OTHER_CORES_TO_SPIN = 2;
 
     private final List<ThreadPlacement> placements = new CopyOnWriteArrayList<>();
     private final CoreLayout layout;
+    private final FlusherPlacement flusher;
     private final ThreadFactory factory;
     private final Consumer<String> warnings;
     private int hotCount;
 
-    /** @throws TransportException if threads cannot be placed as the setting says. */
-    BrokerPlacement(final PerigeeServerContext context, final Consumer<String> warnings)
+    private BrokerPlacement(
+        final PerigeeServerContext context, final CoreLayout layout, final Consumer<String> warnings)
     {
-        this.layout = ThreadPlacement.layout(context.get(CORES));
+        this.layout = layout;
+        this.flusher = FlusherPlacement.of(context, layout);
         this.factory = context.get(BrokerContext.THREAD_FACTORY);
         this.warnings = warnings;
+        if (!flusher.flaw().isEmpty())
+        {
+            warnings.accept(flusher.flaw() + "; " + flusher.fix());
+        }
         if (mustYield(context, layout))
         {
             warnings.accept(yieldText(layout));
             context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
         }
+    }
+
+    /**
+     * Returns null if threads are not placed.
+     *
+     * @throws TransportException if the setting names cores that cannot be used.
+     */
+    static BrokerPlacement tryCreate(final PerigeeServerContext context, final Consumer<String> warnings)
+    {
+        final CoreLayout layout = ThreadPlacement.tryLayout(context.get(CORES), warnings);
+        if (null != layout)
+        {
+            return new BrokerPlacement(context, layout, warnings);
+        }
+
+        if (CoreLayout.isAuto(context.get(CORES)) && IdleStrategyKind.SPIN == context.get(BrokerContext.IDLE_STRATEGY))
+        {
+            warnings.accept("threads yield instead of spinning, because they have no cores of their own");
+            context.set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.YIELD);
+        }
+        return null;
     }
 
     /** Whether threads are set to spin, but would share a core. With auto, the clients' threads count, too. */
@@ -73,9 +101,10 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
     @Override
     public Thread newThread(final Runnable task)
     {
-        if (task instanceof AgentRunner runner && runner.agent() instanceof DutyAgent agent && agent.isHot())
+        final Cores cores = task instanceof AgentRunner runner && runner.agent() instanceof DutyAgent agent ?
+            nextCores(agent) : layout.others();
+        if (!cores.equals(layout.others()))
         {
-            final Cores cores = layout.brokerCores(hotCount++);
             return factory.newThread(() ->
             {
                 place(cores);
@@ -90,6 +119,12 @@ public final class BrokerPlacement implements ThreadFactory, AutoCloseable
     public void close()
     {
         placements.forEach(ThreadPlacement::close);
+    }
+
+    private Cores nextCores(final DutyAgent agent)
+    {
+        return agent.isHot() ? layout.brokerCores(hotCount++) :
+            FLUSHER.equals(agent.roleName()) ? flusher.cores() : layout.others();
     }
 
     /** The layout was checked, so a failure is rare, and costs only latency. */

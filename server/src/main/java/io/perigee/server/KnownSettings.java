@@ -11,6 +11,7 @@ import io.perigee.settings.Settings;
 import io.perigee.transport.aeron.AeronClientContext;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
+import io.perigee.transport.thread.PlacementSettings;
 
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,6 +37,7 @@ final class KnownSettings
             of(PerigeeServerContext.class, NameServerContext.class, RegistrationContext.class));
         sections.put("Gateway", of(GatewayContext.class));
         sections.put("Clients", of(ClientContext.class, AeronClientContext.class));
+        sections.put("Broker and clients", of(PlacementSettings.class));
         return sections;
     }
 

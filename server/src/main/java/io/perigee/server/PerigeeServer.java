@@ -240,8 +240,7 @@ public final class PerigeeServer implements AutoCloseable
         context.checkAdvertisedHost(this::warn);
         FileBudget.ofProcess().apply(context, this::warn);
         new HeapBudget(Runtime.getRuntime().maxMemory()).apply(context, this::warn);
-        final BrokerPlacement placement =
-            CoreLayout.isOff(context.get(PerigeeServerContext.CORES)) ? null : new BrokerPlacement(context, this::warn);
+        final BrokerPlacement placement = BrokerPlacement.tryCreate(context, this::warn);
         launched.add(placement);
         DataDirectory.check(context.get(JournalContext.DIRECTORY));
         final DatagramIdleStrategy datagramIdle = new DatagramIdleStrategy();

@@ -17,6 +17,7 @@ import io.perigee.transport.HostNames;
 import io.perigee.transport.aeron.AeronServerContext;
 import io.perigee.transport.aeron.driver.MediaDriverContext;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.PlacementSettings;
 import io.perigee.transport.tls.CredentialsFile;
 import org.agrona.concurrent.SystemEpochClock;
 
@@ -59,7 +60,7 @@ public final class PerigeeServerContext extends Settings<PerigeeServerContext> i
     public static final Setting<String> CORES = text(
         "perigee.broker.cores", CoreLayout.OFF, CoreLayout::isChoice, CoreLayout.CHOICES,
         "Cores for the hot threads of the broker and its clients, which all other threads keep off: off, auto or a " +
-        "list such as 2-3.");
+        "list such as 2-3. Overrides perigee.cores.").orElse(PlacementSettings.CORES);
     public static final Setting<Long> WARM_UP = duration(
         "perigee.broker.warm.up", "10s", "0", "600s",
         "Longest time that 'perigee broker' runs scratch messages before it reports ready; 0 for none, as in dev.");

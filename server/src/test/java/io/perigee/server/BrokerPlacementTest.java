@@ -1,14 +1,20 @@
 package io.perigee.server;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.broker.config.FlushMode;
 import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.transport.thread.CoreLayout;
 import io.perigee.transport.thread.Cores;
+import io.perigee.transport.thread.DiskInterrupts;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import java.util.List;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BrokerPlacementTest
 {
@@ -25,5 +31,47 @@ class BrokerPlacementTest
             .set(BrokerContext.IDLE_STRATEGY, IdleStrategyKind.SPIN);
 
         assertEquals(mustYield, BrokerPlacement.mustYield(context, CoreLayout.of(choice, Cores.tryParse(allowed))));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "0-1|1|1|", "0-1|0-1|1|", "0-1|0|0|use perigee.cores=0 at", "0-1|5|0|write 1 to", "0-1||1|if sync flush",
+        "0-2|2|0-1|write 0-1 to", "0-7|0-7|0-3|", "0-7|7|0-3|write 0-3 to", "0-7||0-3|if sync flush"})
+    void shouldPutTheFlusherOnTheHotCoreOnlyWithoutSpareCores(
+        final String allowed, final String interrupt, final String cores, final String fix)
+    {
+        final FlusherPlacement flusher = FlusherPlacement.ofSyncFlush(CoreLayout.of("auto", Cores.tryParse(allowed)),
+            null == interrupt ? null : new DiskInterrupts(List.of("36"), Cores.tryParse(interrupt)));
+
+        assertEquals(cores, flusher.cores().toString());
+        assertTrue(null == fix ? flusher.flaw().isEmpty() : flusher.fix().startsWith(fix), flusher.toString());
+    }
+
+    @Test
+    void shouldKeepTheFlusherOfAsyncFlushOffTheHotCore()
+    {
+        final CoreLayout layout = CoreLayout.of("auto", Cores.tryParse("0-1"));
+
+        assertEquals(new FlusherPlacement(layout.others(), "", ""),
+            FlusherPlacement.of(new PerigeeServerContext().set(BrokerContext.FLUSH_MODE, FlushMode.ASYNC), layout));
+    }
+
+    @Test
+    void shouldPreferTheSettingOfTheBrokerToTheCommonOne()
+    {
+        try
+        {
+            System.setProperty("perigee.cores", "3");
+            assertEquals("3", new PerigeeServerContext().get(PerigeeServerContext.CORES));
+            assertEquals("off", new PerigeeServerContext().ignoreProperties().get(PerigeeServerContext.CORES));
+
+            System.setProperty("perigee.broker.cores", "off");
+            assertEquals("off", new PerigeeServerContext().get(PerigeeServerContext.CORES));
+        }
+        finally
+        {
+            System.clearProperty("perigee.cores");
+            System.clearProperty("perigee.broker.cores");
+        }
     }
 }

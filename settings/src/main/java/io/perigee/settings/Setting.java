@@ -50,6 +50,7 @@ public final class Setting<T>
     private final Function<T, String> printer;
     private Unit unit = Unit.ONE;
     private Setting<T> former;
+    private Setting<T> fallback;
 
     private Setting(
         final String name,
@@ -237,7 +238,16 @@ public final class Setting<T>
         }
         final Setting<T> successor = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
         successor.former = (Setting<T>)old;
+        successor.fallback = successor.former;
         return successor.in(unit);
+    }
+
+    /** The same setting, which reads the system property of a more general one unless its own is set. */
+    public Setting<T> orElse(final Setting<T> general)
+    {
+        final Setting<T> special = new Setting<>(name, defaultValue, meaning, expected, isValid, parser, printer);
+        special.fallback = general;
+        return special.in(unit);
     }
 
     /** The name that it had in version 0.1; null if it had no other. */
@@ -255,7 +265,7 @@ public final class Setting<T>
     /** Whether a system property has a value for it. */
     public boolean isConfigured()
     {
-        return null != name && null != System.getProperty(name) || null != former && former.isConfigured();
+        return null != name && null != System.getProperty(name) || null != fallback && fallback.isConfigured();
     }
 
     /** Name of the system property, and of the key in a file; null if operators cannot set it. */
@@ -337,7 +347,7 @@ public final class Setting<T>
     T configuredValue()
     {
         final String text = null == name ? null : System.getProperty(name);
-        return null != text ? parse(text) : isConfigured() ? former.configuredValue() : defaultValue;
+        return null != text ? parse(text) : isConfigured() ? fallback.configuredValue() : defaultValue;
     }
 
     /** The setting by which an operator can set this one; null if there is none. */

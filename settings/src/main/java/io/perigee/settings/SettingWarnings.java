@@ -28,7 +28,8 @@ public final class SettingWarnings
         };
     }
 
-    static void log(final String warning)
+    /** Logs a warning, unless it was given before. */
+    public static void log(final String warning)
     {
         if (GIVEN.add(warning))
         {

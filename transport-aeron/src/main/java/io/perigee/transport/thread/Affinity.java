@@ -67,14 +67,7 @@ final class Affinity
     /** The cores among which Linux does not move threads; null if there are none. */
     static Cores isolatedCores()
     {
-        try
-        {
-            return Cores.tryParse(Files.readString(Path.of("/sys/devices/system/cpu/isolated")));
-        }
-        catch (final IOException ignore)
-        {
-            return null;
-        }
+        return Cores.tryParse(KernelFiles.text(Path.of("/sys/devices/system/cpu/isolated")));
     }
 
     /** Whether the process may use a core, even if it was not started on it. */

@@ -1,5 +1,6 @@
 package io.perigee.transport.thread;
 
+import io.perigee.settings.SettingWarnings;
 import io.perigee.transport.TransportException;
 
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Keeps one hot thread on its cores, and all other threads of the process off the hot cores. A new thread inherits the
@@ -69,6 +72,52 @@ public final class ThreadPlacement implements AutoCloseable
     }
 
     /**
+     * The layout of any choice. {@code auto} adapts to the machine, even to one that allows no placement.
+     *
+     * @param warnings receives the reason why threads are not placed, or why that cannot help.
+     * @return null if threads are not to be placed.
+     * @throws TransportException if the choice is not valid, or is a list that cannot be used.
+     */
+    public static CoreLayout tryLayout(final String choice, final Consumer<String> warnings)
+    {
+        return CoreLayout.isOff(choice) ? null : tryLayout(choice, ThreadPlacement::layout, CpuTimes.read(), warnings);
+    }
+
+    static CoreLayout tryLayout(
+        final String choice,
+        final Function<String, CoreLayout> layouts,
+        final CpuTimes times,
+        final Consumer<String> warnings)
+    {
+        try
+        {
+            final CoreLayout layout = layouts.apply(choice);
+            if (times.isQuotaTight())
+            {
+                warnings.accept("placement cannot prevent the pauses of " + times.quotaText() +
+                    "; raise the quota to two cores, or remove it");
+            }
+            return layout;
+        }
+        catch (final TransportException ex)
+        {
+            if (null == choice || !CoreLayout.isAuto(choice))
+            {
+                throw ex;
+            }
+            warnings.accept(ex.getMessage());
+            return null;
+        }
+    }
+
+    /** Place the calling thread on the clients' cores of {@link #tryLayout}; null without a layout. */
+    public static ThreadPlacement tryPlaceClient(final String choice)
+    {
+        final CoreLayout layout = tryLayout(choice, SettingWarnings::log);
+        return null == layout ? null : place(layout, layout.clientCores());
+    }
+
+    /**
      * Place the calling thread, instead of any earlier placement of it. Takes some ten milliseconds.
      *
      * @param layout from {@link #layout(String)}.
@@ -103,14 +152,24 @@ public final class ThreadPlacement implements AutoCloseable
         }
     }
 
-    /** From the watcher's next visit on, the calling thread runs on the clients' cores if a thread is placed there. */
+    /**
+     * From the watcher's next visit on, the calling thread runs on the clients' cores if a thread is placed there. The
+     * first follower is itself placed as {@link PlacementSettings#CORES} says, which lasts until the last one ends.
+     */
     public static void follow()
     {
         final String id = Affinity.currentThreadId();
+        final boolean isFirst;
         synchronized (FOLLOWERS)
         {
             FOLLOWERS.keySet().removeIf((follower) -> !follower.isAlive());
+            isFirst = FOLLOWERS.isEmpty();
             FOLLOWERS.put(Thread.currentThread(), id);
+        }
+
+        if (isFirst && PlacementSettings.CORES.isConfigured())
+        {
+            placeAsConfigured();
         }
     }
 
@@ -138,6 +197,19 @@ public final class ThreadPlacement implements AutoCloseable
             {
                 trySweep();
             }
+        }
+    }
+
+    /** A failure must not end the caller, which is an I/O thread. */
+    private static void placeAsConfigured()
+    {
+        try
+        {
+            tryPlaceClient(PlacementSettings.cores());
+        }
+        catch (final TransportException | IllegalArgumentException | OutOfMemoryError ex)
+        {
+            SettingWarnings.log("the client runs without placement: " + ex.getMessage());
         }
     }
 

@@ -7,14 +7,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -132,6 +138,43 @@ class ThreadPlacementSystemTest
 
         assertTrue(text.contains("core 9999 is not available to this process, which has " + allowed.text()), text);
         assertEquals(List.of(), threadsOff(allowed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"auto", "off", "fast", "9999"})
+    void shouldPlaceTheFirstFollowerIfTheSettingCanBeUsed(final String choice) throws Exception
+    {
+        final CoreLayout layout = CoreLayout.of("auto", allowed);
+        final Thread follower = call(Thread::currentThread);
+        System.setProperty("perigee.cores", choice);
+        try
+        {
+            other.submit(ThreadPlacement::follow).get();
+
+            assertEquals("auto".equals(choice) ? layout.clientCores() : allowed,
+                Affinity.coresOf(call(Affinity::currentThreadId)));
+        }
+        finally
+        {
+            System.clearProperty("perigee.cores");
+            other.shutdown();
+            follower.join();
+        }
+        Await.until(() -> threadsOff(allowed).isEmpty());
+    }
+
+    @Test
+    void shouldOnlyWarnOfOneCoreAndOfASmallQuota()
+    {
+        final List<String> warnings = new ArrayList<>();
+        final CpuTimes times = new CpuTimes(1, 0, 0.5, 0);
+        final Function<String, CoreLayout> oneCore = (choice) -> CoreLayout.of(choice, Cores.tryParse("0"));
+
+        assertNull(ThreadPlacement.tryLayout("auto", oneCore, times, warnings::add));
+        assertThrows(TransportException.class, () -> ThreadPlacement.tryLayout("0", oneCore, times, warnings::add));
+        assertEquals(oneCore.apply("1"), ThreadPlacement.tryLayout("1", oneCore, times, warnings::add));
+
+        assertLinesMatch(List.of(".*give it two.*", ".*a CPU quota of 0.50 cores.*"), warnings);
     }
 
     private <T> T call(final Callable<T> task) throws Exception

@@ -6,18 +6,21 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.server.BrokerPlacement;
 import io.perigee.server.FileBudget;
+import io.perigee.server.FlusherPlacement;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.terminal.Sizes;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
 import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.CpuTimes;
 import io.perigee.transport.thread.ThreadPlacement;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 import static io.perigee.server.PerigeeServerContext.CORES;
 import static io.perigee.transport.aeron.driver.MediaDriverContext.DIRECTORY;
@@ -36,6 +39,7 @@ public final class MachineChecks
     static final long ENOUGH_SHARED_MEMORY = 128L * 1024 * 1024;
 
     private static final Path AUTOGROUP = Path.of("/proc/sys/kernel/sched_autogroup_enabled");
+    private static final double MAX_STOLEN_SHARE = 0.02;
     private static final int SHARED_SPINNERS = 2;
     private static final int DEDICATED_SPINNERS = 8;
 
@@ -50,12 +54,15 @@ public final class MachineChecks
     {
         final int cores = Runtime.getRuntime().availableProcessors();
         final String driverDirectory = context.get(DIRECTORY);
+        final CpuTimes times = CpuTimes.read();
         final int buffer = context.get(SOCKET_BUFFER_LENGTH);
         return List.of(
             // Without the flags that buffers need, no command runs.
             Finding.ok("java", Runtime.version() + " with the flags that Perigee needs"),
             cores(cores),
             placement(),
+            stolenTime(times),
+            throttledTime(times),
             scheduler(cores, isAutogroupEnabled()),
             sharedMemory(DriverDirectories.usableBytes(
                 driverDirectory.isEmpty() ? DriverDirectories.sharedMemory().toString() : driverDirectory)),
@@ -89,15 +96,55 @@ public final class MachineChecks
             {
                 return Finding.ok("placement", "off; --cores auto would put " + BrokerPlacement.text(layout));
             }
-            return BrokerPlacement.mustYield(context, layout) ?
-                Finding.warning("placement", BrokerPlacement.yieldText(layout), "name more cores in " + CORES) :
-                Finding.ok("placement", BrokerPlacement.text(layout));
+            if (BrokerPlacement.mustYield(context, layout))
+            {
+                return Finding.warning("placement", BrokerPlacement.yieldText(layout), "name more cores in " + CORES);
+            }
+
+            final FlusherPlacement flusher = FlusherPlacement.of(context, layout);
+            final String text = "the flusher on " + flusher.cores().text() + ", " + BrokerPlacement.text(layout);
+            return flusher.flaw().isEmpty() ? Finding.ok("placement", text) :
+                Finding.warning("placement", text + "; " + flusher.flaw(), flusher.fix());
         }
         catch (final TransportException ex)
         {
+            if (CoreLayout.isAuto(context.get(CORES)))
+            {
+                return Finding.warning("placement", ex.getMessage(), "set " + CORES + " to off");
+            }
+
             return isOff ? Finding.ok("placement", "off; " + ex.getMessage()) :
                 Finding.failed("placement", ex.getMessage(), "change " + CORES + ", or set it to off");
         }
+    }
+
+    static Finding stolenTime(final CpuTimes times)
+    {
+        if (Double.isNaN(times.stolenShare()))
+        {
+            return Finding.ok("stolen", "this system does not report stolen CPU time");
+        }
+
+        final String text = String.format(Locale.ROOT,
+            "a hypervisor has taken %.1f %% of the wanted CPU time since the boot", 100 * times.stolenShare());
+        return times.stolenShare() > MAX_STOLEN_SHARE ?
+            Finding.warning("stolen", text, "for a short tail, use a machine with dedicated cores") :
+            Finding.ok("stolen", text);
+    }
+
+    static Finding throttledTime(final CpuTimes times)
+    {
+        if (Double.isNaN(times.quotaCores()))
+        {
+            return Finding.ok("throttled", "no CPU quota was found");
+        }
+
+        final boolean isThrottled = times.throttledSeconds() > 0;
+        final String text = times.quotaText() + (isThrottled ?
+            String.format(Locale.ROOT, " has paused this cgroup for %.3f s", times.throttledSeconds()) : " applies");
+        return isThrottled || times.isQuotaTight() ?
+            Finding.warning("throttled", text, "raise the quota, or replace it by a cpuset (--cpuset-cpus)") :
+            Finding.ok("throttled", text);
     }
 
     static Finding scheduler(final int cores, final boolean isAutogroupEnabled)

@@ -5,6 +5,7 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.machine.Finding.Result;
+import io.perigee.transport.thread.CpuTimes;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -63,5 +64,23 @@ class MachineChecksTest
         final Finding slow = DiskChecks.force(Duration.ofMillis(8).toNanos(), true, true);
         assertEquals("8.00 ms to write and force a page, with direct I/O", slow.text());
         assertTrue(slow.fix().contains("--flush async"), slow.fix());
+    }
+
+    @Test
+    void shouldWarnOfStolenAndThrottledTime()
+    {
+        final CpuTimes unknown = new CpuTimes(Double.NaN, Double.NaN, Double.NaN, Double.NaN);
+        for (final CpuTimes times : new CpuTimes[]{unknown, new CpuTimes(99, 1, 4, 0)})
+        {
+            assertEquals(Result.OK, MachineChecks.stolenTime(times).result());
+            assertEquals(Result.OK, MachineChecks.throttledTime(times).result());
+        }
+
+        final CpuTimes bad = new CpuTimes(85, 15, 2, 1.5);
+        assertEquals(Result.WARNING, MachineChecks.stolenTime(bad).result());
+        assertEquals(Result.WARNING, MachineChecks.throttledTime(bad).result());
+        assertEquals(
+            "a CPU quota of 2.00 cores has paused this cgroup for 1.500 s", MachineChecks.throttledTime(bad).text());
+        assertEquals(Result.WARNING, MachineChecks.throttledTime(new CpuTimes(1, 0, 0.5, 0)).result());
     }
 }
