@@ -67,8 +67,9 @@ final class LoadLauncher
     private static long timeoutNs(final LoadSettings settings)
     {
         final long messagesNs = settings.messages() * TimeUnit.SECONDS.toNanos(1) / MIN_THROUGHPUT;
-        final int steps = LoadStep.split(settings).size();
+        final int steps = LoadStep.maxCount(settings);
         // A closed or late loop may exceed its duration; only a hanging one is ended.
-        return 3 * (steps * settings.durationNs() + settings.warmupNs()) + settings.silenceNs() + messagesNs + SPARE_NS;
+        return 3 * (steps * (settings.durationNs() + LoadStep.FURTHER_WARMUP_NS) + settings.warmupNs()) +
+            settings.silenceNs() + messagesNs + SPARE_NS;
     }
 }

@@ -28,7 +28,7 @@ import java.nio.file.Path;
     subcommands = {
         RunCommand.class, ThroughputCommand.class, LimitsCommand.class, SoakCommand.class, AppendCommand.class,
         RequestCommand.class, FilterCommand.class, LastValueCommand.class,
-        CompareCommand.class, GateCommand.class, CalibrateCommand.class},
+        CompareCommand.class, SweepCommand.class, GateCommand.class, CalibrateCommand.class},
     description = "Measure latency and throughput, and compare them with the limits of the machine.",
     footer = {
         "",
@@ -46,7 +46,7 @@ public final class PerfCommand implements Runnable
     {
         throw new ParameterException(
             spec.commandLine(),
-            "a command is missing: run, throughput, limits, soak, append, request, filter, compare, gate or calibrate");
+            "a command is missing: " + String.join(", ", spec.subcommands().keySet()));
     }
 
     public static void main(final String[] args)

@@ -60,11 +60,20 @@ final class RigTable
         {
             line.append("host p99.9 ").append(micros(json.path("hostPauseUs").path("p999").asDouble())).append("  ");
         }
+        line.append(withheld(List.of(result)));
         if (result.isFailed())
         {
             line.append("FAILED: ").append(result.failure());
         }
         return line.toString().stripTrailing();
+    }
+
+    /** The search of one run in one line. */
+    static String searchLine(final LoadResult result)
+    {
+        return result.isBroken() ? "FAILED: " + result.failure() :
+            String.format(Locale.ROOT, "highest rate %,d/s  %d probes  %s",
+            result.highestRate(), result.steps().size(), withheld(result.steps())).stripTrailing();
     }
 
     /**
@@ -146,6 +155,19 @@ final class RigTable
     static String number(final double value)
     {
         return String.format(Locale.ROOT, value < 1_000_000 ? "%,.1f" : "%,.0f", value);
+    }
+
+    /** The mean of stolen and of throttled time, where the system reports them. */
+    private static String withheld(final List<LoadResult> steps)
+    {
+        final StringBuilder text = new StringBuilder();
+        for (final String kind : List.of("stolen", "throttled"))
+        {
+            steps.stream().map((step) -> step.json().path(kind + "Cores")).filter(JsonNode::isNumber)
+                .mapToDouble(JsonNode::asDouble).average()
+                .ifPresent((cores) -> text.append(String.format(Locale.ROOT, "%s %.2f cores  ", kind, cores)));
+        }
+        return text.toString();
     }
 
     private static void addLatencies(final List<String> lines, final RunSeries series)

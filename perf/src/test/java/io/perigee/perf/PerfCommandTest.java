@@ -77,6 +77,11 @@ class PerfCommandTest
         "compare --rows ,",
         "compare --rows mixed",
         "compare --pairs 0",
+        "sweep --rows lunch",
+        "sweep --p99 2",
+        "sweep --min-rate 0",
+        "sweep --min-rate 2k --max-rate 1k",
+        "sweep -o xml",
         "compare --silence 10ms",
         "compare --baseline no-such-build",
     })

@@ -26,12 +26,12 @@ import java.util.function.BiFunction;
  */
 public final class Comparison
 {
-    private static final String TABLE_FILE = "table.md";
     private static final Comparator<LoadStep> HEAVIEST_FIRST =
         Comparator.comparingInt(LoadStep::window).thenComparingLong(LoadStep::rate).reversed();
 
     private final List<Row> table;
     private final Path directory;
+    private final String tableFile;
     private final BiFunction<Side, LoadSettings, LoadResult> runner;
     private final PrintWriter progress;
     private final Map<Row, RowResult> results = new HashMap<>();
@@ -41,17 +41,20 @@ public final class Comparison
      *
      * @param table     all rows.
      * @param directory that keeps the pairs, also those of earlier calls; null for none.
+     * @param tableFile name of the table's file in that directory.
      * @param runner    of one run.
      * @param progress  for each finished row.
      */
     public Comparison(
         final List<Row> table,
         final Path directory,
+        final String tableFile,
         final BiFunction<Side, LoadSettings, LoadResult> runner,
         final PrintWriter progress)
     {
         this.table = table;
         this.directory = directory;
+        this.tableFile = tableFile;
         this.runner = runner;
         this.progress = progress;
         if (null != directory)
@@ -83,11 +86,16 @@ public final class Comparison
         return results.values().stream().anyMatch(RowResult::isFailed);
     }
 
-    /** All rows that have pairs or have failed. */
     public String markdown()
     {
-        return ComparisonTable.markdown(table.stream().map(results::get).filter(Objects::nonNull)
-            .filter((result) -> result.isFailed() || result.pairCount() > 0).toList());
+        return ComparisonTable.markdown(results());
+    }
+
+    /** All rows that have pairs or have failed. */
+    List<RowResult> results()
+    {
+        return table.stream().map(results::get).filter(Objects::nonNull)
+            .filter((result) -> result.isFailed() || result.pairCount() > 0).toList();
     }
 
     private RowResult resume(final Row row, final Method method)
@@ -143,7 +151,7 @@ public final class Comparison
         if (null != directory)
         {
             changed.forEach((result) -> result.write(directory));
-            TextFiles.replace(directory.resolve(TABLE_FILE), markdown());
+            TextFiles.replace(directory.resolve(tableFile), markdown());
         }
     }
 

@@ -148,7 +148,7 @@ final class ComparisonTable
         return ("| " + String.join(" | ", cells) + " |").replace("  ", " ");
     }
 
-    private static String spread(final Spread spread)
+    static String spread(final Spread spread)
     {
         return spread.min() == spread.max() ?
             number(spread.median()) : range(spread.median(), spread.min(), spread.max());
@@ -172,13 +172,25 @@ final class ComparisonTable
     /** Three significant digits, and at most three decimals. */
     private static String number(final double value)
     {
-        if (!Double.isFinite(value))
+        if (!Double.isFinite(value) || 0 == value)
         {
-            return "-";
+            return Double.isNaN(value) ? "-" : 0 == value ? "0" : "infinite";
         }
         final double rounded = new BigDecimal(value).round(DIGITS).doubleValue();
         return String.format(Locale.ROOT, "%,." + (rounded < 1 ? 3 : rounded < 10 ? 2 : rounded < 100 ? 1 : 0) + "f",
             rounded);
+    }
+
+    static String exactTime(final double micros)
+    {
+        return scaled(micros, " us", " ms", " s");
+    }
+
+    /** All digits, in the largest unit that fits. */
+    static String scaled(final double value, final String one, final String thousand, final String million)
+    {
+        return value < 1e3 ? plain(value) + one :
+            value < 1e6 ? plain(value / 1e3) + thousand : plain(value / 1e6) + million;
     }
 
     private static String plain(final double value)

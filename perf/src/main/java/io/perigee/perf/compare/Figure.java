@@ -12,6 +12,8 @@ enum Figure
     P99("p99, us", "/latencyUs/p99", 1),
     P999("p99.9, us", "/latencyUs/p999", 1),
     THOUSANDS("thousand messages/s", "/throughput", 1e3),
+    /** Of a sweep. */
+    HIGHEST_RATE("thousand messages/s", "/highestRate", 1e3),
     /** Of a mirror. */
     MEGABYTES("MB/s", "/throughput", 1e6),
     /** At 1,000 messages a second. */
@@ -38,7 +40,7 @@ enum Figure
 
     boolean isHigherBetter()
     {
-        return THROUGHPUT.pointer.equals(pointer);
+        return HIGHEST_RATE == this || THROUGHPUT.pointer.equals(pointer);
     }
 
     double of(final LoadResult result)

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /**
  * The pairs of runs of a row, and their file.
@@ -55,7 +56,7 @@ final class RowResult
                 result.pairs.add(row.sides().stream()
                     .map((side) -> new LoadResult(pair.required(side.title()).asObject())).toList());
             }
-            // The load of the idle row names the silence.
+            // The load of the idle row names the silence, and that of a sweep its search.
             return row.load().equals(json.required("load").asString()) ? result : null;
         }
         catch (final JacksonException exception)
@@ -89,7 +90,7 @@ final class RowResult
     {
         for (int i = 0; i < pair.size(); i++)
         {
-            if (pair.get(i).isFailed() && !pair.get(i).isOnlyLate())
+            if (pair.get(i).isBroken())
             {
                 failure = row.sides().get(i).title() + ": " +
                     String.join(" ", pair.get(i).failure().lines().limit(2).toList());
@@ -134,15 +135,28 @@ final class RowResult
         return Spread.of(values((pair) -> figure(pair, 1)));
     }
 
+    List<LoadResult> runs(final Side side)
+    {
+        return pairs.stream().map((pair) -> pair.get(row.sides().indexOf(side))).toList();
+    }
+
+    /** Of a sweep, in messages per second. */
+    Spread highestRate(final Side side)
+    {
+        return Spread.of(runs(side).stream().mapToDouble(LoadResult::highestRate).toArray());
+    }
+
+    /** A pair in which both figures are 0 has no ratio. */
     MedianInterval ratio()
     {
-        return MedianInterval.of(values((pair) -> figure(pair, 0) / figure(pair, 1)));
+        return MedianInterval.of(DoubleStream.of(values((pair) -> figure(pair, 0) / figure(pair, 1)))
+            .filter((ratio) -> !Double.isNaN(ratio)).toArray());
     }
 
     boolean meets(final double limit)
     {
         final double median = null == row.reference() ? subject().median() : ratio().median();
-        return row.figure().isHigherBetter() ? median >= limit : median <= limit;
+        return row.figure().isHigherBetter() ? median >= limit && subject().median() > 0 : median <= limit;
     }
 
     private double figure(final List<LoadResult> pair, final int side)

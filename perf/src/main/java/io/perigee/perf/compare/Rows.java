@@ -6,6 +6,7 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Peer;
+import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.protocol.AckLevel;
 
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 import static io.perigee.perf.compare.Figure.CORES;
 import static io.perigee.perf.compare.Figure.FIRST_MESSAGE;
+import static io.perigee.perf.compare.Figure.HIGHEST_RATE;
 import static io.perigee.perf.compare.Figure.IDLE_CPU;
 import static io.perigee.perf.compare.Figure.MEGABYTES;
 import static io.perigee.perf.compare.Figure.P50;
@@ -38,6 +40,8 @@ public final class Rows
     private static final LoadStep RATE_100K = new LoadStep(100_000, 4096);
     private static final LoadStep WINDOW_256 = new LoadStep(LoadSettings.MAX_RATE, 256);
     private static final LoadStep WINDOW_1 = new LoadStep(LoadSettings.MAX_RATE, 1);
+    private static final long BROKER_P99_NS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long GROUP_P99_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final List<Row> rows = new ArrayList<>();
     private final Side fullArchive = archive(async());
@@ -66,6 +70,36 @@ public final class Rows
         table.addGroups();
         table.addNetworks();
         return List.copyOf(table.rows);
+    }
+
+    /**
+     * The rows whose figure is the highest rate within a p99.
+     *
+     * @param limitNs of the p99; null for the usual one of each row. The bounds apply only to that.
+     */
+    public static List<Row> sweeps(final Long limitNs, final long minRate, final long maxRate)
+    {
+        final RateSearch broker = new RateSearch(null == limitNs ? BROKER_P99_NS : limitNs, minRate, maxRate);
+        final RateSearch group = new RateSearch(null == limitNs ? GROUP_P99_NS : limitNs, minRate, maxRate);
+        return List.of(
+            sweep("sync", "sync", sync(), broker, null),
+            sweep("sync-placed", "sync, placed", sync().with(LoadFlag.PLACED, true), broker,
+                BROKER_P99_NS == broker.limitNs() ? new Bound(1, 2) : null),
+            sweep("async", "async", async(), broker, null),
+            sweep("async-placed", "async, placed", async().with(LoadFlag.PLACED, true), broker, null),
+            sweep("raft", "replicated", replicated(), group, null),
+            sweep("raft-durable", "durable", durable(), group,
+                GROUP_P99_NS == group.limitNs() ? new Bound(1.3, 2) : null));
+    }
+
+    private static Row sweep(
+        final String name, final String load, final LoadSettings setUp, final RateSearch search, final Bound bound)
+    {
+        final LoadSettings settings = search.applyTo(setUp);
+        final String text = String.format(Locale.ROOT, "%s, p99 below %s, %,d to %,d/s",
+            load, ComparisonTable.exactTime(search.limitUs()), search.minRate(), search.maxRate());
+        return new Row(name, text, new LoadStep(search.minRate(), FULL_LOAD.window()), HIGHEST_RATE,
+            perigee(settings), settings.replicas() > 0 ? cluster(settings) : archive(settings), bound);
     }
 
     private void addFullLoads()
@@ -143,14 +177,14 @@ public final class Rows
 
     private void addGroups()
     {
-        final LoadSettings replicated = overUdp().replicas(3, AckLevel.REPLICATED);
+        final LoadSettings replicated = replicated();
         final Side rated = perigee(replicated);
         final Side full = perigee(replicated);
         addReplicated("raft", "raft-throughput", rated, full, replicated);
         final LoadSettings large = replicated.copy().sizeBytes(1024);
         add("raft-large", "replicated, 1 KiB", FULL_LOAD, THOUSANDS, perigee(large), cluster(large), new Bound(1, 1));
 
-        final LoadSettings durable = overUdp().replicas(3, AckLevel.DURABLE).flush("sync");
+        final LoadSettings durable = durable();
         add("raft-durable", "durable, " + text(RATE_1K), RATE_1K, P50, perigee(durable), cluster(durable),
             new Bound(0.7, 0.4));
         add("raft-durable", "durable, window 256", WINDOW_256, THOUSANDS, perigee(durable), cluster(durable),
@@ -184,7 +218,7 @@ public final class Rows
             new Side(overUdp().peer(Peer.ALONE), false), new Bound(1.3, 1.3));
 
         // A p99.9 needs more messages than a few seconds have.
-        final LoadSettings lossy = overUdp().replicas(3, AckLevel.REPLICATED).messages(10_000)
+        final LoadSettings lossy = replicated().messages(10_000)
             .network(TimeUnit.MILLISECONDS.toNanos(1), 0.1);
         add("loss", "replicated, window 1, round trip 1 ms, 0.1 % loss", WINDOW_1, P999, perigee(lossy), null,
             new Bound(10_000, 10_000));
@@ -242,6 +276,16 @@ public final class Rows
     private static LoadSettings overUdp()
     {
         return async().workload(Workload.ACK).carrier(Carrier.UDP);
+    }
+
+    private static LoadSettings replicated()
+    {
+        return overUdp().replicas(3, AckLevel.REPLICATED);
+    }
+
+    private static LoadSettings durable()
+    {
+        return overUdp().replicas(3, AckLevel.DURABLE).flush("sync");
     }
 
     private static Side cluster(final LoadSettings settings)

@@ -10,11 +10,16 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.RateSearch;
 import io.perigee.testkit.process.RunException;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.CpuTimes;
+import io.perigee.transport.thread.ThreadPlacement;
 import org.HdrHistogram.Histogram;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +49,8 @@ final class LoadRun
     private static final double NANOS_PER_MICRO = 1_000.0;
 
     private final LoadSettings settings;
+    /** Null if the steps are fixed. */
+    private final RateSearch search;
     private final LoadTarget target;
     private final LoadControl control;
     private final LatencyRecorder recorder = new LatencyRecorder();
@@ -58,6 +65,7 @@ final class LoadRun
     LoadRun(final LoadSettings settings, final LoadTarget target, final LoadControl control)
     {
         this.settings = settings;
+        this.search = RateSearch.of(settings);
         this.target = target;
         this.control = control;
         this.publisher = new PublisherLoop(settings, target, control, recorder);
@@ -71,16 +79,18 @@ final class LoadRun
      */
     LoadResult run()
     {
-        final List<LoadSettings> steps = LoadStep.split(settings);
-        final List<LoadResult> results = steps.stream().map((step) -> new LoadResult(step.workload().label())).toList();
+        final List<LoadResult> results = new ArrayList<>(List.of(new LoadResult(settings.workload().label())));
         String interruption = "";
         try
         {
             connect();
-            for (int i = 0; i < steps.size(); i++)
+            runStep(settings, results.get(0));
+            LoadSettings step;
+            while (null != (step = LoadStep.next(settings, results)))
             {
-                warmUp(results.get(i));
-                measure(steps.get(i), results.get(i));
+                final LoadResult result = new LoadResult(step.workload().label());
+                results.add(result);
+                runStep(step, result);
             }
         }
         catch (final RunException exception)
@@ -102,6 +112,10 @@ final class LoadRun
             result.disorder(subscriber.duplicates(), subscriber.malformed()).judge(interruption);
         }
         results.stream().skip(1).forEach(results.get(0)::addStep);
+        if (null != search)
+        {
+            results.get(0).conclude(search);
+        }
         return settings.has(LoadFlag.DIRECT) ? results.get(0).directShare(subscriber.directShare()) : results.get(0);
     }
 
@@ -112,6 +126,13 @@ final class LoadRun
             throw new RunException("--scaled measures the speed of one core: start the command with 'taskset -c 1', " +
                 "or set cpus = \"1\" in the scenario");
         }
+        if (settings.has(LoadFlag.PLACED))
+        {
+            // Fails where broker and client would run without placement.
+            ThreadPlacement.layout(CoreLayout.AUTO);
+        }
+        // The first reading loads classes, whose compilation must not meet a measurement.
+        CpuTimes.read();
         if (settings.workload().isReceiving())
         {
             subscriberThread = start(subscriber, SubscriberLoop.THREAD_NAME);
@@ -119,6 +140,18 @@ final class LoadRun
         }
         publisherThread = start(publisher, PublisherLoop.THREAD_NAME);
         await(control::isPublisherConnected, "the publisher did not connect");
+    }
+
+    private void runStep(final LoadSettings step, final LoadResult result)
+    {
+        publisher.nextStep(step);
+        subscriber.nextStep(step);
+        warmUp(result);
+        measure(step, result);
+        if (null != search && result.judge().isBroken())
+        {
+            throw new RunException("at " + step.rate() + "/s, " + result.failure());
+        }
     }
 
     private void warmUp(final LoadResult result)
@@ -158,6 +191,7 @@ final class LoadRun
         try (IntervalLog intervalLog = settings.workload().isTimed() ?
             new IntervalLog(log, settings.workload().label()) : null)
         {
+            final CpuTimes timesBefore = CpuTimes.read();
             final long cpuBeforeNs = serverCpuNs();
             final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
             final long beginNs = System.nanoTime();
@@ -167,6 +201,7 @@ final class LoadRun
             elapsedNs = System.nanoTime() - beginNs;
             cpuNs = serverCpuNs() - cpuBeforeNs;
             loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
+            result.withheld(CpuTimes.read().since(timesBefore), elapsedNs);
             takeInterval(intervalLog);
         }
 

@@ -16,12 +16,12 @@ final class MessageCheck implements LoadHandler
     static final int SEQUENCE_OFFSET = Long.BYTES;
 
     private final LatencyRecorder recorder;
-    private final Sampling sampling;
     private final int sizeBytes;
     private final boolean isMixed;
     private final long[] minSequenceByQueue = new long[MixedLoad.QUEUES];
     /** Null if order is checked. Asynchronous sends of Apache's client overtake each other. */
     private final BitSet seen;
+    private Sampling sampling;
     private long received;
     private long duplicates;
     private long malformed;
@@ -59,6 +59,11 @@ final class MessageCheck implements LoadHandler
         {
             recorder.record(System.nanoTime() - buffer.getLong(offset));
         }
+    }
+
+    void sampling(final Sampling next)
+    {
+        sampling = next;
     }
 
     long received()

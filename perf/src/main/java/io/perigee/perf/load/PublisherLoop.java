@@ -6,7 +6,6 @@ import io.perigee.perf.scenario.IdleStrategies;
 import io.perigee.perf.scenario.LatencyRecorder;
 import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
-import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.Workload;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.IdleStrategy;
@@ -45,11 +44,12 @@ final class PublisherLoop implements Runnable, AckListener
     private final long maxBacklog;
     private final long delayNs;
     private final boolean isMixed;
-    private final Sampling sampling;
     private final boolean isTimed;
     private final boolean isTimedByAcks;
     private final long[] intendedNs;
     private final int intendedMask;
+    private LoadSettings nextStep;
+    private Sampling sampling;
     private LoadPublisher publisher;
     private int window;
     private long sent;
@@ -73,7 +73,7 @@ final class PublisherLoop implements Runnable, AckListener
         this.ackRecorder = recorder;
         this.idleStrategy = IdleStrategies.byName(settings.idle());
         this.isMixed = settings.has(LoadFlag.MIXED);
-        this.sampling = new Sampling(settings);
+        nextStep(settings);
         this.sizeBytes = isMixed ? MixedLoad.MAX_LENGTH : settings.sizeBytes();
         final boolean isHeldBack = Workload.E2E == settings.workload() || settings.subscribers() > 1;
         this.maxBacklog = isHeldBack ? Math.max(settings.window(), MAX_BACKLOG_BYTES / sizeBytes) : Long.MAX_VALUE / 2;
@@ -97,8 +97,10 @@ final class PublisherLoop implements Runnable, AckListener
                 HotThread.place();
             }
             control.publisherConnected();
-            LoadStep.split(settings).forEach(this::runStep);
-            awaitPhase(Phase.END);
+            for (awaitPhase(Phase.WARMUP); isRunning(); awaitPhase(Phase.WARMUP))
+            {
+                runStep(nextStep);
+            }
         }
         catch (final Throwable throwable)
         {
@@ -119,6 +121,13 @@ final class PublisherLoop implements Runnable, AckListener
         }
         settled += count;
         control.settled().setRelease(settled);
+    }
+
+    /** Called by the conductor between two steps. The next phase publishes it. */
+    void nextStep(final LoadSettings step)
+    {
+        nextStep = step;
+        sampling = new Sampling(step);
     }
 
     /** Number of the first measured message. */
@@ -148,7 +157,6 @@ final class PublisherLoop implements Runnable, AckListener
     private void runStep(final LoadSettings step)
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
-        awaitPhase(Phase.WARMUP);
         if (isTimed && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq())
         {
             warmUpQuickly();

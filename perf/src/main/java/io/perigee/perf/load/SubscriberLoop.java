@@ -76,6 +76,12 @@ final class SubscriberLoop implements Runnable
         }
     }
 
+    /** Called by the conductor between two steps. The next phase publishes it. */
+    void nextStep(final LoadSettings step)
+    {
+        Arrays.stream(checks).forEach((check) -> check.sampling(new Sampling(step)));
+    }
+
     /** Messages that arrived twice or after a later one. */
     long duplicates()
     {

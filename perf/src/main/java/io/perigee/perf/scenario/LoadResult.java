@@ -1,10 +1,13 @@
 package io.perigee.perf.scenario;
 
+import io.perigee.transport.thread.CpuTimes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The result of one run. The load process writes it as JSON.
@@ -126,6 +129,47 @@ public final class LoadResult
         return step.isMissingNode() ? this : new LoadResult(step);
     }
 
+    /** This result, and those of the further steps. */
+    public List<LoadResult> steps()
+    {
+        return IntStream.rangeClosed(0, json.path("furtherSteps").size()).mapToObj(this::step).toList();
+    }
+
+    /** This step as a part of a search. */
+    public RateSearch.Probe probe()
+    {
+        return new RateSearch.Probe(json.path("targetRate").asLong(), json.path("achievedRate").asDouble(),
+            json.at("/latencyUs/p99").asDouble());
+    }
+
+    /** Set the result of the search that has chosen the steps. */
+    public LoadResult conclude(final RateSearch search)
+    {
+        json.put("highestRate", search.highestRate(steps().stream().map(LoadResult::probe).toList()));
+        return this;
+    }
+
+    /** Of a search; 0 if no rate has passed. */
+    public long highestRate()
+    {
+        return json.path("highestRate").asLong();
+    }
+
+    /** Set the stolen and the throttled time of the measurement, in cores, as far as they are known. */
+    public LoadResult withheld(final CpuTimes times, final long elapsedNs)
+    {
+        final double seconds = elapsedNs / 1e9;
+        if (!Double.isNaN(times.stolenSeconds()))
+        {
+            json.put("stolenCores", round(times.stolenSeconds() / seconds, 1000.0));
+        }
+        if (!Double.isNaN(times.throttledSeconds()))
+        {
+            json.put("throttledCores", round(times.throttledSeconds() / seconds, 1000.0));
+        }
+        return this;
+    }
+
     public LoadResult slaveLag(final LatencySummary lag)
     {
         json.set("slaveLagUs", lag.toJson());
@@ -197,6 +241,12 @@ public final class LoadResult
     public boolean isOnlyLate()
     {
         return failure().startsWith(RATE_MISSED);
+    }
+
+    /** Whether it has failed in another way than by missing its rate. */
+    public boolean isBroken()
+    {
+        return isFailed() && !isOnlyLate();
     }
 
     /** Whether messages were sent before it failed. */

@@ -2,6 +2,7 @@ package io.perigee.perf.scenario;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -14,8 +15,9 @@ import java.util.stream.Collectors;
  */
 public record LoadStep(long rate, int window)
 {
+    public static final long FURTHER_WARMUP_NS = TimeUnit.SECONDS.toNanos(1);
+
     private static final String KEY = "further-steps";
-    private static final long FURTHER_WARMUP_NS = TimeUnit.SECONDS.toNanos(1);
     /** RocketMQ's client and the servers are partly recompiled when full load ends. */
     private static final int ROCKETMQ_WARMUP_DIVISOR = 10;
 
@@ -30,18 +32,41 @@ public record LoadStep(long rate, int window)
     public static List<LoadSettings> split(final LoadSettings settings)
     {
         final List<LoadSettings> steps = new ArrayList<>(List.of(settings));
-        final long warmupNs = settings.isRocketMq() ?
-            settings.warmupNs() / ROCKETMQ_WARMUP_DIVISOR : Math.min(settings.warmupNs(), FURTHER_WARMUP_NS);
         for (final String step : settings.text(KEY).split(" "))
         {
             if (!step.isEmpty())
             {
                 final String[] parts = step.split("/");
-                steps.add(new LoadStep(Long.parseLong(parts[0]), Integer.parseInt(parts[1])).applyTo(settings)
-                    .warmupNs(warmupNs));
+                steps.add(new LoadStep(Long.parseLong(parts[0]), Integer.parseInt(parts[1])).after(settings));
             }
         }
         return steps;
+    }
+
+    /** The settings of the step after those with these results, which are at least one; null at the end of a run. */
+    public static LoadSettings next(final LoadSettings settings, final List<LoadResult> results)
+    {
+        final RateSearch search = RateSearch.of(settings);
+        if (null == search)
+        {
+            return split(settings).stream().skip(results.size()).findFirst().orElse(null);
+        }
+
+        final OptionalLong rate = search.nextRate(results.stream().map(LoadResult::probe).toList());
+        return rate.isEmpty() ? null : new LoadStep(rate.getAsLong(), settings.window()).after(settings);
+    }
+
+    /** A run has no more steps. */
+    public static int maxCount(final LoadSettings settings)
+    {
+        final RateSearch search = RateSearch.of(settings);
+        return null == search ? split(settings).size() : search.maxProbes();
+    }
+
+    private LoadSettings after(final LoadSettings first)
+    {
+        return applyTo(first).warmupNs(first.isRocketMq() ?
+            first.warmupNs() / ROCKETMQ_WARMUP_DIVISOR : Math.min(first.warmupNs(), FURTHER_WARMUP_NS));
     }
 
     private LoadSettings applyTo(final LoadSettings settings)

@@ -118,7 +118,8 @@ class ComparisonTest
 
     private Comparison measure(final Method method, final int pairs, final String... names)
     {
-        final Comparison comparison = new Comparison(table, directory, this::run, new PrintWriter(Writer.nullWriter()));
+        final Comparison comparison =
+            new Comparison(table, directory, "table.md", this::run, new PrintWriter(Writer.nullWriter()));
         comparison.measure(table.stream().filter((row) -> List.of(names).contains(row.name())).toList(), method, pairs);
         return comparison;
     }

@@ -5,6 +5,7 @@ import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadResult;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
+import io.perigee.perf.scenario.RateSearch;
 import io.perigee.perf.scenario.Workload;
 import io.perigee.server.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +88,23 @@ class LoadTargetSystemTest
         assertEquals("", result.failure() + result.step(1).failure());
         assertEquals(500, result.json().path("received").asLong());
         assertEquals(500, result.json().at("/furtherSteps/0/received").asLong());
+    }
+
+    @Test
+    void shouldTakeItsStepsFromASearch()
+    {
+        final RateSearch search = new RateSearch(1, 1000, 1000);
+        final LoadSettings settings = search.applyTo(newSettings().sizeBytes(100).workload(Workload.E2E)
+            .carrier(Carrier.IPC).flush("async").warmupNs(0).durationNs(TimeUnit.MILLISECONDS.toNanos(10)));
+
+        final LoadResult result;
+        try (LoadTarget target = new ArchiveTarget(settings))
+        {
+            result = new LoadRun(settings, target, new LoadControl()).run();
+        }
+
+        assertEquals(List.of(10, 10), result.steps().stream().map((it) -> it.json().path("received").asInt()).toList());
+        assertEquals(0, result.json().required("highestRate").asLong());
     }
 
     private LoadSettings newSettings()

@@ -1,0 +1,182 @@
+package io.perigee.perf;
+
+import io.perigee.perf.compare.Comparison;
+import io.perigee.perf.compare.Method;
+import io.perigee.perf.compare.Row;
+import io.perigee.perf.compare.Side;
+import io.perigee.perf.process.Workspace;
+import io.perigee.perf.scenario.LoadResult;
+import io.perigee.perf.scenario.LoadSettings;
+import io.perigee.perf.scenario.RateSearch;
+import io.perigee.testkit.process.Shell;
+import io.perigee.transport.TransportException;
+import io.perigee.transport.thread.CoreLayout;
+import io.perigee.transport.thread.ThreadPlacement;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
+
+import java.io.File;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The options and the runs that {@code perf compare} and {@code perf sweep} share.
+ */
+final class PairedRuns
+{
+    static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    private static final int MAX_PAIRS = 1000;
+    private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
+
+    @Option(names = "--pairs", paramLabel = "N", defaultValue = "9",
+        description = "runs of each side, in turn and in new JVMs (default: ${DEFAULT-VALUE})")
+    private int pairs;
+
+    @Option(names = "--warmup", paramLabel = "TIME", defaultValue = "25s", converter = Converters.Duration.class,
+        description = "load before the measurements of a run (default: ${DEFAULT-VALUE})")
+    private long warmupNs;
+
+    @Option(names = "--duration", paramLabel = "TIME", defaultValue = "3s", converter = Converters.Duration.class,
+        description = "length of a measurement (default: ${DEFAULT-VALUE})")
+    private long durationNs;
+
+    @Option(names = "--data", paramLabel = "DIR",
+        description = "parent of the data directories (default: a temporary directory)")
+    private Path dataParent;
+
+    @Option(names = "--out", paramLabel = "DIR",
+        description = "directory for the report and the runs of each row; a later call continues with them")
+    private Path outDirectory;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    /**
+     * Measure some rows of a table.
+     *
+     * @param tableFile         name of the table's file in the output directory.
+     * @param baselineClassPath null if no row needs it.
+     */
+    Comparison measure(
+        final List<Row> table, final List<Row> rows, final String tableFile, final String baselineClassPath)
+    {
+        rows.stream().filter(Row::isPlaced).findFirst().ifPresent(this::checkCores);
+        final Comparison comparison = new Comparison(table, outDirectory, tableFile,
+            (side, settings) -> run(side, settings, baselineClassPath), spec.commandLine().getErr());
+        comparison.measure(rows, new Method(warmupNs, durationNs, build()), pairs);
+        return comparison;
+    }
+
+    /** Null without one. */
+    Path outDirectory()
+    {
+        return outDirectory;
+    }
+
+    void check()
+    {
+        if (pairs < 1 || pairs > MAX_PAIRS)
+        {
+            throw invalid("--pairs must be 1 to " + MAX_PAIRS + ", not " + pairs);
+        }
+        checkTime("--warmup", warmupNs, 0);
+        checkTime("--duration", durationNs, 1);
+    }
+
+    void checkTime(final String option, final long timeNs, final long minMs)
+    {
+        if (timeNs < TimeUnit.MILLISECONDS.toNanos(minMs) || timeNs > TimeUnit.HOURS.toNanos(1))
+        {
+            throw invalid(option + " must be " + minMs + "ms to 1h");
+        }
+    }
+
+    List<Row> named(final List<Row> table, final List<String> names)
+    {
+        if (names.isEmpty())
+        {
+            throw invalid("--rows needs at least one name");
+        }
+        return names.stream().distinct().flatMap((name) -> named(table, name).stream()).toList();
+    }
+
+    private List<Row> named(final List<Row> table, final String name)
+    {
+        final List<Row> rows = table.stream().filter((row) -> row.name().equals(name)).toList();
+        if (rows.isEmpty())
+        {
+            throw invalid("--rows must be some of " +
+                String.join(", ", table.stream().map(Row::name).distinct().toList()) + ", not '" + name + "'");
+        }
+        return rows;
+    }
+
+    private void checkCores(final Row row)
+    {
+        try
+        {
+            ThreadPlacement.layout(CoreLayout.AUTO);
+        }
+        catch (final TransportException exception)
+        {
+            throw invalid("--rows must leave out " + row.name() + ", because " + exception.getMessage());
+        }
+    }
+
+    private LoadResult run(final Side side, final LoadSettings settings, final String baselineClassPath)
+    {
+        // Neither dirty pages nor deletions of the run before may slow this one.
+        if (Shell.has("sync"))
+        {
+            Shell.execute(List.of("sync", "-f", dataPlace().toString()), SYNC_TIMEOUT);
+        }
+
+        final JvmFlags jvmFlags = side.isBaseline() ? new JvmFlags("", baselineClassPath, List.of()) : new JvmFlags("");
+        try (Workspace workspace = new Workspace())
+        {
+            final LoadResult result = new Rig(workspace, jvmFlags, dataParent, null).run(settings);
+            final PrintWriter progress = spec.commandLine().getErr();
+            final List<String> lines = null == RateSearch.of(settings) ?
+                result.steps().stream().map(RigTable::oneLine).toList() : List.of(RigTable.searchLine(result));
+            lines.forEach((line) -> progress.printf("%-8s  %s%n", side.title(), line).flush());
+            return result;
+        }
+    }
+
+    private Path dataPlace()
+    {
+        return null == dataParent ? Path.of(System.getProperty("java.io.tmpdir")) : dataParent;
+    }
+
+    JsonNode environment()
+    {
+        return Environment.describe(List.of(), dataPlace());
+    }
+
+    String machine()
+    {
+        final JsonNode environment = environment();
+        return "Machine: " + environment.path("cores").asInt() + " cores, " + String.join(", ",
+            Stream.of("cpu", "fileSystem", "jdk").map((key) -> environment.path(key).asString()).toList()) + ".";
+    }
+
+    /** The lengths of the jars change with their code, but not with a rebuild. */
+    private static String build()
+    {
+        return Integer.toHexString(
+            Stream.of(CLASS_PATH.split(File.pathSeparator)).map((jar) -> new File(jar).length()).toList().hashCode());
+    }
+
+    ParameterException invalid(final String message)
+    {
+        return new ParameterException(spec.commandLine(), message);
+    }
+}
