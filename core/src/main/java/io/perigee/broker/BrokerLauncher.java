@@ -164,7 +164,8 @@ public final class BrokerLauncher implements AutoCloseable
             }
 
             ctx.noticeHandler().accept("the log is damaged at position " + ex.position() +
-                ": waiting for the records of another replica; if none has them, give up the rest with " +
+                ": waiting for the records of another replica; if none has them, give up the rest by " +
+                "starting each replica that reports this once with " +
                 JournalContext.ACCEPT_LOSS_FROM + "=" + ex.position());
             beginLoss();
             damage = ex;

@@ -116,7 +116,7 @@ abstract class BrokerRole implements AutoCloseable
 
         Master(final BrokerContext ctx, final CommitLog log, final LogSequencer shared, final FlushGate flushGate)
         {
-            super(ctx, log, RepairSources.ofMaster(ctx));
+            super(ctx, log, RepairSources.ofMaster(ctx, log));
             sequencer = new MasterSequencer(ctx, shared, flushGate);
         }
 

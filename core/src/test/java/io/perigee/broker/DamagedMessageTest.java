@@ -144,8 +144,8 @@ class DamagedMessageTest
             final TestClient consumer = TestClient.connected(distrustful, Lane.DELIVERY);
             consumer.pull(1, 0, 0, MUCH_CREDIT);
             final PullEndDecoder decoder = new PullEndDecoder();
-            assertEquals(List.of(), read(consumer, decoder));
-            assertEquals(ErrorCode.CORRUPT.status(), decoder.status());
+            assertEquals(List.of("first"), read(consumer, decoder));
+            assertEquals(end, distrustful.broker().log().windowPosition());
         }
     }
 

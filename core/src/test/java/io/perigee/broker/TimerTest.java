@@ -150,6 +150,34 @@ class TimerTest extends RetryFixture
         assertEquals(List.of("kept"), bodies());
     }
 
+    @Test
+    void shouldCountARepeatedRecallOnce()
+    {
+        delay("kept", HOUR_MS);
+        member.sendDelayed(TOPIC, "recalled", Delay.AFTER, 1_000, 0);
+        final SendAckDecoder.ResultsDecoder ack = ack();
+        final long dueTime = ack.queueOffset();
+        final long position = ack.position();
+
+        assertEquals(ErrorCode.OK, recall(dueTime, position));
+        assertEquals(ErrorCode.OK, recall(dueTime, position));
+        assertEquals(1, fixture.broker().monitor().delayedMessages());
+        passMs(2_000);
+        assertEquals(1, fixture.broker().monitor().delayedMessages());
+    }
+
+    @Test
+    void shouldDeliverATimerThatIsDamagedOnlyInTheTailWindow()
+    {
+        final long position = delay("kept", 3_000);
+        sendPlain(8);
+        passMs(1_000);
+        fixture.storage.flipBit(DATA.resolve(DirectoryLayout.WINDOW_FILE), position + 97, 0);
+
+        passMs(4_000);
+        assertEquals(List.of("kept"), bodies());
+    }
+
     /** The message leaves the tail window, or is also moved. */
     @ParameterizedTest
     @ValueSource(ints = {80, 600})

@@ -7,6 +7,7 @@ public final class RecordLoad
 {
     /** The message, for the report of its loss; null if a client names the positions, which may then be any. */
     final Supplier<String> subject;
+    final String fix;
     long position = -1;
     volatile boolean isOpen;
 
@@ -28,7 +29,14 @@ public final class RecordLoad
     /** For the records of waiting messages, with the subject of a sentence such as "a delayed message". */
     public RecordLoad(final Supplier<String> subject)
     {
+        this(subject, "send the message again");
+    }
+
+    /** The same, with what a user does about a loss. */
+    public RecordLoad(final Supplier<String> subject, final String fix)
+    {
         this.subject = subject;
+        this.fix = fix;
     }
 
     public boolean isOpen()

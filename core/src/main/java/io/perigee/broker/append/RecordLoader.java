@@ -150,7 +150,7 @@ public final class RecordLoader implements Duty
         final int length = isNamed ? repairing.readAround(load.position) : repairing.read(load.position);
         if (RepairingReader.LOST == length && !isNamed)
         {
-            errorHandler.onError(repairing.loss(load.subject.get() + " is lost", load.position));
+            errorHandler.onError(repairing.loss(load.subject.get() + " is lost", load.fix, load.position));
         }
         final int result = length <= 0 ? (RepairingReader.REPAIRING == length ? REPAIRING : LOST) :
             isNamed && isInsideMessage(load.position) ? NO_RECORD : LOADED;

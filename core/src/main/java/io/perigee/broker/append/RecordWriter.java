@@ -262,25 +262,32 @@ public final class RecordWriter
      */
     public long appendCopy(final LoadedMessage source, final RecordFields fields)
     {
-        final int keys = !hasRoomForWaiting(fields.recordLength()) ? STORAGE_FULL :
-            claim(fields, fields.keysLength, fields.propertiesLength + fields.addedLength, fields.bodyLength);
-        if (keys < 0)
+        final int claimed = claimCopy(source, fields);
+        return claimed < 0 ? claimed : publishMetadata();
+    }
+
+    /**
+     * The same as a plain message, in one batch with a record of a table that has no payload: the log keeps both or
+     * none. They may not use the reserve of a full disk.
+     */
+    public long appendCopy(final LoadedMessage source, final RecordFields message, final RecordFields companion)
+    {
+        final int room = room(message.recordLength() + companion.recordLength(), 1);
+        final int first = room < 0 ? room : claimCopy(source, message);
+        if (first < 0)
         {
-            return keys;
+            return first;
         }
 
-        final int keptLength = fields.keysLength + fields.propertiesLength;
-        appender.buffer().putBytes(keys, source.view().buffer(), source.view().keysOffset(), keptLength);
-        if (fields.addedLength > 0)
+        final long position = appender.position();
+        appender.header().continueBatch();
+        publish();
+        final int second = claim(companion, 0, 0, 0);
+        if (second < 0)
         {
-            appender.buffer().putBytes(keys + keptLength, fields.added, 0, fields.addedLength);
+            appender.cut(position);
+            return second;
         }
-        if (fields.bodyLength > 0 && !source.copyBody(appender.buffer(), keys + keptLength + fields.addedLength))
-        {
-            appender.abandon();
-            return NOT_READY;
-        }
-
         return publishMetadata();
     }
 
@@ -367,6 +374,30 @@ public final class RecordWriter
         appender.buffer().putBytes(record + RecordLayout.HEADER_LENGTH, body, 0, body.capacity());
 
         return publishMetadata();
+    }
+
+    private int claimCopy(final LoadedMessage source, final RecordFields fields)
+    {
+        final int keys = !hasRoomForWaiting(fields.recordLength()) ? STORAGE_FULL :
+            claim(fields, fields.keysLength, fields.propertiesLength + fields.addedLength, fields.bodyLength);
+        if (keys < 0)
+        {
+            return keys;
+        }
+
+        final int keptLength = fields.keysLength + fields.propertiesLength;
+        appender.buffer().putBytes(keys, source.view().buffer(), source.view().keysOffset(), keptLength);
+        if (fields.addedLength > 0)
+        {
+            appender.buffer().putBytes(keys + keptLength, fields.added, 0, fields.addedLength);
+        }
+        if (fields.bodyLength > 0 && !source.copyBody(appender.buffer(), keys + keptLength + fields.addedLength))
+        {
+            appender.abandon();
+            return NOT_READY;
+        }
+
+        return 0;
     }
 
     private int claimMetadata(final int type, final int topicId, final int length)

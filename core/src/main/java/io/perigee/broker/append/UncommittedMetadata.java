@@ -38,7 +38,7 @@ public final class UncommittedMetadata
     public int replay(final long limit, final int recordLimit)
     {
         int count = 0;
-        while (count < recordLimit && reader.next(limit) > 0)
+        while (count < recordLimit && reader.nextVerified(limit) > 0)
         {
             metadata.apply(reader.buffer(), reader.offset(), reader.position());
             count++;
@@ -96,7 +96,11 @@ public final class UncommittedMetadata
         }
         while (positions.peekLong() < commitPosition)
         {
-            reader.at(positions.pollLong());
+            final long position = positions.pollLong();
+            if (LogReader.DAMAGED == (reader.isInWindow(position) ? reader.at(position) : reader.verifiedAt(position)))
+            {
+                throw reader.damageAfterCheckpoint(position);
+            }
             metadata.apply(reader.buffer(), reader.offset(), reader.position());
         }
         reader.release();
@@ -112,7 +116,7 @@ public final class UncommittedMetadata
     public void rewind(final long endPosition, final long appendPosition)
     {
         reader.seek(endPosition);
-        while (reader.next(appendPosition) > 0)
+        while (reader.nextVerified(appendPosition) > 0)
         {
             metadata.revert(reader.buffer(), reader.offset(), reader.position());
         }

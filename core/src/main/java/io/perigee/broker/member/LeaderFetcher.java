@@ -73,7 +73,7 @@ final class LeaderFetcher
         }
         if (ErrorCode.OK != leader.fetch.failure())
         {
-            onFailure(leader.member, leader.fetch.failure(), leader.fetch.conflict(), nowNs);
+            onFailure(leader.member, leader.fetch, nowNs);
             return 1;
         }
 
@@ -132,9 +132,10 @@ final class LeaderFetcher
         return count;
     }
 
-    private void onFailure(
-        final Member member, final ErrorCode code, final RaftLog.Conflict conflict, final long nowNs)
+    private void onFailure(final Member member, final Fetch fetch, final long nowNs)
     {
+        final ErrorCode code = fetch.failure();
+        final RaftLog.Conflict conflict = fetch.conflict();
         stop();
         if (ErrorCode.LOG_DIVERGED == code && null != conflict)
         {
@@ -151,7 +152,7 @@ final class LeaderFetcher
             pauseEndNs = nowNs + pauseNs;
             if (ErrorCode.CORRUPT == code)
             {
-                conductor.report("the leader sends a damaged record after position " + log.endPosition());
+                conductor.report("waiting for the leader: " + fetch.damage() + " (" + code.label() + ")");
             }
         }
     }

@@ -12,7 +12,6 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,7 +38,6 @@ public final class DamageRepairs implements LogRepairs, Duty
     private final BrokerContext ctx;
     private final CommitLog log;
     private final RepairSources sources;
-    private final OldMaster oldMaster;
     private final long timeoutNs;
     private volatile long[] lostPositions = {};
     private volatile long repairCount;
@@ -64,14 +62,13 @@ public final class DamageRepairs implements LogRepairs, Duty
         this.ctx = ctx;
         this.log = log;
         this.sources = sources;
-        oldMaster = new OldMaster(ctx, log);
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
     }
 
     @Override
     public boolean request(final long position)
     {
-        if (sources.isEmpty() && !oldMaster.mayHave(position))
+        if (!sources.mayHave(position) && !log.isInWindow(position))
         {
             return false;
         }
@@ -144,10 +141,8 @@ public final class DamageRepairs implements LogRepairs, Duty
             return 0;
         }
 
-        final long repairedPosition = oldMaster.repair(damage.position);
-        if (repairedPosition > damage.position)
+        if (log.isInWindow(damage.position) && isDecidedInWindow(nowNs))
         {
-            onValid(repairedPosition, nowNs);
             return 1;
         }
 
@@ -158,17 +153,49 @@ public final class DamageRepairs implements LogRepairs, Duty
         return 1;
     }
 
+    /** The first other copy of a record in the tail window is that in its segment. Returns whether the round ends. */
+    private boolean isDecidedInWindow(final long nowNs)
+    {
+        final boolean isWindowDamaged = isDamaged(damage.position);
+        if (isWindowDamaged && damage.position >= limitPosition())
+        {
+            report("it is only in memory so far: check the memory, and restart this broker if it makes no progress");
+            damage.dueNs = nowNs + timeoutNs;
+            damage = null;
+            return true;
+        }
+        if (isWindowDamaged)
+        {
+            log.bypassWindow(limitPosition());
+            report("is read from its segment instead of the tail window: check the memory and the device");
+        }
+
+        // The scrub also reports a damaged segment while the window has the record intact.
+        final boolean isValid = isWindowDamaged ? !isDamaged(damage.position) : !sources.mayHave(damage.position);
+        if (isValid)
+        {
+            onValid(damage.position, nowNs);
+        }
+        return isValid;
+    }
+
+    /** End of the records that are in the segments, and are never cut. */
+    private long limitPosition()
+    {
+        return Math.min(ctx.positions().commit().get(), ctx.positions().durable().get());
+    }
+
     private void tryAll(final long position, final long nowNs)
     {
         triedPosition = position;
         triedEndPosition = position;
-        untried = sources.isEmpty() ? Collections.emptyIterator() : sources.lookups().iterator();
+        untried = sources.lookups().iterator();
         tryNext(nowNs);
     }
 
     private void tryNext(final long nowNs)
     {
-        final long limit = Math.min(ctx.positions().commit().get(), ctx.positions().durable().get());
+        final long limit = limitPosition();
         final long next = RecordLayout.nextPosition(triedEndPosition, ctx.journal().get(JournalContext.SEGMENT_LENGTH));
         if (untried.hasNext())
         {
@@ -208,7 +235,8 @@ public final class DamageRepairs implements LogRepairs, Duty
         {
             triedEndPosition = Math.max(triedEndPosition, ended.damageEndPosition());
             isAnyBehind |= LogRepair.Result.BEHIND == ended.result();
-            absent = LogRepair.Result.UNKNOWN == ended.result() && !isSourceStuck(nowNs) ? ended.source() : absent;
+            absent = source.isStandIn() ? "the master" :
+                LogRepair.Result.UNKNOWN == ended.result() ? ended.source() : absent;
             tryNext(nowNs);
         }
     }
@@ -220,10 +248,6 @@ public final class DamageRepairs implements LogRepairs, Duty
         final long end = Math.max(endPosition, start + 1);
         damages.subMap(start + 1, end).clear();
         lostPositions = Arrays.stream(lostPositions).filter((lost) -> lost < start || lost >= end).toArray();
-        if (isDamagedInWindow(start))
-        {
-            report("its readers wait until it leaves the tail window: restart this broker, and check its memory");
-        }
         damage.isRequested = false;
         damage.dueNs = nowNs + timeoutNs;
         damage = null;
@@ -233,8 +257,8 @@ public final class DamageRepairs implements LogRepairs, Duty
 
     private void endRound(final long nowNs)
     {
-        final boolean awaitsOldMaster = oldMaster.isAwaited(damage.position, nowNs);
-        absent = awaitsOldMaster ? "the old master" : absent;
+        final String unknown = sources.unknown(damage.position);
+        absent = null == unknown ? absent : unknown;
         // Without a leader, a member does not serve all the records that it has.
         damage.answeredRounds = null != absent || ctx.positions().term().isFollowing() ? 0 : damage.answeredRounds + 1;
         final boolean wasLost = isLost(damage.position);
@@ -250,19 +274,11 @@ public final class DamageRepairs implements LogRepairs, Duty
         }
         else if (!isLost && null != absent)
         {
-            report("its readers wait for " + absent + ", which may have it: " +
-                (awaitsOldMaster ? oldMaster.fix(damage.position) : sources.fix()));
+            report("its readers wait for " + absent + ", which may have it: " + sources.fix());
         }
         damage.isRequested = !isLost;
         damage.dueNs = nowNs + (isLost ? MAX_TIMEOUTS : 1) * timeoutNs;
         damage = null;
-    }
-
-    /** Such a member answers only after a repair, so no repair must wait for it. */
-    private boolean isSourceStuck(final long nowNs)
-    {
-        final Long reportedNs = ctx.replica().stuckMembersNs.get(source.memberId());
-        return null != reportedNs && nowNs - reportedNs < MAX_TIMEOUTS * timeoutNs;
     }
 
     private void report(final String state)
@@ -280,15 +296,6 @@ public final class DamageRepairs implements LogRepairs, Duty
         try (LogReader reader = log.newReader())
         {
             return LogReader.DAMAGED == reader.verifiedAt(position);
-        }
-    }
-
-    /** A repair writes only to the segments. */
-    private boolean isDamagedInWindow(final long position)
-    {
-        try (LogReader reader = log.newReader())
-        {
-            return reader.isInWindow(position) && LogReader.DAMAGED == reader.verifiedAt(position);
         }
     }
 

@@ -261,8 +261,8 @@ public final class Fetch implements AutoCloseable
                 case NOT_IN_GROUP -> "it leads a group without this broker; add a new one with 'cluster add-member', " +
                     "and stop one that was removed";
                 case MEMBERS_DISAGREE -> "it has another name, or refuses this broker and prints the reason";
-                case CORRUPT -> "its record at position " + damagedPosition + " is damaged; unless a replica " +
-                    "repairs it, restore its segment there from a backup, or wait until retention removes it";
+                case CORRUPT -> null == origin ? damage() :
+                    "its record at position " + damagedPosition + " is damaged, and is fetched again";
                 case LIMIT_REACHED -> "it serves " + LogShipper.MAX_FETCHES + " copies of its log at once, and no " +
                     "setting raises that; stop a slave or mirror";
                 case TOO_MANY_SESSIONS -> "it has as many sessions as its " + BrokerContext.MAX_SESSIONS + " allows";
@@ -273,6 +273,13 @@ public final class Fetch implements AutoCloseable
                 default -> code.sentence();
             } + " (" + code.label() + ")");
         }
+    }
+
+    /** Why a running replica cannot follow its source past a damaged record, and the fix. */
+    public String damage()
+    {
+        return "its record at position " + damagedPosition + " is damaged; if it reports that no other replica has " +
+            "that record, start this broker with an empty directory";
     }
 
     /** Report that a session works, if an end was reported before. */
@@ -336,7 +343,8 @@ public final class Fetch implements AutoCloseable
             conflict = refusal.conflictTerm() < 0 ?
                 null : new RaftLog.Conflict(refusal.conflictTerm(), refusal.conflictEndPosition());
             final ErrorCode status = ErrorCode.of(refusal.status());
-            // The master cannot compare the logs at a damaged record.
+            damagedPosition = ErrorCode.CORRUPT == status ? records.position() : damagedPosition;
+            // A master up to version 0.3 takes a damaged record for another log.
             final boolean isDamaged =
                 ErrorCode.LOG_DIVERGED == status && null == conflict && records.position() == damagedPosition;
             fail(isDamaged ? ErrorCode.CORRUPT : status);

@@ -7,6 +7,7 @@ import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogReader;
+import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.pipeline.Duty;
 import io.perigee.pipeline.Position;
@@ -32,6 +33,7 @@ final class FetchLoader implements Duty
     private final CommitLog log;
     private final FetchRule rule;
     private final LogReader reader;
+    private final RepairingReader repairing;
     private final SnapshotStore snapshots;
     private final Position durable;
     private final Position shipped;
@@ -51,6 +53,7 @@ final class FetchLoader implements Duty
         this.shipped = rule.shipped();
         this.copyRate = ctx.get(BrokerContext.SLAVE_COPY_RATE);
         this.reader = log.newReader();
+        this.repairing = new RepairingReader(log, reader);
         this.snapshots = new SnapshotStore(ctx.journal().storageIo(), ctx.journal().get(JournalContext.DIRECTORY));
         this.durable = ctx.positions().durable();
         this.segmentLength = ctx.journal().get(JournalContext.SEGMENT_LENGTH);
@@ -70,7 +73,7 @@ final class FetchLoader implements Duty
             }
             else if (null == fetch.status)
             {
-                fetch.status = compare(fetch.start, fetch.session.term);
+                fetch.status = startsAtDamage(fetch) ? ErrorCode.CORRUPT : compare(fetch.start, fetch.session.term);
                 workCount++;
             }
             else if (ErrorCode.OK == fetch.status && null != fetch.start)
@@ -95,6 +98,23 @@ final class FetchLoader implements Duty
     public String roleName()
     {
         return "fetch-loader";
+    }
+
+    /**
+     * Logs cannot be compared at a damaged record. A slave's repair is refused until this broker has tried all its
+     * replicas; it then gets the record or the damage.
+     */
+    private boolean startsAtDamage(final FetchSession fetch)
+    {
+        final FetchSession.Start start = fetch.start;
+        if (log.lastSharedTerm(start.logId()) < Math.max(1, start.lastTerm()) || start.position() >= shipped.get() ||
+            0 == start.lastTerm() && (KnownSlaves.MEMBER == fetch.replicaId || fetch.session.isCopying))
+        {
+            return false;
+        }
+
+        final int length = repairing.readAround(start.position());
+        return RepairingReader.REPAIRING == length || RepairingReader.LOST == length && start.lastTerm() > 0;
     }
 
     /** Same position, term and CRC mean the same log before it. */

@@ -27,8 +27,6 @@ public final class FetchSession
     /** Highest version of the records that the replica supports, and its id as of {@link KnownSlaves}. */
     public int formatVersion;
     int replicaId = KnownSlaves.MEMBER;
-    /** Whether its replica cannot start, because its copy of the log has ended at a damaged record. */
-    boolean isStuck;
     long limitPosition;
     public long acknowledgedPosition;
     /** Of a follower: the id of its fetch, the term that it follows, and how far it has forced its log. */

@@ -99,7 +99,6 @@ final class KnownSlaves
     void update(final FetchSession[] fetches, final long nowNs)
     {
         int lowest = Integer.MAX_VALUE;
-        boolean isAnyNew = false;
         for (final FetchSession fetch : fetches)
         {
             if (fetch.formatVersion < versions.required())
@@ -112,15 +111,13 @@ final class KnownSlaves
                 final Slave known = fetch.isKnown ? find(fetch.replicaId) : null;
                 final Slave slave = null == known ? put(fetch.replicaId, fetch.formatVersion, nowNs) : known;
                 slave.seenNs = nowNs;
-                slave.isStuck = fetch.isStuck;
-                isAnyNew |= !fetch.isKnown;
                 fetch.isKnown = true;
                 lowest = Math.min(lowest, fetch.formatVersion);
             }
         }
         forgetAbsent(nowNs);
         noteLoneTerm(nowNs);
-        if (isChanged || isAnyNew || awaitsUnnamed && nowNs - completeNs >= 0)
+        if (isChanged || awaitsUnnamed && nowNs - completeNs >= 0)
         {
             publishIds(nowNs);
         }
@@ -186,7 +183,7 @@ final class KnownSlaves
     private void publishIds(final long nowNs)
     {
         awaitsUnnamed = nowNs - completeNs < 0 && null != find(UNNAMED);
-        ctx.replica().slaveIds = slaves.stream().filter((slave) -> UNNAMED == slave.id ? awaitsUnnamed : !slave.isStuck)
+        ctx.replica().slaveIds = slaves.stream().filter((slave) -> UNNAMED != slave.id || awaitsUnnamed)
             .map((slave) -> UNNAMED == slave.id ? -1 : slave.id).toList();
     }
 
@@ -287,8 +284,6 @@ final class KnownSlaves
         private final int version;
         /** When it was connected last, or when this broker has started. */
         private long seenNs;
-        /** As of its last fetch. It waits for a repair then, so no repair must wait for it. */
-        private boolean isStuck;
 
         private Slave(final int id, final int version, final long seenNs)
         {

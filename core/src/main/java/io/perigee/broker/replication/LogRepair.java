@@ -1,6 +1,7 @@
 package io.perigee.broker.replication;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.replica.RecordStream;
 import io.perigee.journal.replica.SegmentRepair;
 import io.perigee.protocol.ErrorCode;
@@ -15,7 +16,7 @@ public final class LogRepair implements AutoCloseable
     /** The outcome for the first record, unless that was repaired. */
     enum Result
     {
-        /** The source has not answered. */
+        /** The source has not answered, or waits for a repair itself. */
         UNKNOWN,
         /** The stored record is not damaged. */
         VALID,
@@ -77,7 +78,8 @@ public final class LogRepair implements AutoCloseable
         }
         result = switch (session.endCode())
         {
-            case LOG_CHANGED, LOG_BRANCHED, OFFSET_TOO_SMALL, CORRUPT -> Result.MISSING;
+            case LOG_CHANGED, LOG_BRANCHED, OFFSET_TOO_SMALL -> Result.MISSING;
+            case CORRUPT -> RecordDefect.NONE == fetch.records().defect() ? Result.UNKNOWN : Result.MISSING;
             case LOG_DIVERGED -> Result.BEHIND;
             default -> Result.UNKNOWN;
         };

@@ -212,7 +212,6 @@ public final class LogShipper
         {
             remove(session);
         }
-        fetch.isStuck = session.isCopying && frame.damagedPosition() >= position;
         final ErrorCode status = open(fetch, frame.formatVersion());
         if (ErrorCode.OK == status && frame.damagedPosition() >= position)
         {

@@ -20,6 +20,9 @@ import java.util.regex.Pattern;
  */
 final class MasterLookup implements SourceLookup
 {
+    /** In the place of an id: each of the other slaves in turn. */
+    static final int OTHER_SLAVES = Integer.MIN_VALUE;
+
     private static final Pattern ADDRESS = Pattern.compile("([!-~]{1,255}) ([0-9]{1,5}) ([0-9]{1,5})");
 
     private final MasterAccess access;
@@ -27,10 +30,12 @@ final class MasterLookup implements SourceLookup
     private final long timeoutNs;
     /** 0 for the master. */
     private final int brokerId;
+    private final int ownId;
     /** Null between two look-ups. */
     private NameServerQuery<Map.Entry<String, BrokerAddress>> query;
     private BrokerAddress address;
     private int nextServer;
+    private int lookupCount;
 
     MasterLookup(final BrokerContext ctx)
     {
@@ -40,6 +45,7 @@ final class MasterLookup implements SourceLookup
     MasterLookup(final BrokerContext ctx, final int brokerId)
     {
         this.brokerId = brokerId;
+        ownId = ctx.replica().brokerId();
         access = ctx.masterAccess();
         brokerName = ctx.get(BrokerContext.NAME);
         timeoutNs = ctx.get(BrokerContext.KEEP_ALIVE_INTERVAL);
@@ -58,7 +64,7 @@ final class MasterLookup implements SourceLookup
             nextServer = (nextServer + 1) % access.nameServers().size();
             query = new NameServerQuery<>(access.datagrams(), List.of(nameServer), () -> nowNs, timeoutNs, timeoutNs,
                 0 == brokerId ? RouteScope.NAMED_MASTER : RouteScope.REPLICAS,
-                (broker, name, found) -> Map.entry(0 == brokerId || brokerId == broker.brokerId() ? name : "", found));
+                (broker, name, found) -> Map.entry(0 == brokerId || matches(broker.brokerId()) ? name : "", found));
             query.begin(0 == brokerId ? brokerName : "", nowNs);
         }
         query.poll(nowNs);
@@ -67,8 +73,11 @@ final class MasterLookup implements SourceLookup
             return false;
         }
         // An older NameServer takes the name for that of a topic.
-        address = query.brokers().stream().filter((broker) -> brokerName.equals(broker.getKey()))
-            .map(Map.Entry::getValue).findFirst().orElse(address);
+        final List<BrokerAddress> named = query.brokers().stream()
+            .filter((broker) -> brokerName.equals(broker.getKey())).map(Map.Entry::getValue).toList();
+        // Each NameServer is queried for each turn, as some may not answer.
+        final int turn = OTHER_SLAVES == brokerId ? lookupCount++ / access.nameServers().size() : 0;
+        address = named.isEmpty() ? address : named.get(turn % named.size());
         close();
         return true;
     }
@@ -76,13 +85,19 @@ final class MasterLookup implements SourceLookup
     @Override
     public ErrorCode check(final boolean hasName, final SessionHandshake handshake)
     {
-        return hasName && brokerId == handshake.brokerId() ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
+        return hasName && matches(handshake.brokerId()) ? ErrorCode.OK : ErrorCode.BROKER_UNREACHABLE;
     }
 
     @Override
     public boolean hasAlternatives()
     {
         return 0 != brokerId;
+    }
+
+    @Override
+    public boolean isStandIn()
+    {
+        return OTHER_SLAVES == brokerId;
     }
 
     @Override
@@ -112,5 +127,10 @@ final class MasterLookup implements SourceLookup
             query.close();
             query = null;
         }
+    }
+
+    private boolean matches(final int id)
+    {
+        return OTHER_SLAVES == brokerId ? 0 != id && ownId != id : brokerId == id;
     }
 }

@@ -67,12 +67,6 @@ public final class MemberLookup implements SourceLookup
     }
 
     @Override
-    public int memberId()
-    {
-        return 1 == members.size() ? members.get(0).id() : -1;
-    }
-
-    @Override
     public String noun()
     {
         return "member";

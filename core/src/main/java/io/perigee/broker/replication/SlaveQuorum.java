@@ -8,9 +8,6 @@ import io.perigee.broker.state.ReplicaDisks;
 import io.perigee.broker.state.ReplicaState;
 import io.perigee.pipeline.Position;
 import io.perigee.protocol.ErrorCode;
-import org.agrona.concurrent.NanoClock;
-
-import java.util.TreeMap;
 
 /**
  * Decides from the reports of slaves how far messages are visible, whether requests wait for that, and which slave
@@ -23,7 +20,6 @@ public final class SlaveQuorum implements FetchRule
     private final BrokerPositions positions;
     private final RecordVersions versions;
     private final KnownSlaves knownSlaves;
-    private final NanoClock clock;
     private final long timeoutNs;
     private final Position shipped;
     private final boolean ships;
@@ -57,8 +53,7 @@ public final class SlaveQuorum implements FetchRule
         timeoutNs = ctx.get(BrokerContext.SLAVE_TIMEOUT);
         requiredSlaves = replica.requiredSlaves;
         isStarting = requiredSlaves > 0;
-        clock = ctx.nanoClock();
-        startNs = clock.nanoTime();
+        startNs = ctx.nanoClock().nanoTime();
     }
 
     /**
@@ -91,17 +86,6 @@ public final class SlaveQuorum implements FetchRule
     @Override
     public ErrorCode decide(final FetchSession fetch)
     {
-        if (fetch.isStuck && KnownSlaves.MEMBER == fetch.replicaId)
-        {
-            final TreeMap<Integer, Long> stuck = new TreeMap<>(replica.stuckMembersNs);
-            if (stuck.size() == LogShipper.MAX_FETCHES)
-            {
-                // Those that are still stuck report it again.
-                stuck.clear();
-            }
-            stuck.put(fetch.brokerId, clock.nanoTime());
-            replica.stuckMembersNs = stuck;
-        }
         fetch.brokerId = countsSlaves ? fetch.brokerId : 0;
 
         return null;

@@ -6,13 +6,16 @@ import io.perigee.journal.checkpoint.Checkpoint;
 import io.perigee.journal.checkpoint.Snapshot;
 import io.perigee.journal.checkpoint.SnapshotWriter;
 import io.perigee.journal.log.LogIdentity;
+import io.perigee.journal.record.RecordDefect;
 import io.perigee.journal.replica.LogCopy;
 import io.perigee.journal.replica.RecordStream;
+import io.perigee.journal.replica.ReplacedLog;
 import io.perigee.journal.replica.StoredRole;
 import io.perigee.journal.storage.StorageIo;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.TransportException;
 import org.agrona.CloseHelper;
+import org.agrona.collections.LongHashSet;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -44,11 +47,17 @@ public final class SlaveSetup implements AutoCloseable
     private final Fetch fetch;
     private final LogCopy copy;
     private final boolean hasAlternatives;
+    /** At which damage has ended a session. It may have happened in transit, or be repaired at the source. */
+    private final LongHashSet damagedPositions = new LongHashSet();
     /** The snapshot at which the copy ends; null before the copy starts. */
     private Snapshot snapshot;
     /** Holds that snapshot until the log is copied; otherwise null. */
     private SnapshotWriter snapshotWriter;
     private boolean isLogRequested;
+    /** Null before the log is requested. */
+    private ReplacedLog replaced;
+    /** End of the last damaged bytes that were copied; -1 until the same damage has arrived twice. */
+    private long damageEndPosition = -1;
     private long nextReportNs;
 
     public SlaveSetup(final BrokerContext ctx)
@@ -82,6 +91,10 @@ public final class SlaveSetup implements AutoCloseable
                 // The log is still complete: it can be read, and promoted.
                 ctx.roleFile().store(SLAVE);
                 return 1;
+            }
+            if (ErrorCode.CORRUPT == session.endCode())
+            {
+                damagedPositions.add(fetch.records().position());
             }
             fetch.reportEnd();
             final int workCount = session.connect(nowNs);
@@ -235,15 +248,40 @@ public final class SlaveSetup implements AutoCloseable
         {
             fetch.report("copying " + (endPosition - start.checkpointPosition()) + " bytes from " + fetch.session());
             isLogRequested = true;
-            fetch.requestLog(master.logId(), start.checkpointPosition(), start.term(), start.crc(),
-                ctx.replica().memberId());
+            replaced = new ReplacedLog(ctx.journal(), master);
+            // The source cannot compare the logs at a damaged record.
+            final long lastTerm = damagedPositions.contains(start.checkpointPosition()) ? 0 : start.term();
+            fetch.requestLog(master.logId(), start.checkpointPosition(), lastTerm, start.crc(), 0);
         }
+    }
+
+    /** Damage is copied as it is. The running broker then repairs it or reports it as lost, like its own. */
+    private boolean acceptsDamage(final RecordStream records)
+    {
+        final long position = records.position();
+        final boolean isRepeated = damageEndPosition >= 0 || damagedPositions.contains(position);
+        // The source may never have as many bytes as a damaged length names.
+        if (RecordDefect.NONE == records.defect() ? records.endPosition() <= snapshot.position() : !isRepeated)
+        {
+            return false;
+        }
+
+        records.acceptDamage(snapshot.position());
+        final boolean isReplaced = replaced.replace(records);
+        if (position != damageEndPosition)
+        {
+            fetch.report("copying the damaged record at position " + position + " of " + fetch.session() +
+                (isReplaced ? " from the log that was set aside" : " as it is") + ": check that broker's device (" +
+                ErrorCode.CORRUPT.label() + ")");
+        }
+        damageEndPosition = records.endPosition();
+        return true;
     }
 
     private void copyRecords(final long nowNs)
     {
         final RecordStream records = fetch.records();
-        while (records.position() < snapshot.position() && records.hasNext())
+        while (records.position() < snapshot.position() && (records.hasNext() || acceptsDamage(records)))
         {
             copy.append(records);
             records.advance();

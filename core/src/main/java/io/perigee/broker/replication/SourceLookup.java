@@ -26,10 +26,10 @@ public interface SourceLookup extends AutoCloseable
     /** Whether another source may serve what one has refused. */
     boolean hasAlternatives();
 
-    /** Id of the member that is the only source; -1 for any other lookup. */
-    default int memberId()
+    /** Whether this source only stands in for a master, which may have a record that it lacks. */
+    default boolean isStandIn()
     {
-        return -1;
+        return false;
     }
 
     /** What a source is called in a sentence. */

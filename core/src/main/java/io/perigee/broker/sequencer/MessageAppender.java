@@ -313,6 +313,7 @@ public final class MessageAppender
         fields.producerId = event.producerId;
         fields.producerSequence = event.producerSequence;
         fields.producerEpoch = event.producerEpoch;
+        fields.reconsumeCount = 0;
         kind.header(event, fields);
         return DONE;
     }

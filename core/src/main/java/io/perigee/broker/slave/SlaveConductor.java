@@ -53,7 +53,7 @@ public final class SlaveConductor implements Duty
 
         try
         {
-            return fetcher.isFetching() ? follow(nowNs) : connect(nowNs);
+            return repairs.perform(nowNs) + (fetcher.isFetching() ? follow() : connect(nowNs));
         }
         catch (final TransportException refusal)
         {
@@ -118,7 +118,7 @@ public final class SlaveConductor implements Duty
         return workCount;
     }
 
-    private int follow(final long nowNs)
+    private int follow()
     {
         if (!isFollowing && replica.peerCount > 0)
         {
@@ -126,8 +126,9 @@ public final class SlaveConductor implements Duty
             replica.isMasterLost = false;
             storeMaster();
             fetch.report("following " + fetch.session());
+            return 1;
         }
-        return isFollowing ? repairs.perform(nowNs) : 0;
+        return 0;
     }
 
     private void storeMaster()

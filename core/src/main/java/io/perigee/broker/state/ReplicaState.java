@@ -3,7 +3,6 @@ package io.perigee.broker.state;
 import io.perigee.protocol.ReplicaRole;
 
 import java.util.List;
-import java.util.Map;
 
 /**
  * What the agents of a master or slave share about replication. Each field names its writer.
@@ -38,8 +37,6 @@ public final class ReplicaState
     /** Members of the Raft group. The sequencer. */
     public volatile String members = "";
     public volatile int memberCount;
-    /** By id, when members have last reported that their copy of the log ends at a damaged record. The shipper. */
-    public volatile Map<Integer, Long> stuckMembersNs = Map.of();
     /** Its leader; 0 if none is known. The sequencer. */
     public volatile int leaderId;
     /** The last term in which this member has served as the leader. The sequencer. */

@@ -89,8 +89,8 @@ final class RecallLoader
             return false;
         }
 
-        recall.loadedPosition =
-            !isAnswered ? UNKNOWN : 0 == lookup.keys.size() ? NO_TIMER : lookup.keys.get(0, key).position();
+        recall.loadedPosition = !isAnswered ? UNKNOWN : lookup.keys.size() > 0 ? lookup.keys.get(0, key).position() :
+            TimerScanner.NOTHING_HIDDEN == lookup.hiddenPosition ? NO_TIMER : UNKNOWN;
         lookup.end();
         // The timer may have moved past the end of the lookup, which is then repeated.
         return isOwn && (NO_TIMER != recall.loadedPosition || lookupSpans == table.spans());

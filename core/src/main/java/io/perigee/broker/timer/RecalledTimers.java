@@ -2,6 +2,7 @@ package io.perigee.broker.timer;
 
 import io.perigee.journal.record.RecordLayout;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.collections.LongHashSet;
 
 import java.util.List;
 
@@ -17,6 +18,8 @@ final class RecalledTimers
 
     /** The topic id in the upper half, and the length that a copy frees in the lower one. */
     private final Long2LongHashMap byOrder = new Long2LongHashMap(0);
+    /** The latest recalled messages of any length. */
+    private final LongHashSet recent = new LongHashSet();
     private long lengthBytes;
 
     /** What their copies will free. */
@@ -27,11 +30,21 @@ final class RecalledTimers
 
     void add(final long order, final int topicId, final int recordLength)
     {
+        if (MAX_COUNT == recent.size())
+        {
+            recent.clear();
+        }
+        recent.add(order);
         if (recordLength >= MIN_LENGTH && byOrder.size() < MAX_COUNT)
         {
             final int freedLength = recordLength - RecordLayout.maxRecordLength(0);
             lengthBytes += freedLength - (int)byOrder.put(order, (long)topicId << Integer.SIZE | freedLength);
         }
+    }
+
+    boolean isRecent(final long order)
+    {
+        return recent.contains(order);
     }
 
     boolean contains(final long order)
@@ -53,6 +66,7 @@ final class RecalledTimers
     void clear()
     {
         byOrder.clear();
+        recent.clear();
         lengthBytes = 0;
     }
 }

@@ -88,6 +88,7 @@ final class Recalls implements SendKind
     {
         TimerRecords.timer(fields, dueMs(recall), clock.timeMs());
         TimerRecords.recall(fields, recall.namedPosition, topicLimit(recall));
+        TimerRecords.surplus(fields, null == topics.byId(topicId) || recalled.isRecent(recall.namedPosition));
     }
 
     @Override

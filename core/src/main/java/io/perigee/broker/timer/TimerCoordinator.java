@@ -33,8 +33,11 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     private static final int LENGTH_PER_CYCLE = 256 * 1024;
     private static final int TIMERS_PER_CYCLE = 128;
     private static final long REHEARSAL_INTERVAL_MS = 500;
+    /** How long later timers wait for a repair, and so keep their order. */
+    private static final long REPAIR_WAIT_MS = 1_000;
 
     private final TimerTable table;
+    private final CommitLog log;
     private final TopicTable topics;
     private final RecordWriter writer;
     private final BrokerPositions positions;
@@ -49,12 +52,18 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     /** The message of the recalls that have left the queue, and that the cursor has not passed. */
     private final TimerKey recalled = new TimerKey();
     private long recallCount;
+    /** Those of them that the table has counted. */
+    private long countedRecalls;
     /** The topics that those recalls are limited to, or {@link TimerRecords#ANY_TOPIC}. */
     private final IntHashSet recalledTopics = new IntHashSet();
     private boolean hasBegun;
     private boolean hasTimers;
     private long nextNs;
     private long rehearsedMs;
+    /** Of the log's repairs, when the queue started at the cursor. */
+    private long resultCount;
+    /** From when timers overtake the one that waits for a repair; the largest number while none does. */
+    private long overtakeMs;
 
     public TimerCoordinator(
         final BrokerContext ctx,
@@ -66,6 +75,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         final RecordLoader recordLoader)
     {
         this.table = table;
+        this.log = log;
         this.topics = topics;
         this.writer = writer;
         positions = ctx.positions();
@@ -100,7 +110,6 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     {
         hasBegun = false;
         hasTimers = false;
-        recallCount = 0;
         queue.clear();
         mover.clear();
         table.usage.revert();
@@ -291,7 +300,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         final long endPosition = writer.appendPosition() + LENGTH_PER_CYCLE;
         int count = 0;
         while (count < TIMERS_PER_CYCLE && writer.appendPosition() < endPosition && writer.hasWindow() &&
-            (takeFirst() || mover.step()))
+            (takeFirst() || !records.isOvertaking && mover.step()))
         {
             count++;
         }
@@ -314,12 +323,34 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
             hasBegun = true;
             clock.begin(table.clockOffsetMs, table.timeMs);
             records.begin(table);
-            queue.begin(table.cursor, !table.isEmpty());
+            beginAtCursor(!table.isEmpty());
+        }
+        else if ((records.isOvertaking || queue.hasGap()) && resultCount != log.repairs().resultCount())
+        {
+            beginAtCursor(true);
         }
 
         clock.read();
         queue.refill(clock.timeMs(), writer.appendPosition());
         return records.markClock();
+    }
+
+    private void beginAtCursor(final boolean mayHaveTimers)
+    {
+        resultCount = log.repairs().resultCount();
+        overtakeMs = Long.MAX_VALUE;
+        recallCount = 0;
+        countedRecalls = 0;
+        records.rewind();
+        queue.begin(records.cursor, mayHaveTimers);
+    }
+
+    /** A repair holds the cursor; returns whether the timers have waited long enough to continue without it. */
+    private boolean mayOvertake()
+    {
+        overtakeMs = Math.min(overtakeMs, clock.timeMs() + REPAIR_WAIT_MS);
+        records.isOvertaking |= clock.timeMs() >= overtakeMs;
+        return records.isOvertaking;
     }
 
     private static long ownerId(final User user, final boolean isRecall)
@@ -346,6 +377,11 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
     /** Deliver or drop the first timer; returns false if it is not due, or the log has no room. */
     private boolean takeFirst()
     {
+        if (queue.hasGap() && !mayOvertake())
+        {
+            return false;
+        }
+
         final TimerKey first = queue.peek(clock.timeMs());
         if (recallCount > 0 && (null == first ? queue.nextDueMs() > recalled.dueMs : recalled.isBefore(first)))
         {
@@ -353,18 +389,23 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
             return drop(recalled, null);
         }
 
-        if (null == first || first.position() >= records.movedPosition && records.cursor.isBefore(first) &&
-            !isEnded(first))
+        if (null == first || records.waits(first) && !isEnded(first))
         {
             return false;
         }
         queue.removeFirst();
+        overtakeMs = Long.MAX_VALUE;
         return true;
     }
 
     private boolean isEnded(final TimerKey first)
     {
-        final int result = records.read(load, first.position(), queue.isPrefetched(first));
+        final int result = queue.mayLackRecall(first) ?
+            RecordLoader.REPAIRING : records.read(load, first.position(), queue.isPrefetched(first));
+        if (RecordLoader.REPAIRING == result)
+        {
+            return mayOvertake() && drop(first, null);
+        }
         if (RecordLoader.LOADED != result && RecordLoader.LOST != result)
         {
             return false;
@@ -373,14 +414,7 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         final RecordView timer = RecordLoader.LOADED == result ? records.timer() : null;
         if (first.isRecall())
         {
-            if (0 == recallCount)
-            {
-                recalledTopics.clear();
-            }
-
-            recalledTopics.add(null == timer ? ANY_TOPIC : TimerRecords.recalledTopicId(timer));
-            recalled.setAfter(first.dueMs, first.order);
-            recallCount++;
+            takeRecall(first, timer);
             return true;
         }
 
@@ -399,10 +433,25 @@ public final class TimerCoordinator implements Feature.Timed, WaitingSpace.Holde
         return records.deliver(first, topic.queueForWaiting(timer.queueId())) > 0;
     }
 
+    /** @param timer null if the record of the recall is lost. */
+    private void takeRecall(final TimerKey first, final RecordView timer)
+    {
+        if (0 == recallCount)
+        {
+            recalledTopics.clear();
+        }
+
+        recalledTopics.add(null == timer ? ANY_TOPIC : TimerRecords.recalledTopicId(timer));
+        recalled.setAfter(first.dueMs, first.order);
+        recallCount++;
+        countedRecalls += null != timer && TimerRecords.isSurplus(timer) ? 0 : 1;
+    }
+
     private boolean drop(final TimerKey message, final RecordView timer)
     {
-        final boolean isDropped = records.drop(message, timer, recallCount) > 0;
+        final boolean isDropped = records.drop(message, timer, countedRecalls) > 0;
         recallCount = isDropped ? 0 : recallCount;
+        countedRecalls = isDropped ? 0 : countedRecalls;
         return isDropped;
     }
 }

@@ -38,7 +38,7 @@ final class TimerIndex
     private TimerSpan[] sweptSpans;
     private long sweptMinPosition;
     private long seenRepairCount;
-    private boolean awaitsRepair;
+    private long seenResultCount;
 
     TimerIndex(
         final TimerTable table,
@@ -59,7 +59,6 @@ final class TimerIndex
     /** Do a step towards a position that is committed; returns false if it has all timers before that. */
     boolean follow(final long commitPosition, final long limitPosition)
     {
-        awaitsRepair = false;
         unchecked = null == unchecked ? new ArrayDeque<>(files.list()) : unchecked;
         if (!unchecked.isEmpty())
         {
@@ -73,6 +72,14 @@ final class TimerIndex
             seenRepairCount = repairCount;
             runs.values().stream().filter((run) -> run.hasGap).toList().forEach(this::rewind);
         }
+        final long resultCount = log.repairs().resultCount();
+        if (resultCount != seenResultCount)
+        {
+            seenResultCount = resultCount;
+            runs.values().stream().filter((run) -> TimerScanner.NOTHING_HIDDEN != run.hiddenPosition).toList()
+                .forEach(this::rewind);
+        }
+
         final TimerSpan[] spans = table.spans();
         if (spans != sweptSpans || log.minPosition() != sweptMinPosition)
         {
@@ -109,6 +116,7 @@ final class TimerIndex
     /** Offer the keys of a run to a load; returns false if the run was damaged, so that the index lacks timers. */
     boolean search(final TimerRun run, final TimerLoad load)
     {
+        load.hiddenPosition = Math.max(load.hiddenPosition, run.hiddenPosition);
         if (null != run.keys)
         {
             for (int i = 0; i < run.keys.size(); i++)
@@ -124,12 +132,6 @@ final class TimerIndex
             return false;
         }
         return true;
-    }
-
-    /** Whether the last step of {@link #follow} has ended at a damaged record. */
-    boolean awaitsRepair()
-    {
-        return awaitsRepair;
     }
 
     /** Read the part of the log of a run again. */
@@ -177,7 +179,11 @@ final class TimerIndex
             open.keys.add(scanner.key);
         }
 
-        awaitsRepair = scanner.awaitsRepair();
+        if (scanner.awaitsRepair())
+        {
+            scanner.skipAwaited();
+        }
+        open.hiddenPosition = Math.max(open.hiddenPosition, scanner.hiddenPosition());
         open.hasGap |= scanner.hasSkipped();
         indexedPosition = scanner.cursor();
         open.endPosition = indexedPosition;

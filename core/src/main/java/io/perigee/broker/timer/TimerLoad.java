@@ -13,6 +13,8 @@ final class TimerLoad extends LoaderRequest
     long endPosition;
     /** Whether the first keys may be due soon. */
     boolean isUrgent;
+    /** Part of the answer: the greatest {@link TimerScanner#hiddenPosition()} of the runs. */
+    long hiddenPosition;
 
     TimerLoad(final int maxKeys)
     {
@@ -24,6 +26,7 @@ final class TimerLoad extends LoaderRequest
         from.set(first);
         endPosition = newEndPosition;
         isUrgent = isNeededSoon;
+        hiddenPosition = TimerScanner.NOTHING_HIDDEN;
         keys.clear();
         keys.limit.set(limit);
         submit();

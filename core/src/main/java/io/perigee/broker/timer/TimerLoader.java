@@ -134,16 +134,11 @@ public final class TimerLoader implements Duty
                 // Later timers do not delay the answer.
                 searchStartNs = nowNs;
                 lastStepNs = nowNs;
-                return write(nowNs) + (index.follow(commitPosition, served.endPosition) ? stepCount() :
+                return write(nowNs) + (index.follow(commitPosition, served.endPosition) ? 1 :
                     transition(State.SEARCHING));
             }
         }
-        return write(nowNs) + (index.follow(commitPosition, commitPosition) ? stepCount() : 0);
-    }
-
-    private int stepCount()
-    {
-        return index.awaitsRepair() ? 0 : 1;
+        return write(nowNs) + (index.follow(commitPosition, commitPosition) ? 1 : 0);
     }
 
     private int prefetchQueued()

@@ -33,6 +33,8 @@ final class TimerQueue
     private long requestedPosition;
     /** The open load reads the records before this position from their segments. */
     private long loadLimit;
+    /** The greatest of its loads. */
+    private long hiddenPosition;
 
     TimerQueue(final TimerLoader loader, final CommitLog log)
     {
@@ -56,7 +58,8 @@ final class TimerQueue
     /** @param hasTimers whether the log has any after the cursor. */
     void begin(final TimerKey cursor, final boolean hasTimers)
     {
-        load.end();
+        clear();
+        hiddenPosition = TimerScanner.NOTHING_HIDDEN;
         prefetchedPosition = log.prefetchLimit();
         requestedPosition = prefetchedPosition;
         complete.set(heap.limit.set(cursor));
@@ -142,6 +145,18 @@ final class TimerQueue
         }
     }
 
+    /** Whether it may lack timers whose records wait for a repair. */
+    boolean hasGap()
+    {
+        return TimerScanner.NOTHING_HIDDEN != hiddenPosition;
+    }
+
+    /** Whether one of those may be the recall of a message. */
+    boolean mayLackRecall(final TimerKey timer)
+    {
+        return timer.order < hiddenPosition;
+    }
+
     /** Whether the record of one of its timers is in memory outside the tail window. */
     boolean isPrefetched(final TimerKey timer)
     {
@@ -184,6 +199,7 @@ final class TimerQueue
     private void takeAnswer()
     {
         final TimerHeap keys = load.keys;
+        hiddenPosition = Math.max(hiddenPosition, load.hiddenPosition);
         prefetchedPosition = Math.min(prefetchedPosition, loadLimit);
         requestedPosition = Math.min(requestedPosition, loadLimit);
         for (int i = 0; i < keys.size(); i++)

@@ -19,7 +19,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *                the position that has failed
  *
  *   a recall     TIMER or TIMER_COPY with the topic id 0; tagHash and userFlag are the order of its message, i64;
- *                 a negative born time is the negated id of the only topic whose message it may recall
+ *                 a negative born time is the negated id of the only topic whose message it may recall;
+ *                 a reconsume count of -1 marks a surplus one, which does not lower the number of waiting messages
  *   a remnant    TIMER_COPY of a recalled message, without its payload and with a reconsume count of -1;
  *                bornDelayMs and producerId are higher by the length that it has dropped
  *   TIMER_MARK   topicId: of a message that is dropped, or 0. Body: due time i64 and order i64 of the cursor,
@@ -32,6 +33,7 @@ public final class TimerRecords
     static final int RECALLS = 0;
     /** Of a recall that is not limited to a topic. */
     static final int ANY_TOPIC = 0;
+    static final int RECALL_LENGTH = RecordLayout.maxRecordLength(0);
 
     static final int CURSOR_DUE = 0;
     static final int CURSOR_ORDER = 1;
@@ -86,6 +88,17 @@ public final class TimerRecords
         timer.bornTimestampMs = ANY_TOPIC == topicId ? Math.max(0, timer.bornTimestampMs) : -topicId;
     }
 
+    /** Mark a recall whose message may be recalled or deleted already. */
+    static void surplus(final RecordFields recall, final boolean isSurplus)
+    {
+        recall.reconsumeCount = isSurplus ? -1 : 0;
+    }
+
+    static boolean isSurplus(final RecordView recall)
+    {
+        return recall.reconsumeCount() < 0;
+    }
+
     /** The only topic whose message a recall may end, or {@link #ANY_TOPIC}. */
     static int recalledTopicId(final RecordView recall)
     {
@@ -117,7 +130,7 @@ public final class TimerRecords
 
     static boolean isRemnant(final RecordView timer)
     {
-        return timer.reconsumeCount() < 0;
+        return RECALLS != timer.topicId() && timer.reconsumeCount() < 0;
     }
 
     /** By how much a copy is shorter than its source. */

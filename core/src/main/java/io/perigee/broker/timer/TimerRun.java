@@ -12,6 +12,8 @@ final class TimerRun
     long endPosition;
     /** Whether lost records were left out. Such a run is rebuilt after a repair, and after a start. */
     boolean hasGap;
+    /** The greatest {@link TimerScanner#hiddenPosition()} of its gaps. */
+    long hiddenPosition = TimerScanner.NOTHING_HIDDEN;
     /** Start and CRC of its last record, which tie the file to the log. */
     long lastPosition;
     int lastCrc;

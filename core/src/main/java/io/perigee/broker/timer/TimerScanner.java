@@ -7,13 +7,15 @@ import io.perigee.journal.log.RepairingReader;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordView;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Finds the timers in a part of a segment. It stops at damage, unless no replica has the record. Part of the
- * {@link TimerLoader}.
+ * Finds the timers in a part of a segment. Part of the {@link TimerLoader}.
  */
 final class TimerScanner
 {
+    static final long NOTHING_HIDDEN = -1;
+
     /** Bytes that are read in one step; the last record may exceed them. */
     private static final int STEP_LENGTH = 256 * 1024;
 
@@ -25,6 +27,7 @@ final class TimerScanner
     private final RepairingReader repairing;
     private final ErrorHandler errorHandler;
     private final RecordView record = new RecordView();
+    private final UnsafeBuffer header = new UnsafeBuffer(new byte[Integer.BYTES]);
     private long cursor;
     private long endPosition;
     private long stepEndPosition;
@@ -32,6 +35,7 @@ final class TimerScanner
     private int lastCrc;
     private boolean awaitsRepair;
     private boolean hasSkipped;
+    private long hiddenPosition;
 
     TimerScanner(final CommitLog log, final ErrorHandler errorHandler)
     {
@@ -46,12 +50,13 @@ final class TimerScanner
     {
         awaitsRepair = false;
         hasSkipped = false;
+        hiddenPosition = NOTHING_HIDDEN;
         cursor = position;
         endPosition = newEndPosition;
         stepEndPosition = Math.min(endPosition, position + STEP_LENGTH);
     }
 
-    /** Go to the next timer; false at the end of the step. */
+    /** Go to the next timer; false at the end of the step, or at a record that waits for a repair. */
     boolean next()
     {
         while (cursor < stepEndPosition)
@@ -76,7 +81,7 @@ final class TimerScanner
             }
             else
             {
-                cursor = RepairingReader.LOST == length ? skip(position) : endPosition;
+                cursor = RepairingReader.LOST == length ? skipLost(position) : endPosition;
             }
         }
         return false;
@@ -105,10 +110,30 @@ final class TimerScanner
         return awaitsRepair;
     }
 
-    /** Whether this step has left out lost records. */
+    /** Whether this step has left out damaged records. */
     boolean hasSkipped()
     {
         return hasSkipped;
+    }
+
+    /** Move past the damage at which this step has ended. */
+    void skipAwaited()
+    {
+        final long position = cursor;
+        cursor = skip(position);
+        // If the length in its header leads to the next record, the damage is a single record.
+        final boolean isOtherRecord = TimerRecords.RECALL_LENGTH != cursor - position &&
+            reader.copy(position, header.capacity(), header, 0) && RecordLayout.length(header, 0) == cursor - position;
+        hiddenPosition = isOtherRecord ? 0 : cursor;
+    }
+
+    /**
+     * {@link #NOTHING_HIDDEN} unless this step has left out records that wait for a repair. Those may then include the
+     * recalls of the messages before this position.
+     */
+    long hiddenPosition()
+    {
+        return hiddenPosition;
     }
 
     /** Read a record into memory; the result is that of {@link RepairingReader#read}. */
@@ -128,10 +153,15 @@ final class TimerScanner
         reader.release();
     }
 
+    private long skipLost(final long position)
+    {
+        errorHandler.onError(repairing.loss("a delayed message may be lost", "send the message again", position));
+        return skip(position);
+    }
+
     private long skip(final long position)
     {
         hasSkipped = true;
-        errorHandler.onError(repairing.loss("a delayed message may be lost", position));
         final long found = log.newScanner().search(position + RecordLayout.ALIGNMENT, endPosition);
         return LogScanner.NOT_FOUND == found ? endPosition : found;
     }

@@ -7,7 +7,6 @@ import io.perigee.broker.metadata.RowType;
 import io.perigee.broker.metadata.RowWriter;
 import io.perigee.broker.topic.TopicTable;
 import io.perigee.broker.topic.TopicTotal;
-import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
 import io.perigee.journal.record.RecordView;
 
@@ -27,8 +26,6 @@ import java.util.stream.Stream;
  */
 public final class TimerTable implements ReplicatedTable
 {
-    private static final int RECALL_LENGTH = RecordLayout.maxRecordLength(0);
-
     /** The timers up to this key are delivered or dropped. */
     final TimerKey cursor = new TimerKey().setBefore(0);
     /** The timers before this position have copies, if they still wait. */
@@ -158,7 +155,7 @@ public final class TimerTable implements ReplicatedTable
     /** Length of the records that wait. */
     long lengthBytes()
     {
-        return lengthBytes + recalls * RECALL_LENGTH + uncommittedLength - recalled.lengthBytes();
+        return lengthBytes + recalls * TimerRecords.RECALL_LENGTH + uncommittedLength - recalled.lengthBytes();
     }
 
     /** Any thread. They cover the records before a commit position that was read earlier. */
@@ -186,7 +183,7 @@ public final class TimerTable implements ReplicatedTable
     {
         TimerRecords.key(record, position, key);
         timeMs = Math.max(timeMs, key.dueMs - TimerRecords.delayMs(record));
-        recalls += key.isRecall() ? 1 : 0;
+        recalls += key.isRecall() && !TimerRecords.isSurplus(record) ? 1 : 0;
         add(record.topicId(), 1, record.length());
         uncommittedLength = Math.max(0, uncommittedLength - (key.isRecall() ? 0 : record.length()));
         enter(position, position + record.length());

@@ -15,15 +15,22 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 /**
  * Appends the records that deliver, drop and move timers, and has the state of the {@link TimerTable} as of the end of
  * the log. Part of the sequencer.
+ * <p>
+ * While a timer waits for a repair, the cursor stays before it and later timers overtake it. Each of those is stored as
+ * a plain message together with its recall, so every leader drops the timer when the cursor reaches it.
  */
 final class TimerWriter
 {
     final TimerKey cursor = new TimerKey();
+    /** The last message that has had its turn while overtaking. */
+    private final TimerKey passed = new TimerKey();
     long movedPosition;
+    boolean isOvertaking;
 
     private final RecordWriter writer;
     private final LoadedMessage stored;
     private final RecordFields fields = new RecordFields();
+    private final RecordFields recall = new RecordFields();
     private final TimerClock clock;
     private final UnsafeBuffer mark = new UnsafeBuffer(new byte[TimerRecords.MARK_LENGTH]);
     private long clockOffsetMs;
@@ -40,6 +47,19 @@ final class TimerWriter
         cursor.set(table.cursor);
         movedPosition = table.movedPosition;
         clockOffsetMs = table.clockOffsetMs;
+    }
+
+    /** Continue at the cursor. */
+    void rewind()
+    {
+        isOvertaking = false;
+        passed.set(cursor);
+    }
+
+    /** Whether a timer has not had its turn, and has no copy. */
+    boolean waits(final TimerKey key)
+    {
+        return key.position() >= movedPosition && cursor.isBefore(key) && passed.isBefore(key);
     }
 
     /** Read a timer for the next delivery or copy, as {@link LoadedMessage#read} does. */
@@ -79,6 +99,12 @@ final class TimerWriter
      */
     long drop(final TimerKey key, final RecordView timer, final long recalls)
     {
+        if (isOvertaking)
+        {
+            passed.setAfter(key.dueMs, key.order);
+            return writer.appendPosition();
+        }
+
         return mark(key.dueMs, key.order, movedPosition,
             null == timer ? 0 : timer.topicId(), null == timer ? 0 : timer.length(), recalls);
     }
@@ -86,6 +112,11 @@ final class TimerWriter
     /** Append the timer that was read last as a message of a queue, which moves the cursor past it. */
     long deliver(final TimerKey key, final TopicQueue queue)
     {
+        if (isOvertaking)
+        {
+            return overtake(key, queue);
+        }
+
         final long marked = key.dueMs - cursor.dueMs > Integer.MAX_VALUE ?
             mark(key.dueMs, -1, movedPosition, 0, 0, 0) : 0;
         fields.copyOf(timer()).inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
@@ -109,6 +140,19 @@ final class TimerWriter
         }
         final long end = writer.appendCopy(stored, TimerRecords.copy(fields, key.order, sourceEndPosition));
         movedPosition = end > 0 ? sourceEndPosition : movedPosition;
+        return end;
+    }
+
+    private long overtake(final TimerKey key, final TopicQueue queue)
+    {
+        fields.copyOf(timer()).inQueue(queue.topicId(), queue.queueId(), queue.nextAppendOffset);
+        TimerRecords.recall(TimerRecords.timer(recall, key.dueMs, key.dueMs), key.order, TimerRecords.ANY_TOPIC);
+        final long end = writer.appendCopy(stored, fields, recall);
+        if (end > 0)
+        {
+            queue.nextAppendOffset++;
+            passed.setAfter(key.dueMs, key.order);
+        }
         return end;
     }
 

@@ -63,7 +63,8 @@ final class Transaction
 
     RecordLoad load()
     {
-        load = null == load ? new RecordLoad(() -> "the message of " + this) : load;
+        load = null == load ? new RecordLoad(() -> "the message of " + this,
+            "send the message without a transaction if the producer has committed its local one") : load;
         return load;
     }
 

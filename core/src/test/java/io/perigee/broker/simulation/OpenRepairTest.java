@@ -1,13 +1,21 @@
 package io.perigee.broker.simulation;
 
+import io.perigee.broker.LogAccess;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
+import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.protocol.ReplicaRole;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Readers that must not wait for a repair that cannot end. */
 class OpenRepairTest extends WaitingFixture
@@ -28,36 +36,134 @@ class OpenRepairTest extends WaitingFixture
         assertEquals(List.of("read", "next"), bodies);
     }
 
-    @Test
-    void shouldNotWaitForANewSlaveThatCannotCopyTheRecord()
+    @ParameterizedTest
+    @CsvSource({"true, 97", "false, 97", "true, 1", "false, 16"})
+    void shouldCopyPastRecordsThatNoReplicaHas(final boolean isRaft, final int offset)
+    {
+        start(isRaft);
+        final long position = send("lost", 0);
+        send("plain", 0);
+        fill(4);
+        for (final SimulatedReplica replica : set.replicas)
+        {
+            flip(replica, position + offset);
+            flip(replica, SEGMENT_LENGTH + RecordLayout.TERM_OFFSET);
+        }
+        other = set instanceof ReplicaSet pair ? pair.add(ReplicaRole.SLAVE, (ctx) -> {}) : other;
+        replaceDisk();
+        awaitNotice(other, "copying the damaged record at position " + position);
+        send("later", 0);
+        set.await(() -> other.isReady() && other.durablePosition() == writer.endPosition(), "the copy has stopped");
+
+        set.pass(SECOND_NS);
+        writer.close();
+        expect("plain", "later");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldNameTheFixForAReplicaThatLagsBeforeALostRecord(final boolean isRaft)
+    {
+        start(isRaft);
+        ReplicationFixture.stop(other);
+        final long position = send("lost", 0);
+        send("plain", 0);
+        fill(3);
+        set.replicas.stream().filter((replica) -> other != replica).forEach((replica) -> damage(replica, position));
+        other.isHeld = false;
+
+        awaitNotice(other, "with an empty directory");
+        expect("plain");
+        replaceDisk();
+        set.awaitEqualLogs();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRepairASlaveFromAnotherOne(final boolean hasMaster)
     {
         start(false);
-        final long position = send("lost", 0);
-        send("plain", 0);
+        ((ReplicaSet)set).add(ReplicaRole.SLAVE, (ctx) -> {});
+        final long position = send("plain", 0);
         fill(3);
-        set.replicas.forEach((replica) -> damage(replica, position));
-        final SimulatedReplica added = ((ReplicaSet)set).add(ReplicaRole.SLAVE, (ctx) -> {});
-        set.await(() -> added.notices.toString().contains("is damaged"), "the copy goes on");
+        damage(writer, position);
+        damage(other, position);
+        if (!hasMaster)
+        {
+            ReplicationFixture.stop(writer);
+        }
 
-        expect("plain");
+        LogAccess.of(other.broker()).repairs().request(position);
+        awaitNotice(other, "repaired the log");
+        assertFalse(other.notices.toString().contains("no other replica"), other.notices::toString);
     }
 
-    @Test
-    void shouldNotWaitForAMemberThatCannotCopyTheRecord()
+    @ParameterizedTest
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    void shouldDeliverLaterTimersOnceWhileOneWaitsForAReplica(final boolean isRaft, final boolean isIndexLost)
     {
-        start(true);
-        final long position = send("lost", 0);
-        send("plain", 0);
+        start(isRaft);
+        send("second", 4_100);
+        final long position = send("first", 4_000);
+        send("recalled", 4_100);
+        recall();
         fill(3);
-        set.replicas.forEach((replica) -> damage(replica, position));
-        ((RaftSet)set).replaceDisk(other);
-        set.await(() -> other.notices.toString().contains("is damaged"), "the copy goes on");
+        damageAllButOther(position + 97, isIndexLost);
 
-        expect("plain");
+        expect("second");
+        writer.close();
+        send("third", 100);
+        expect("second", "third");
+
+        other.isHeld = false;
+        expect("second", "third", "first");
+        send("last", 100);
+        expect("second", "third", "first", "last");
+        assertEquals(0, client.admin().describeReplica().storage().delayedMessages());
     }
 
-    private static void damage(final SimulatedReplica replica, final long position)
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldHoldAMessageWhoseRecallWaitsForAReplica(final boolean isIndexLost)
     {
-        replica.storage.flipBit(replica.log().segment(position & -SEGMENT_LENGTH), position % SEGMENT_LENGTH + 97, 0);
+        start(false);
+        send("recalled", 4_000);
+        final long position = recall();
+        send("later", 4_000);
+        fill(3);
+        damageAllButOther(position + RecordLayout.TERM_OFFSET, isIndexLost);
+
+        expect("later");
+        other.isHeld = false;
+        awaitNotice(writer, "repaired the log");
+        send("last", 100);
+        expect("later", "last");
+    }
+
+    private void damageAllButOther(final long position, final boolean isIndexLost)
+    {
+        ReplicationFixture.stop(other);
+        for (final SimulatedReplica replica : set.replicas.stream().filter((each) -> other != each).toList())
+        {
+            flip(replica, position);
+            if (isIndexLost)
+            {
+                replica.close();
+                lose(replica, DirectoryLayout.TIMERS);
+            }
+        }
+    }
+
+    private void replaceDisk()
+    {
+        if (set instanceof RaftSet group)
+        {
+            group.replaceDisk(other);
+        }
+        else
+        {
+            other.die(false, 0);
+            other.storage = new SimulatedStorageIo();
+        }
     }
 }

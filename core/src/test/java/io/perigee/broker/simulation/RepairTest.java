@@ -1,6 +1,5 @@
 package io.perigee.broker.simulation;
 
-import io.perigee.broker.history.LogComparison;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.storage.DirectoryLayout;
@@ -102,16 +101,15 @@ class RepairTest extends WaitingFixture
     }
 
     @Test
-    void shouldReportDamageInTheTailWindow()
+    void shouldReadTheSegmentAfterDamageInTheTailWindow()
     {
         start(true);
         final long position = send("delayed", 2_000);
         fill(0);
         writer.storage.flipBit(SimulatedReplica.DIRECTORY.resolve(DirectoryLayout.WINDOW_FILE), position + 97, 0);
 
-        set.await(() -> writer.notices.toString().contains("restart this broker"), "there is no report");
-        writer.close();
         expect("delayed");
+        awaitNotice(writer, "check the memory");
     }
 
     @ParameterizedTest
@@ -160,17 +158,5 @@ class RepairTest extends WaitingFixture
 
         set.pass(3 * SECOND_NS);
         expect("next", "last");
-    }
-
-    private static void damage(final SimulatedReplica replica, final long position)
-    {
-        final LogComparison log = new LogComparison(replica.storage, SimulatedReplica.DIRECTORY, SEGMENT_LENGTH);
-        replica.storage.flipBit(log.segment(position & -SEGMENT_LENGTH), position % SEGMENT_LENGTH + 97, 0);
-    }
-
-    private static void lose(final SimulatedReplica replica, final String directory)
-    {
-        replica.storage.files().stream().filter((file) -> file.toString().contains('/' + directory + '/'))
-            .forEach(replica.storage::lose);
     }
 }

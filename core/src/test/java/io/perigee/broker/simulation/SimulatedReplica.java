@@ -308,6 +308,7 @@ public final class SimulatedReplica extends SimulatedServer
     private void onNotice(final String notice)
     {
         notices.add(notice);
+        hasBadDisk |= notice.contains("copying the damaged record");
         Stream.concat(NOTICES.entrySet().stream(), MEMBER_NOTICES.entrySet().stream())
             .filter((known) -> notice.contains(known.getKey())).map(Map.Entry::getValue).sorted().forEach(this::record);
     }
@@ -330,6 +331,7 @@ public final class SimulatedReplica extends SimulatedServer
     {
         return hasBadDisk && error instanceof JournalException fault && (JournalException.Kind.FULL == fault.kind() ||
             fault.getMessage().contains("built again") || fault.getMessage().contains("not served") ||
+            fault.getMessage().contains("cannot be applied") ||
             lostPositions.stream().anyMatch((position) -> fault.getMessage().contains("position " + position + " ")));
     }
 }

@@ -43,6 +43,7 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
     /** Of the last answer. */
     ErrorCode status;
     private long position;
+    private long dueTime;
     private Publisher publisher;
     private Publisher filler;
 
@@ -82,6 +83,37 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
         assertTrue(shop.awaitAnswers(Duration.ofSeconds(5)));
         shop.close();
         return client.admin().halfMessage(transactionId).record().position();
+    }
+
+    static void damage(final SimulatedReplica replica, final long position)
+    {
+        flip(replica, position + 97);
+    }
+
+    static void flip(final SimulatedReplica replica, final long position)
+    {
+        replica.storage.flipBit(replica.log().segment(position & -SEGMENT_LENGTH), position % SEGMENT_LENGTH, 0);
+    }
+
+    static void lose(final SimulatedReplica replica, final String directory)
+    {
+        replica.storage.files().stream().filter((file) -> file.toString().contains('/' + directory + '/'))
+            .forEach(replica.storage::lose);
+    }
+
+    void awaitNotice(final SimulatedReplica replica, final String text)
+    {
+        set.await(() -> replica.notices.toString().contains(text), "there is no report");
+    }
+
+    /** Recall the message that was sent last, and return the position of the recall. */
+    long recall()
+    {
+        status = null;
+        set.await(() -> publisher.poll() >= 0 && publisher.recall(dueTime, position) > 0, "nothing is sent");
+        set.await(() -> publisher.poll() >= 0 && null != status, "a recall has no answer");
+        assertEquals(ErrorCode.OK, status);
+        return position;
     }
 
     void fill(final int segmentCount)
@@ -146,6 +178,7 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
         {
             status = ErrorCode.of(code);
             position = at;
+            dueTime = offset;
         });
     }
 

@@ -179,6 +179,18 @@ public final class CommitLog implements AutoCloseable
         return window.prefetchLimit();
     }
 
+    /** Whether readers take a record from the tail window. Any agent. */
+    public boolean isInWindow(final long position)
+    {
+        return window.holds(position);
+    }
+
+    /** Let readers take the records before a committed and durable position from the segments. One agent. */
+    public void bypassWindow(final long endPosition)
+    {
+        window.bypass(endPosition);
+    }
+
     /** Position from which the log is in memory: readers of anything before it may wait for the disk. */
     public long windowPosition()
     {

@@ -210,6 +210,12 @@ public final class LogIdentity
         return null != promotion && promotion.parentId == replaced.logId ? promotion.position : -1;
     }
 
+    /** Id of the log before the last promotion; 0 without one. */
+    public long replacedLogId()
+    {
+        return null == promotion ? 0 : promotion.parentId;
+    }
+
     /** End of the log at its last promotion; 0 without one. */
     public long promotionPosition()
     {

@@ -117,6 +117,36 @@ public final class LogReader implements AutoCloseable
         return next(limit, false);
     }
 
+    /**
+     * {@link #next(long)} for a reader that can neither skip a record nor wait for its repair. Only records that have
+     * left the tail window are verified.
+     *
+     * @throws JournalException of kind CORRUPT at a damaged record.
+     */
+    public int nextVerified(final long limit)
+    {
+        final int result = next(limit, true);
+        if (DAMAGED == result)
+        {
+            throw damageAfterCheckpoint(cursor);
+        }
+        return result;
+    }
+
+    /** The reason to stop at the record that was just found damaged, for a reader that cannot wait for a repair. */
+    public JournalException damageAfterCheckpoint(final long damagedPosition)
+    {
+        return damageAfterCheckpoint(damagedPosition, "cannot be applied");
+    }
+
+    JournalException damageAfterCheckpoint(final long damagedPosition, final String state)
+    {
+        return new JournalException(JournalException.Kind.CORRUPT, "the log is damaged after the last checkpoint: " +
+            "the record at position " + damagedPosition + " in " + fileName(damagedPosition) + " " + defect +
+            ", and " + state + ": check the device and start the broker again, which repairs the record or names the " +
+            "position for --accept-loss-from").at(damagedPosition);
+    }
+
     /** @param verifies whether a record in a segment is verified. The cursor stays at one that is {@link #DAMAGED}. */
     int next(final long limit, final boolean verifies)
     {

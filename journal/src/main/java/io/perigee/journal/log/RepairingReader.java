@@ -64,10 +64,7 @@ public final class RepairingReader
         awaitedCount = log.repairs().resultCount();
         if (!log.repairs().request(awaitedPosition))
         {
-            throw new JournalException(JournalException.Kind.CORRUPT, "the log is damaged after the last checkpoint: " +
-                "the record at position " + awaitedPosition + " in " + reader.fileName(awaitedPosition) + " " +
-                reader.defect() + ", and no replica has it: check the device, and restore the file from a backup")
-                .at(awaitedPosition);
+            throw reader.damageAfterCheckpoint(awaitedPosition, "no replica has it");
         }
         return REPAIRING;
     }
@@ -100,12 +97,13 @@ public final class RepairingReader
      * The report of the last read, whose result was {@link #LOST}.
      *
      * @param effect such as "a delayed message is lost".
+     * @param fix    such as "send the message again".
      */
-    public JournalException loss(final String effect, final long position)
+    public JournalException loss(final String effect, final String fix, final long position)
     {
         return new JournalException(JournalException.Kind.INVALID, effect + ": the record at position " + position +
             " in " + reader.fileName(position) + " " + reader.defect() + ", and no replica has it: check the device, " +
-            "and send the message again; 'journal dump' shows it in a backup");
+            "and " + fix + "; 'journal dump' shows the record in a backup");
     }
 
     private int resultOf(final int length, final long position)

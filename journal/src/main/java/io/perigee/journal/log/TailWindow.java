@@ -47,6 +47,8 @@ public final class TailWindow implements AutoCloseable
     private final int length;
     /** Of this process, or of the last cut. */
     private volatile long startPosition;
+    /** Records before it are read from the segments, because one of them is damaged here. */
+    private volatile long intactPosition;
     /** The appender may write up to here. Set before it does, so that readers notice what they have lost. */
     private final AtomicLong reservedPosition = new AtomicLong();
     /** End of the records that are in the segments. The flusher writes the page there again. */
@@ -281,6 +283,11 @@ public final class TailWindow implements AutoCloseable
         return writtenPosition.getAcquire();
     }
 
+    void bypass(final long endPosition)
+    {
+        intactPosition = endPosition;
+    }
+
     /** A reader is behind the window: keep in memory what is written until it may have caught up. */
     void cacheForReaders()
     {
@@ -301,13 +308,14 @@ public final class TailWindow implements AutoCloseable
     {
         VarHandle.acquireFence();
         final long distance = reservedPosition.getAcquire() - position;
-        return distance > 0 && distance <= length && position >= startPosition;
+        return distance > 0 && distance <= length && position >= startPosition && position >= intactPosition;
     }
 
     /** First position that is here, and stays long enough for a reader that starts now. */
     long firstPosition()
     {
-        return Math.max(startPosition, reservedPosition.getAcquire() - length + length / MARGIN_DIVISOR);
+        return Math.max(
+            Math.max(startPosition, intactPosition), reservedPosition.getAcquire() - length + length / MARGIN_DIVISOR);
     }
 
     /** End of the records that are not here, or leave soon and are in the segments. */

@@ -67,7 +67,7 @@ public final class LogCopy implements AutoCloseable
      */
     public Path setAside(final LogIdentity identity)
     {
-        final Path aside = directory.resolve(DirectoryLayout.ASIDE).resolve(Long.toHexString(identity.logId()));
+        final Path aside = asideDirectory(directory, identity.logId());
         for (final String name : List.of(DirectoryLayout.COMMIT_LOG, DirectoryLayout.SNAPSHOTS))
         {
             move(storageIo.list(directory.resolve(name)), directory.resolve(name), aside.resolve(name));
@@ -146,7 +146,12 @@ public final class LogCopy implements AutoCloseable
         }
 
         final long next = RecordLayout.nextPosition(records.endPosition(), segmentLength);
-        if (0 == (next & segmentLength - 1))
+        if (0 == (next & segmentLength - 1) && records.isDamaged())
+        {
+            // A copy can continue only after a valid record.
+            closeSegment();
+        }
+        else if (0 == (next & segmentLength - 1))
         {
             store(next, RecordLayout.crc(records.buffer(), records.offset()),
                 RecordLayout.term(records.buffer(), records.offset()), 0);
@@ -175,6 +180,11 @@ public final class LogCopy implements AutoCloseable
         chunkLength = 0;
     }
 
+    static Path asideDirectory(final Path dataDirectory, final long logId)
+    {
+        return dataDirectory.resolve(DirectoryLayout.ASIDE).resolve(Long.toHexString(logId));
+    }
+
     private void writeChunk()
     {
         final int length = (int)StoragePages.alignUp(chunkLength);
@@ -184,7 +194,7 @@ public final class LogCopy implements AutoCloseable
         chunkLength = 0;
     }
 
-    private void store(final long position, final int crc, final long term, final long storeTimestampMs)
+    private void closeSegment()
     {
         if (null != file)
         {
@@ -193,7 +203,11 @@ public final class LogCopy implements AutoCloseable
             close();
             storageIo.forceDirectory(segments);
         }
+    }
 
+    private void store(final long position, final int crc, final long term, final long storeTimestampMs)
+    {
+        closeSegment();
         final CheckpointWriter writer = CheckpointWriter.open(storageIo, directory);
         try
         {

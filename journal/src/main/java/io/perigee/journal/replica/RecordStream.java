@@ -29,6 +29,7 @@ public final class RecordStream
     private int lastCrc;
     private boolean isChainKnown;
     private boolean isVerified;
+    private boolean isDamaged;
 
     public RecordStream(final int segmentLength)
     {
@@ -84,11 +85,32 @@ public final class RecordStream
         return isVerified;
     }
 
+    /**
+     * Take the next few bytes in the place of a record, after a {@link #defect()} or a header with a wrong length. A
+     * valid record may follow them.
+     *
+     * @param limitPosition end of a later record.
+     */
+    public void acceptDamage(final long limitPosition)
+    {
+        final long remaining = Math.min(limitPosition, (position | segmentLength - 1) + 1) - position;
+        length = remaining > RecordLayout.HEADER_LENGTH ? RecordLayout.ALIGNMENT : (int)remaining;
+        defect = RecordDefect.NONE;
+        isVerified = true;
+        isDamaged = true;
+    }
+
+    /** Whether the next record consists of such bytes. */
+    public boolean isDamaged()
+    {
+        return isDamaged;
+    }
+
     /** Move past the record. */
     public void advance()
     {
         lastCrc = RecordLayout.crc(buffer, offset());
-        isChainKnown = true;
+        isChainKnown = !isDamaged;
         moveTo(endPosition());
     }
 
@@ -137,6 +159,7 @@ public final class RecordStream
         position = RecordLayout.nextPosition(endPosition, segmentLength);
         length = 0;
         isVerified = false;
+        isDamaged = false;
     }
 
     private void makeRoom(final int addedLength)

@@ -1,6 +1,7 @@
 package io.perigee.broker.everything.fault;
 
 import io.perigee.broker.LogAccess;
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.Stored;
 import io.perigee.broker.simulation.BrokerSet;
 import io.perigee.broker.simulation.RaftSet;
@@ -36,19 +37,27 @@ final class Damage extends Fault
     Damage(final Scene scene)
     {
         super(scene);
-        // A new replica cannot copy past a lost record.
+        // After a promotion a record counts as lost only when the earlier replicas are given up.
         hitsAllCopies = !(cluster.set instanceof BrokerSet) && 0 == random.nextInt(3) && !mayLoseCopies() &&
-            !scene.has(FaultKind.NEW_REPLICA) && !scene.has(FaultKind.PROMOTION);
+            !scene.has(FaultKind.PROMOTION);
         isScrubbed = 0 == random.nextInt(4);
         cluster.addSettings((ctx) -> ctx.journal().set(JournalContext.SCRUB_RATE, isScrubbed ? 8L << 20 : 0L));
+        // A new replica copies the lost records, and reports them too.
+        cluster.addSettings((ctx) -> replicas.stream()
+            .filter((each) -> hitsAllCopies && null != victim && victim != each)
+            .forEach((each) -> each.lostPositions.addAll(victim.lostPositions)));
+        if (scene.has(FaultKind.PROMOTION) && mayLoseCopies())
+        {
+            cluster.addSettings((ctx) -> ctx.set(BrokerContext.SLAVE_ABSENCE, SECONDS.toNanos(10)));
+        }
         world.operator.requireTopic(Flood.TOPIC, 1);
     }
 
     @Override
     public boolean inject()
     {
-        // A promotion sets the files of the old master aside, which may have the only intact copy.
-        if (scene.has(FaultKind.PROMOTION))
+        // The victim may become the master, and a wipe then destroys the only intact copy.
+        if (scene.has(FaultKind.PROMOTION) && scene.has(FaultKind.WIPE))
         {
             return false;
         }
@@ -96,7 +105,7 @@ final class Damage extends Fault
         if (!isScrubbed && null != victim)
         {
             isScrubbed = true;
-            victim.die(false, 0);
+            replicas.stream().filter((each) -> each.hasBadDisk).forEach((each) -> each.die(false, 0));
         }
     }
 
