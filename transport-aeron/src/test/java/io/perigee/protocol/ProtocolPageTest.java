@@ -173,6 +173,7 @@ class ProtocolPageTest
                 case "int32" -> Integer.BYTES;
                 case "int64" -> Long.BYTES;
                 case "clusterName" -> BrokerRegisterDecoder.clusterLength();
+                case "clockSteps" -> GroupStartReplyDecoder.stepsEncodingLength();
                 default -> throw new AssertionError("no length for the type " + field.getAttribute("type"));
             })
             .sum();
