@@ -10,7 +10,6 @@ import io.perigee.gateway.remoting.Connection;
 import io.perigee.gateway.remoting.Refusal;
 import io.perigee.gateway.remoting.ResultCode;
 import io.perigee.gateway.request.Request;
-import io.perigee.gateway.session.GroupOffset;
 import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 import io.perigee.gateway.session.QueueReaders;
@@ -42,6 +41,7 @@ public final class BrokerGroups
     private final ClientTable clients;
     private final GroupSession session;
     private final QueueReaders readers;
+    private final StaleOffsets staleOffsets;
     private final Map<String, Map<QueueName, GroupQueue>> groups = new HashMap<>();
     private final Budget budget = new Budget(MAX_QUEUES);
 
@@ -57,6 +57,7 @@ public final class BrokerGroups
         this.clients = clients;
         session = new GroupSession(context, broker.name(), this::onSessionOpen);
         readers = new QueueReaders(context, session, memory);
+        staleOffsets = new StaleOffsets(loop, session, readers);
         loop.add((nowNs) -> readers.poll(nowNs) + session.poll(nowNs));
         loop.every(COMMIT_INTERVAL_MS, this::commitAndLeave);
         loop.every(FILTER_SCAN_INTERVAL_MS, readers::closeUnusedFilters);
@@ -105,18 +106,30 @@ public final class BrokerGroups
     }
 
     /**
-     * The queue of a request whose offset may be from before this gateway served the group. If the group was ever
-     * reset, or the topic may have been recreated, push consumers continue where a new member would start. Other
-     * consumers choose their offsets.
+     * The queue of a pull or commit whose offset may be from before this gateway served the group. A push consumer
+     * that could skip messages returns to the committed offset, or without one to 0. Other consumers choose theirs.
      */
-    GroupQueue resume(final Request request, final String group, final QueueName name)
+    GroupQueue resume(
+        final Request request, final String group, final QueueName name, final long offset, final boolean isPull)
     {
         final GroupQueue queue = queue(request.caller().owner(), group, name);
         final Connection connection = request.connection();
-        queue.checkOnce((stored) -> possibleReset(stored, name).thenCompose((offset) -> NONE == offset ?
-            completedFuture(NONE) :
-            clients.isPush(broker, group, connection).thenApply((isPush) -> isPush ? offset : NONE)));
+        queue.check(offset, isPull, (stored, highest) ->
+        {
+            if (NONE == stored.queueOffset() && hasPushConsumer(group))
+            {
+                // Without an offset, the next gateway would take the topic for a recreated one.
+                queue.advance(staleOffsets.firstPull(group, name));
+            }
+            return staleOffsets.isSuspect(queue.owner, group, name, stored, highest).thenCompose(
+                (isSuspect) -> isSuspect ? clients.isPush(broker, group, connection) : completedFuture(false));
+        });
         return queue;
+    }
+
+    StaleOffsets staleOffsets()
+    {
+        return staleOffsets;
     }
 
     boolean hasPushConsumer(final String group)
@@ -165,10 +178,10 @@ public final class BrokerGroups
             .thenCompose((ignored) -> groups.containsKey(group) ? completedFuture(null) : session.leave(group));
     }
 
-    private CompletableFuture<Long> possibleReset(final GroupOffset stored, final QueueName name)
+    private boolean hasOffset(final String group, final QueueName name)
     {
-        return NONE == stored.queueOffset() ? isYoung(name).thenApply((isYoung) -> isYoung ? 0 : NONE) :
-            completedFuture(stored.resetEpoch() > 0 ? stored.queueOffset() : NONE);
+        final GroupQueue queue = find(group, name);
+        return null != queue && queue.hasOffset();
     }
 
     private void refund(final GroupQueue queue)
@@ -184,6 +197,7 @@ public final class BrokerGroups
 
     private void commitAndLeave()
     {
+        staleOffsets.removeStarted(this::hasOffset);
         for (final String group : List.copyOf(groups.keySet()))
         {
             final Collection<GroupQueue> queues = groups.get(group).values();

@@ -8,6 +8,7 @@ import io.perigee.gateway.session.GroupSession;
 import io.perigee.gateway.session.QueueName;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -37,7 +38,9 @@ public final class GroupQueue
     private boolean isCurrent;
     private boolean isClosed;
     /** Null unless it is due with the next read of the offset. */
-    private Function<GroupOffset, CompletableFuture<Long>> check;
+    private Function<GroupOffset, CompletableFuture<Boolean>> check;
+    private long highestClientOffset;
+    private boolean hasPull;
     private boolean isChecked;
     private long unsentOffset = NONE;
     private long resetOffset = NONE;
@@ -71,15 +74,20 @@ public final class GroupQueue
     }
 
     /**
-     * Search for a reset from before this object, ahead of the next commit or pull.
+     * Check a client's offset before it takes effect. Commits lag, so the checks end only with the first pull.
      *
-     * @param missedReset returns its offset; negative for none.
+     * @param isStale of the stored offset and the clients' highest one; true counts as a reset to the stored one.
      */
-    void checkOnce(final Function<GroupOffset, CompletableFuture<Long>> missedReset)
+    void check(
+        final long offset,
+        final boolean isPull,
+        final BiFunction<GroupOffset, Long, CompletableFuture<Boolean>> isStale)
     {
         if (!isChecked)
         {
-            check = missedReset;
+            highestClientOffset = Math.max(highestClientOffset, offset);
+            hasPull |= isPull;
+            check = (fetched) -> isStale.apply(fetched, highestClientOffset);
             isCurrent = false;
         }
     }
@@ -180,6 +188,11 @@ public final class GroupQueue
         enqueue(this::fetch);
     }
 
+    boolean hasOffset()
+    {
+        return null != stored && NONE != stored.queueOffset();
+    }
+
     boolean isInUse()
     {
         return stepCount + holdCount > 0;
@@ -236,13 +249,17 @@ public final class GroupQueue
 
     private CompletableFuture<GroupOffset> runCheck(final GroupOffset fetched)
     {
-        return null == check ? completedFuture(fetched) : check.apply(fetched).thenApply((offset) ->
+        final Function<GroupOffset, CompletableFuture<Boolean>> running = check;
+        return null == running ? completedFuture(fetched) : running.apply(fetched).thenApply((isStale) ->
         {
-            check = null;
-            isChecked = true;
-            if (NONE != offset)
+            if (isStale || running == check)
             {
-                resetOffset = offset;
+                check = null;
+                isChecked = isStale || hasPull;
+            }
+            if (isStale)
+            {
+                resetOffset = Math.max(0, fetched.queueOffset());
                 unsentOffset = NONE;
             }
             return fetched;

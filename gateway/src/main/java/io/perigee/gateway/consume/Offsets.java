@@ -63,7 +63,14 @@ final class Offsets
         {
             if (GroupOffset.NONE == offset && mayAssumeZero)
             {
-                then(request, groups.isYoung(name), (isYoung) -> reply(request, isYoung ? 0 : GroupOffset.NONE));
+                then(request, groups.isYoung(name), (isYoung) ->
+                {
+                    if (!isYoung)
+                    {
+                        groups.staleOffsets().onNewGroup(group, name);
+                    }
+                    reply(request, isYoung ? 0 : GroupOffset.NONE);
+                });
             }
             else
             {
@@ -81,7 +88,7 @@ final class Offsets
         final QueueName name = Requests.queue(request);
         // Consumers commit one-way; a tool that sets an offset awaits the response.
         final GroupQueue queue = request.command().isOneWay() ?
-            groups.resume(request, group, name) : groups.queue(request.caller().owner(), group, name);
+            groups.resume(request, group, name, offset, false) : groups.queue(request.caller().owner(), group, name);
         then(request, queue.commit(offset, !groups.hasPushConsumer(group)),
             (stored) -> request.reply(Command.success()));
     }

@@ -100,9 +100,10 @@ final class Pull
             return false;
         }
 
+        groups.staleOffsets().onPull(key.group(), key.queue(), offset);
         if (has(COMMITS) || groups.isClustering(key.group()))
         {
-            groupQueue = groups.resume(request, key.group(), key.queue());
+            groupQueue = groups.resume(request, key.group(), key.queue(), offset, true);
             groupQueue.advance(has(COMMITS) ? command.longValue("commitOffset") : GroupOffset.NONE);
         }
         reader = pulls.takeReader(key, filter, offset);
