@@ -65,6 +65,7 @@ final class GroupStartRequest extends QueueRequest
         nowMs = coordinator.writer.storeTimestampMs();
         final ClockSteps clock = coordinator.writer.clock().steps();
         steps = clock.forward();
+        session.clockBackMs = Math.min(session.clockBackMs, clock.backMs());
         final GroupStart committed = null == group ? null : group.start(topicId);
         stored = null == committed ? null : committed.before(coordinator.writer.clock().uncommittedBackMs(clock));
         hasOffsets = null != group && group.hasCommittedIn(coordinator.topics.byId(topicId));
@@ -79,7 +80,7 @@ final class GroupStartRequest extends QueueRequest
             return true;
         }
 
-        return GroupStartAction.MOVE_BACK == action ? moveBack(group) : store();
+        return GroupStartAction.MOVE_BACK == action ? moveBack(group) : store(clock.backMs() - session.clockBackMs);
     }
 
     @Override
@@ -132,10 +133,11 @@ final class GroupStartRequest extends QueueRequest
         return null != stored || hasRoom ? ErrorCode.OK : ErrorCode.LIMIT_REACHED;
     }
 
-    private boolean store()
+    /** @param backMs by which the clock may have stepped back since the member computed the time. */
+    private boolean store(final long backMs)
     {
         GroupRecords.putStartRow(
-            coordinator.scratch, 0, groupId, replacedId, new GroupStart(topicId, startId, argument));
+            coordinator.scratch, 0, groupId, replacedId, new GroupStart(topicId, startId, argument).before(backMs));
         final long end = appendRow();
         if (end >= 0 && GroupStartAction.STORE_AND_RESTART == action)
         {

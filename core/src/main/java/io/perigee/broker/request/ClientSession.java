@@ -59,6 +59,8 @@ public final class ClientSession extends Session
 
     /** Sequencer: the groups that the session has joined; others may have joined them since. */
     public final IntHashSet groupIds = new IntHashSet(INITIAL_GROUPS);
+    /** Sequencer: the sum of the clock's steps back when the client first read the clock. */
+    public long clockBackMs = Long.MAX_VALUE;
     /** Sequencer: the parts of a policy that have come; null without any. */
     public ByteBuffer policyParts;
     /** Sequencer: the rights that its memberships and leases rest on. Ingress reads them after a new policy. */
