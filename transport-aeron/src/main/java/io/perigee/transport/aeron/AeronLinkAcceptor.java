@@ -216,7 +216,7 @@ final class AeronLinkAcceptor implements LinkAcceptor
         final String channel = Channels.serverResponses(media, context.get(BIND_HOST), context.get(CONTROL_PORT))
             .responseCorrelationId(image.correlationId())
             .termLength(termLength)
-            .mtu(mtuLength)
+            .mtu(Math.max(mtuLength, Hosts.SHORTEST_MTU_LENGTH))
             .build();
 
         return new AeronServerLink(

@@ -38,7 +38,8 @@ public final class AeronServerContext extends Settings<AeronServerContext> imple
         "Length of a term of the messages to a client; a client takes the memory of three.");
     public static final Setting<Integer> UDP_MTU_LENGTH = size(
         "perigee.transport.udp.mtu.length", "0", "0", "65504",
-        "Longest datagram, a multiple of 32; 0 for 8 KiB on loopback and what fits an Ethernet frame elsewhere.");
+        "Longest datagram, a multiple of 32; 0 for 8 KiB on loopback and what fits an Ethernet frame elsewhere. " +
+        "Less than 1216 counts as 1216.");
 
     /** UDP port of requests. IPC needs it, too: it distinguishes servers that share a driver. */
     public static final Setting<Integer> REQUEST_PORT = internal(10_911);

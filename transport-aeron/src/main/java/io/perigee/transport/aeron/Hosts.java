@@ -15,6 +15,8 @@ final class Hosts
     static final int LOOPBACK_MTU_LENGTH = 8 * 1024;
     /** Fits an Ethernet frame with its IP and UDP headers. */
     static final int NETWORK_MTU_LENGTH = 1408;
+    /** Holds the longest request or answer that is not sent in parts, on a shared link with TLS. */
+    static final int SHORTEST_MTU_LENGTH = 1216;
 
     private Hosts()
     {

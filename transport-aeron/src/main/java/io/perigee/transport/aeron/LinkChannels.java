@@ -72,7 +72,8 @@ final class LinkChannels
             {
                 final InetAddress host = found.getAddress();
                 final int mtuLength = context.get(UDP_MTU_LENGTH);
-                complete(host.getHostAddress(), 0 == mtuLength ? Hosts.mtuLengthOf(host) : mtuLength);
+                complete(host.getHostAddress(),
+                    0 == mtuLength ? Hosts.mtuLengthOf(host) : Math.max(mtuLength, Hosts.SHORTEST_MTU_LENGTH));
             }
         }
         return null != requestChannel;

@@ -169,6 +169,20 @@ class StartSystemTest
     }
 
     @Test
+    void shouldRaiseAnMtuThatIsShorterThanAnAnswer()
+    {
+        pair.serverContext.set(AeronServerContext.UDP_MTU_LENGTH, 512);
+        pair.clientContext.set(CHANNEL, ChannelPreference.UDP).set(AeronClientContext.UDP_MTU_LENGTH, 512);
+        pair.launch();
+        final ClientLink link = pair.connect(Lane.REQUEST);
+        pair.await("sent", () -> link.offer(new UnsafeBuffer(new byte[8]), 0, 8, new UnsafeBuffer(), 0, 0) > 0);
+        pair.awaitFrames();
+
+        assertEquals(1_184, link.maxFrameLengthBytes());
+        assertEquals(1_184, pair.recorder.opened.get(0).maxFrameLengthBytes());
+    }
+
+    @Test
     void shouldListenOnAWildcard()
     {
         pair.serverContext.set(BIND_HOST, "0.0.0.0").set(ADVERTISED_HOST, "127.0.0.1");
