@@ -36,6 +36,12 @@ public final class KeyQueues
 
     private static int indexOfHash(final int hash, final int queueCount)
     {
+        if (queueCount < 1)
+        {
+            throw new IllegalArgumentException(
+                "the queue count is " + queueCount + ", but must be at least 1: wait until the topic is known");
+        }
+
         return Math.abs(hash % queueCount);
     }
 }

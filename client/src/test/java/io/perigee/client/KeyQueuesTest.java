@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.SplittableRandom;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class KeyQueuesTest
 {
@@ -16,6 +17,13 @@ class KeyQueuesTest
     {
         assertEquals(-1, "order-2".hashCode() % 4);
         assertEquals(1, KeyQueues.indexOf("order-2", 4));
+    }
+
+    @Test
+    void shouldRejectACountWithoutQueues()
+    {
+        assertThrows(IllegalArgumentException.class, () -> KeyQueues.indexOf("a", 0));
+        assertThrows(IllegalArgumentException.class, () -> KeyQueues.indexOf(new UnsafeBuffer(), 0, 0, -1));
     }
 
     @Test
