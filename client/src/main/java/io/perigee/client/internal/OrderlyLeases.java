@@ -1,11 +1,9 @@
 package io.perigee.client.internal;
 
-import io.perigee.client.internal.testing.SimulatedProcess;
-import org.agrona.concurrent.NanoClock;
-
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -29,19 +27,20 @@ public final class OrderlyLeases
     private final Set<Key> unreleased = new HashSet<>();
     private final long minTimeoutNs;
     private final LongSupplier runningCallNs;
-    private final NanoClock clock;
+    private final LongConsumer onWaiting;
     private long nextCheckNs;
     private long periodEndNs;
     private long longestNs;
     private long previousLongestNs;
 
     /** @param runningCallNs duration of the oldest running call; 0 without one. */
-    public OrderlyLeases(final long minTimeoutNs, final LongSupplier runningCallNs, final NanoClock clock)
+    public OrderlyLeases(
+        final long minTimeoutNs, final LongSupplier runningCallNs, final LongConsumer onWaiting, final long nowNs)
     {
         this.minTimeoutNs = minTimeoutNs;
         this.runningCallNs = runningCallNs;
-        this.clock = clock;
-        nextCheckNs = clock.nanoTime();
+        this.onWaiting = onWaiting;
+        nextCheckNs = nowNs;
         periodEndNs = nextCheckNs;
     }
 
@@ -85,12 +84,9 @@ public final class OrderlyLeases
         unreleased.remove(new Key(broker, topic, queueId));
     }
 
-    /** The member waits for the lease of a lost owner to end. A simulation must not skip that time. */
+    /** The member waits for the lease of a lost owner to end. */
     public void onWaiting(final long remainingNs)
     {
-        if (clock instanceof SimulatedProcess process)
-        {
-            process.onTimer(remainingNs);
-        }
+        onWaiting.accept(remainingNs);
     }
 }

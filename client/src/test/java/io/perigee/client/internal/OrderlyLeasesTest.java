@@ -19,7 +19,7 @@ class OrderlyLeasesTest
     void shouldGrowWithTheLongestCall(final long minSeconds, final long callMs, final long expectedSeconds)
     {
         final OrderlyLeases leases =
-            new OrderlyLeases(SECONDS.toNanos(minSeconds), () -> MILLISECONDS.toNanos(callMs), () -> 0);
+            new OrderlyLeases(SECONDS.toNanos(minSeconds), () -> MILLISECONDS.toNanos(callMs), (waitNs) -> {}, 0);
         leases.poll(0);
 
         assertEquals(SECONDS.toMillis(expectedSeconds), leases.timeoutMs(SESSION_TIMEOUT_NS));
@@ -28,7 +28,7 @@ class OrderlyLeasesTest
     @Test
     void shouldForgetASlowCall()
     {
-        final OrderlyLeases leases = new OrderlyLeases(0, () -> callNs, () -> 0);
+        final OrderlyLeases leases = new OrderlyLeases(0, () -> callNs, (waitNs) -> {}, 0);
         callNs = SECONDS.toNanos(1);
         leases.poll(0);
         callNs = 0;

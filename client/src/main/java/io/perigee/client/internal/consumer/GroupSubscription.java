@@ -71,8 +71,8 @@ final class GroupSubscription
         this.assignment = new GroupAssignment("", new Subscription().group(group), allocation, context.random());
         if (dispatcher.isOrderly())
         {
-            assignment.orderlyLeases(new OrderlyLeases(
-                context.get(ClientContext.ORDERLY_LEASE), dispatcher::runningCallNs, context.nanoClock()));
+            assignment.orderlyLeases(new OrderlyLeases(context.get(ClientContext.ORDERLY_LEASE),
+                dispatcher::runningCallNs, dispatcher::expectWork, context.nanoClock().nanoTime()));
         }
     }
 

@@ -146,11 +146,17 @@ public final class ConsumeThreads implements AutoCloseable
      */
     void executeLater(final Runnable task, final long delayMs)
     {
+        expectWork(TimeUnit.MILLISECONDS.toNanos(delayMs));
+        added.add(new Delayed(task, nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
+    }
+
+    /** A simulation must not skip this time. */
+    void expectWork(final long delayNs)
+    {
         if (nanoClock instanceof SimulatedProcess process)
         {
-            process.onTimer(TimeUnit.MILLISECONDS.toNanos(delayMs));
+            process.onTimer(delayNs);
         }
-        added.add(new Delayed(task, nanoClock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
     }
 
     /** Start the tasks that are due, and interrupt slow calls. Called by the I/O thread; returns the tasks started. */

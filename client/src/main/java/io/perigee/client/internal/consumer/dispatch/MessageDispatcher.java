@@ -63,6 +63,11 @@ public interface MessageDispatcher
         return false;
     }
 
+    /** Time alone will bring work after a delay. */
+    default void expectWork(final long delayNs)
+    {
+    }
+
     /** Duration of the oldest orderly call that runs; 0 without one. */
     default long runningCallNs()
     {

@@ -126,6 +126,12 @@ public final class OrderlyDispatcher implements MessageDispatcher
         return threads.runningCallNs();
     }
 
+    @Override
+    public void expectWork(final long delayNs)
+    {
+        threads.expectWork(delayNs);
+    }
+
     private void begin(final Line line)
     {
         threads.execute(() -> consume(line));
