@@ -46,6 +46,43 @@ class RecreatedTopicTest extends ConsumerFixture
     }
 
     @Test
+    void shouldNotUseAnOffsetThatARefusedPullHasReturned() throws Exception
+    {
+        send(FIRST, "a", "b");
+        final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("g");
+        shutdowns.add(consumer::shutdown);
+        consumer.setNamesrvAddr(cluster.nameServer());
+        consumer.start();
+        final long offset = consumer.pull(FIRST, "*", 9, 1).getNextBeginOffset();
+
+        recreate(2);
+        send(FIRST, "c", "d", "e");
+        cluster.advance(Duration.ofSeconds(2));
+
+        assertEquals(0, consumer.pull(FIRST, "*", offset, 1).getNextBeginOffset());
+    }
+
+    @Test
+    void shouldNotUseAnOffsetThatWasFetchedBeforeTheFirstPull() throws Exception
+    {
+        send(FIRST, "a", "b");
+        final DefaultMQPushConsumer earlier = member("a", calls::add);
+        earlier.start();
+        awaitCall("b");
+        earlier.shutdown();
+        final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("g");
+        shutdowns.add(consumer::shutdown);
+        consumer.setNamesrvAddr(cluster.nameServer());
+        consumer.start();
+        assertEquals(2, consumer.fetchConsumeOffset(FIRST, true));
+
+        recreate(2);
+        send(FIRST, "c", "d", "e");
+
+        assertEquals(0, consumer.pull(FIRST, "*", 2, 1).getNextBeginOffset());
+    }
+
+    @Test
     void shouldReportTheQueuesAsGoneAndNew() throws Exception
     {
         final DefaultMQPushConsumer consumer = member("a", calls::add);

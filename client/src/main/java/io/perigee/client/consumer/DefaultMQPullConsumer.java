@@ -161,6 +161,10 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     public long fetchConsumeOffset(final MessageQueue mq, final boolean fromStore) throws MQClientException
     {
         final Long latest = fromStore ? null : messages.exactOffset(mq);
+        if (null == latest)
+        {
+            checkTopic(mq);
+        }
         return null != latest ? latest : ask(mq.getBrokerName(), (admin) ->
             admin.committedOffset(getConsumerGroup(), mq.getTopic(), mq.getQueueId()));
     }
@@ -362,18 +366,15 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             // Another member may have had the queue since the last pull.
             if (null == pulled.stored || filter != pulled.filter || offset != running().position(queue))
             {
+                checkTopic(queue);
                 pulled.stored = offsets(queue);
-                if (messages.takeDeletion(queue) && offset > pulled.stored.minOffset())
-                {
-                    return pulled.result(PullStatus.OFFSET_ILLEGAL, pulled.stored.minOffset(), List.of());
-                }
-                if (offset < pulled.stored.minOffset() || offset > pulled.stored.maxOffset())
-                {
-                    return pulled.result(PullStatus.OFFSET_ILLEGAL, Math.max(
-                        pulled.stored.minOffset(), Math.min(offset, pulled.stored.maxOffset())), List.of());
-                }
-                seek(queue, offset);
+                final long legalOffset = pulled.stored.nearest(messages.takeDeletion(queue) ? 0 : offset);
+                seek(queue, legalOffset);
                 pulled.filter = filter;
+                if (legalOffset != offset)
+                {
+                    return pulled.result(PullStatus.OFFSET_ILLEGAL, legalOffset, List.of());
+                }
             }
             if (expression.isSql())
             {
@@ -456,7 +457,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             });
             final Map<String, SubscriptionExpression> expressions = new HashMap<>();
             filters.forEach((topic, filter) -> expressions.put(topic, filter.expression));
-            running().assign(pulled, expressions, queue, offset);
+            running().assign(pulled, expressions, queue, messages.topicId(queue), offset);
         }
     }
 
@@ -524,6 +525,12 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
     private QueueOffsets offsets(final MessageQueue queue) throws MQClientException
     {
         return ask(queue.getBrokerName(), (admin) -> admin.queueOffsets(queue.getTopic(), queue.getQueueId()));
+    }
+
+    /** A topic can also be recreated while no subscriber reads it. */
+    private void checkTopic(final MessageQueue queue) throws MQClientException
+    {
+        messages.onTopic(queue, ask(queue.getBrokerName(), (admin) -> admin.describeTopic(queue.getTopic())).topicId());
     }
 
     private interface Condition

@@ -170,9 +170,10 @@ final class BrokerConsumers
     /**
      * Continue at another offset of a queue, as soon as it is known. A task.
      *
+     * @param topicId to which the offset belongs; 0 for the topic that the broker has.
      * @return false if the queue is another member's: this one will continue where the group is.
      */
-    boolean seek(final MessageQueue queue, final long queueOffset)
+    boolean seek(final MessageQueue queue, final int topicId, final long queueOffset)
     {
         final BrokerConsumer broker = brokers.get(queue.getBrokerName());
         if (!assigned.contains(queue) && (null == broker || !broker.positions().containsKey(queue)))
@@ -180,7 +181,7 @@ final class BrokerConsumers
             return false;
         }
         seeks.remove(queue);
-        final TopicPosition position = TopicPosition.of(queueOffset);
+        final TopicPosition position = new TopicPosition(topicId, TopicPosition.of(queueOffset).position());
         if (!trySeek(queue, position))
         {
             seeks.put(queue, position);

@@ -249,6 +249,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         final Set<MessageQueue> queues,
         final Map<String, SubscriptionExpression> expressions,
         final MessageQueue sought,
+        final int topicId,
         final long queueOffset)
     {
         final Runnable task = assignTask(queues, expressions);
@@ -256,7 +257,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         {
             // One task: otherwise the group could start elsewhere in the queue.
             task.run();
-            consumers.seek(sought, queueOffset);
+            consumers.seek(sought, topicId, queueOffset);
             return null;
         });
     }
@@ -322,7 +323,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
      */
     public boolean seek(final MessageQueue queue, final long queueOffset)
     {
-        return call(() -> consumers.seek(queue, queueOffset));
+        return call(() -> consumers.seek(queue, 0, queueOffset));
     }
 
     /**

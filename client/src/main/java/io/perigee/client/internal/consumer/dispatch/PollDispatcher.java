@@ -41,6 +41,8 @@ public final class PollDispatcher implements MessageDispatcher
     private final Set<MessageQueue> paused = new HashSet<>();
     /** Queues of which the application has only the offsets of a deleted topic. */
     private final Set<MessageQueue> deleted = ConcurrentHashMap.newKeySet();
+    /** The topics to which the offsets of the application belong. */
+    private final Map<MessageQueue, Integer> topicIds = new ConcurrentHashMap<>();
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
     private QueueWindow polled;
     private boolean isClosed;
@@ -141,6 +143,22 @@ public final class PollDispatcher implements MessageDispatcher
         {
             lock.unlock();
         }
+    }
+
+    /** The application is about to get an offset of the topic with this id. */
+    public void onTopic(final MessageQueue queue, final int topicId)
+    {
+        final Integer previousId = topicIds.put(queue, topicId);
+        if (null != previousId && topicId != previousId)
+        {
+            onDeleted(queue);
+        }
+    }
+
+    /** Id of the topic of the last offset that the application has got; 0 before the first. */
+    public int topicId(final MessageQueue queue)
+    {
+        return topicIds.getOrDefault(queue, 0);
     }
 
     /** Whether the topic of a queue was deleted since this was last called, or messages were taken. */
@@ -374,6 +392,7 @@ public final class PollDispatcher implements MessageDispatcher
         }
         polled = window;
         deleted.remove(window.queue());
+        topicIds.replace(window.queue(), window.topicId());
         uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
         window.done(taken);
         whenConsumed.run();
