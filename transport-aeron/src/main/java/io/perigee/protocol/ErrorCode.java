@@ -227,7 +227,7 @@ public enum ErrorCode
     PULL_STOPPED(2105, "the pull was stopped", "Pull again."),
     /** The message at that offset is damaged. */
     CORRUPT(2106, "a stored message is damaged and cannot be served",
-        "Continue at the next offset; restore the file that the broker names from a backup or a replica."),
+        "Skip the message or send it again; restore the file that the broker names from a backup or a replica."),
     /** The offset belongs to another log. */
     LOG_CHANGED(2107, "the broker has another log than before",
         "Continue at the committed offset of the group in this log."),
