@@ -49,7 +49,7 @@ class StoredSamplesTest
     @ParameterizedTest
     @ValueSource(strings = {
         "format-1-stopped", "format-1-killed", "format-2-stopped", "format-2-killed", "format-3-stopped",
-        "format-3-killed", "format-3-batches"})
+        "format-3-killed", "format-3-batches", "format-3-deletions"})
     void shouldServeSampleAndGoOn(final String name)
     {
         final Sample sample = new Sample(name);
