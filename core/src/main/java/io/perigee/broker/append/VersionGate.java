@@ -15,8 +15,6 @@ public final class VersionGate
 {
     /** Slave timeouts after the start of a term in which replicas that this broker has never met can connect. */
     private static final int CONNECT_TIMEOUTS = 3;
-    /** Fewer rows of deleted topics or groups are no reason to exclude older programs. */
-    private static final int MAX_DELETED_ROWS = 1024;
 
     /** The other members of a Raft group. */
     public interface Group
@@ -36,6 +34,7 @@ public final class VersionGate
     private final ReplicaState replica;
     private final NanoClock nanoClock;
     private final int maxVersion;
+    private final int maxDeletedRows;
     private final long connectNs;
     /** Null without a Raft group. */
     private Group group;
@@ -50,6 +49,7 @@ public final class VersionGate
         nanoClock = ctx.nanoClock();
         final int setting = ctx.get(BrokerContext.MAX_RECORD_VERSION);
         maxVersion = 0 == setting ? versions.format().version() : Math.min(setting, versions.format().version());
+        maxDeletedRows = ctx.get(BrokerContext.MAX_DELETED_ROWS);
         connectNs = connectTimeNs(ctx);
     }
 
@@ -73,7 +73,7 @@ public final class VersionGate
     /** Try to raise the log once snapshots list many deleted topics or groups. May append; no request waits for it. */
     public void onDeletedRows(final int count)
     {
-        if (count >= MAX_DELETED_ROWS)
+        if (count >= maxDeletedRows)
         {
             admitVersion(RecordFormat.SPARSE_IDS_VERSION);
         }

@@ -209,6 +209,8 @@ public class BrokerContext extends Settings<BrokerContext>
     public static final Setting<Long> TABLES_HEAP = internal(Long.MAX_VALUE);
     /** The share of its full size, up to 1, that the table of idempotent producers has. */
     public static final Setting<Double> PRODUCERS_SHARE = internal(1.0);
+    /** Deleted topics or groups at which the log is raised. Fewer are no reason to exclude older programs. */
+    public static final Setting<Integer> MAX_DELETED_ROWS = internal(1024);
     /** Searches for messages that may run at once. */
     public static final Setting<Integer> MAX_SEARCHES =
         internal(16).formerly("perigee.broker.max.searches");
