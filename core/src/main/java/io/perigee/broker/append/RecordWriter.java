@@ -267,13 +267,14 @@ public final class RecordWriter
     }
 
     /**
-     * The same as a plain message, in one batch with a record of a table that has no payload: the log keeps both or
-     * none. They may not use the reserve of a full disk.
+     * Append a record without a payload and then such a copy, as one batch: the log keeps both or none. They may not
+     * use the reserve of a full disk. The message is last, because the producer table of every version takes the
+     * message after a continued one for a part of the same send.
      */
     public long appendCopy(final LoadedMessage source, final RecordFields message, final RecordFields companion)
     {
         final int room = room(message.recordLength() + companion.recordLength(), 1);
-        final int first = room < 0 ? room : claimCopy(source, message);
+        final int first = room < 0 ? room : claim(companion, 0, 0, 0);
         if (first < 0)
         {
             return first;
@@ -282,12 +283,13 @@ public final class RecordWriter
         final long position = appender.position();
         appender.header().continueBatch();
         publish();
-        final int second = claim(companion, 0, 0, 0);
+        final int second = claimCopy(source, message);
         if (second < 0)
         {
             appender.cut(position);
             return second;
         }
+        uncommitted.onAppended(position);
         return publishMetadata();
     }
 

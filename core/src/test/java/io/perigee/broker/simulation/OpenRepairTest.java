@@ -1,6 +1,7 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.broker.LogAccess;
+import io.perigee.broker.config.BrokerContext;
 import io.perigee.client.Subscriber;
 import io.perigee.client.Subscription;
 import io.perigee.journal.record.RecordLayout;
@@ -138,6 +139,23 @@ class OpenRepairTest extends WaitingFixture
         awaitNotice(writer, "repaired the log");
         send("last", 100);
         expect("later", "last");
+    }
+
+    @Test
+    void shouldStoreARepeatedSendOnceAfterATimerHasOvertaken()
+    {
+        start(false);
+        final long position = send("first", 4_000);
+        send("second", 4_100);
+        fill(3);
+        // The next start must apply both messages.
+        set.settings = set.settings.andThen((ctx) -> ctx.set(BrokerContext.CHECKPOINT_INTERVAL, 600 * SECOND_NS));
+        damageAllButOther(position + 97, true);
+        expect("second");
+
+        sendAcrossKill("repeated");
+        send("last", 0);
+        expect("second", "repeated", "last");
     }
 
     private void damageAllButOther(final long position, final boolean isIndexLost)

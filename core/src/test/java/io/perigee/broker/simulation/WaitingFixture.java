@@ -75,6 +75,19 @@ abstract class WaitingFixture implements TransactionHandler, SubscriptionListene
         return store(publisher, 0 == delayMs ? message : message.delayMs(delayMs));
     }
 
+    /** Kill the writer between the append of a message and its answer, so that the publisher repeats it. */
+    void sendAcrossKill(final String body)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer(body.getBytes());
+        status = null;
+        set.await(() -> publisher.poll() >= 0 && publisher.offer(bytes, 0, body.length()) > 0, "nothing is sent");
+        final long endPosition = writer.endPosition();
+        assertTrue(set.simulation.runUntil(() -> writer.endPosition() > endPosition, SECOND_NS));
+        writer.die(false, 0);
+        set.await(() -> publisher.poll() >= 0 && null != status, "a send has no answer");
+        assertEquals(ErrorCode.OK, status);
+    }
+
     long prepare(final String body)
     {
         final TransactionPublisher shop = client.addTransactionPublisher(TOPIC, "", "shop", this);
