@@ -3,12 +3,18 @@ package io.perigee.broker;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.config.FlushMode;
 import io.perigee.journal.checkpoint.SnapshotStore;
+import io.perigee.journal.inspect.InspectionListener;
+import io.perigee.journal.inspect.JournalDefect;
+import io.perigee.journal.inspect.JournalInspector;
+import io.perigee.journal.storage.PositionName;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.protocol.GroupReplyDecoder;
 import io.perigee.protocol.SendAckDecoder;
 import io.perigee.protocol.TopicReplyDecoder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -78,6 +84,25 @@ class DeletedRowsTest
         assertTrue(snapshotLengthAtRestart() > 12 * COUNT);
         assertEquals(5, context.versions().committed());
         assertEquals(COUNT + 2, create("t0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, COUNT})
+    void shouldVerifyTheQueuesOfATopicThatWasCreatedAgain(final int maxRows)
+    {
+        fixture = new BrokerFixture(
+            FlushMode.SYNC, (ctx) -> context = ctx.set(BrokerContext.MAX_DELETED_ROWS, maxRows));
+        client = new TestMember(fixture, 1);
+        send(1);
+        create("again");
+        delete("again");
+        send(create("again"));
+        fixture.stop();
+
+        final String file = "consumequeue/again.3/0/" + PositionName.of(0);
+        context.journal().storageIo().delete(Path.of("/data", file));
+        assertEquals(List.of(file), new JournalInspector(context.journal().storageIo(), Path.of("/data"))
+            .verify(true, InspectionListener.NONE).defects().stream().map(JournalDefect::file).toList());
     }
 
     private void start(final int maxVersion)
