@@ -9,6 +9,7 @@ import io.perigee.broker.everything.workload.Feature;
 import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.everything.world.World;
 import io.perigee.broker.everything.world.WorldThread;
+import io.perigee.journal.storage.SimulatedStorageIo;
 import io.perigee.sim.Simulation;
 
 import java.util.ArrayDeque;
@@ -145,6 +146,10 @@ public final class EverythingRun implements Scene
             users.put(feature, created.get(0));
             workloads.addAll(created);
         }
+        if (!has(FaultKind.POWER_LOSS))
+        {
+            world.cluster.set.replicas.forEach((replica) -> replica.storage = new PoweredDisk());
+        }
         plan.faults().forEach((kind) -> faults.put(kind, kind.create(this)));
         world.operator.setUp();
         workloads.forEach(Workload::attend);
@@ -191,5 +196,14 @@ public final class EverythingRun implements Scene
         }
         while (debt.isPresent() && world.simulation.nowNs() - startNs < HEALING_NS);
         debt.ifPresent((found) -> world.checker.require(false, found.verdict(), found::detail));
+    }
+
+    /** Only a power loss needs the earlier versions of mapped pages, which take a fifth of the time of a run. */
+    private static final class PoweredDisk extends SimulatedStorageIo
+    {
+        @Override
+        protected void rememberMapped()
+        {
+        }
     }
 }
