@@ -3,6 +3,7 @@ package io.perigee.broker.everything.fault;
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.Stored;
+import io.perigee.broker.everything.world.Topology;
 import io.perigee.broker.simulation.BrokerSet;
 import io.perigee.broker.simulation.RaftSet;
 import io.perigee.broker.simulation.ReplicaSet;
@@ -135,8 +136,12 @@ final class Damage extends Fault
 
     private boolean repairsAtStart()
     {
-        return !hitsAllCopies && (cluster.set instanceof RaftSet ||
-            cluster.set instanceof ReplicaSet pair && pair.master != victim && !mayLoseCopies());
+        // A member with damage at its start does not vote, and neither does one that has lost data.
+        final boolean keepsQuorum = !scene.has(FaultKind.WIPE) &&
+            !(Topology.RAFT_REPLICATED == cluster.topology && scene.has(FaultKind.POWER_LOSS));
+        return !hitsAllCopies && (cluster.set instanceof RaftSet && keepsQuorum ||
+            cluster.set instanceof ReplicaSet pair && pair.master != victim && !mayLoseCopies() &&
+            !scene.has(FaultKind.PROMOTION));
     }
 
     private boolean mayLoseCopies()
