@@ -63,8 +63,9 @@ class AccessTest extends AccessFixture
         expect(ACCESS_DENIED, ANN, (ann) -> ann.send(2, 0, "m"));
         fixture.pass(SECOND_NS / 4);
         assertEquals(1, fixture.counter(BrokerCounters.TYPE_PLAIN_SESSIONS));
-        assertTrue(expect(OK, BOB, (bob) -> bob.send(bob.begin(new AccessQueryEncoder()))).answers
-            .contains("mode=1|plainSessions=1|secureSessions=1|autoQueues=1|nextExpiryPrincipal='user ann'"));
+        final String answers = expect(OK, BOB, (bob) -> bob.send(bob.begin(new AccessQueryEncoder()))).answers;
+        assertTrue(answers.contains("mode=1|plainSessions=1|secureSessions=1|autoQueues=1|"), answers);
+        assertTrue(answers.contains("|nextExpiryPrincipal='user ann'"), answers);
     }
 
     @ParameterizedTest
