@@ -196,7 +196,8 @@ final class NameServerLink
             !server.principal().equals(security.credentials().current().identity().principal()))
         {
             throw new TransportException(ErrorCode.CREDENTIALS_FOREIGN,
-                "it has the certificate of " + server.principal() + ", not that of a nameserver");
+                "it has the certificate of " + server.principal() + ", not that of a nameserver; " +
+                "several brokers need a separate 'perigee nameserver', with a file from 'access issue nameserver'");
         }
         if (isRevoked.test(server.serial()))
         {

@@ -102,6 +102,7 @@ class TlsPortsTest
         start(own);
         assertNull(connect(file(BROKER, "b0"), true).tlsFault());
         assertRefused(file(BROKER, "b1"), "certificate of broker b0, not that of a nameserver");
+        assertRefused(file(BROKER, "b1"), "several brokers need a separate 'perigee nameserver'");
         final String foreign = new TestAuthority("prod").issue(BROKER, "b0");
         assertRefused(file(foreign), "not signed by a trusted authority");
         assertRefused(file(foreign + AUTHORITY.certificate()), "rejects the broker's certificate");
