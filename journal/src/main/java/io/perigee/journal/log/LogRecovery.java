@@ -321,6 +321,9 @@ final class LogRecovery
         {
             if (position == acceptLossFrom)
             {
+                warnings.add("the log is damaged at position " + position + ", and the loss is accepted: all records " +
+                    "from there on are dropped, at least " + (mark - position) + " bytes; remove " +
+                    "--accept-loss-from before the next start");
                 return true;
             }
             throw rot(position, mark);

@@ -156,6 +156,8 @@ class LogRecoveryTest
         final LogFixture fixture = new LogFixture(context().set(ACCEPT_LOSS_FROM, lost));
         assertEquals(numbers(0, 17), fixture.recovered);
         assertTrue(fixture.log.recoveredPosition() <= lost);
+        final String warnings = fixture.log.warnings().toString();
+        assertTrue(warnings.contains("damaged at position " + lost + ", and the loss is accepted"), warnings);
         append(fixture, 100, 1);
         fixture.force();
         storageIo.crash(new SplittableRandom(3));
