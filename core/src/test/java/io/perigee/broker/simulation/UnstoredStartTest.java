@@ -1,20 +1,22 @@
 package io.perigee.broker.simulation;
 
 import io.perigee.client.Subscription;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.util.List;
 
-/** A member has read a broker's clock, and waits for another broker before it stores the start. */
+/** A member has read a broker's clock, and waits for another broker before it stores or searches its start. */
 class UnstoredStartTest extends SubscriberCluster
 {
-    @Test
-    void shouldMoveWithAStepBack()
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldMoveWithAStepBack(final boolean hasGroup)
     {
         final Node first = new Node("b1");
         final Node second = new Node("b2");
         second.stop();
-        final Member member = member().meet(first, second);
+        final Member member = member(hasGroup).meet(first, second);
         member.assignment.onSubscribed(TOPIC, member.client.context().nanoClock().nanoTime());
         passMs(300);
 
@@ -24,8 +26,9 @@ class UnstoredStartTest extends SubscriberCluster
         assertReceived(sent);
     }
 
-    private Member member()
+    private Member member(final boolean hasGroup)
     {
-        return new Member(() -> new Subscription().group("g").topic(TOPIC).fromLatest());
+        return new Member(
+            () -> (hasGroup ? new Subscription().group("g") : new Subscription()).topic(TOPIC).fromLatest(() -> 0));
     }
 }

@@ -17,6 +17,8 @@ import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.session.BrokerSession;
 import org.agrona.collections.Long2ObjectHashMap;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,6 +29,8 @@ final class QueueLocator
     private static final int MAX_QUERIES = 128;
     /** A broker has room for 16 searches of all its clients, and each refusal costs a pause. */
     private static final int MAX_SEARCHES = 4;
+    /** A clock that stands still moves the start at every reading. */
+    private static final int MAX_REPEATS = 3;
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final BrokerSession session;
@@ -38,6 +42,7 @@ final class QueueLocator
     private final QueueRefusals refusals;
     private final Pulls pulls;
     private final Long2ObjectHashMap<QueueSubscription> pending = new Long2ObjectHashMap<>();
+    private final Map<QueueSubscription, StartSearch> searches = new HashMap<>();
     private boolean isDue;
     private long nowNs;
     private long pauseEndNs;
@@ -65,6 +70,7 @@ final class QueueLocator
     void onSessionOpen(final long newNowNs)
     {
         pending.clear();
+        searches.clear();
         pauseEndNs = newNowNs;
     }
 
@@ -110,7 +116,16 @@ final class QueueLocator
         if (null != queue && queue.requestSequence() == requestSequence)
         {
             queue.onRequested(0);
-            onOffset(queue, status, queueOffset, resetEpoch);
+            final StartSearch search = searches.get(queue);
+            if (ErrorCode.OK == status && null != search && requestSequence == search.sequence)
+            {
+                search.queueOffset = queueOffset;
+                search.reading = queue.topic().start().nextReading();
+            }
+            else
+            {
+                onOffset(queue, status, queueOffset, resetEpoch);
+            }
         }
 
         return null != queue;
@@ -137,11 +152,43 @@ final class QueueLocator
             query(queue, 0,
                 TopicFilter.LATEST == queue.startOffset() ? RequestProxy.OFFSET_MAX : RequestProxy.OFFSET_MIN);
         }
-        else if (pending.size() < MAX_SEARCHES && (null == start || start.ensureCurrent(nowNs)))
+        else if (null == start)
         {
-            onRequested(queue, requests.offsetByTime(
-                topic.topicId(), queue.queueId(), null == start ? topic.startTimestampMs() : start.startMs()));
+            search(queue, topic.startTimestampMs());
         }
+        else
+        {
+            searchStart(queue, start);
+        }
+    }
+
+    /** A result waits for a later reading of the broker's clock. If the start has moved back, it is searched again. */
+    private void searchStart(final QueueSubscription queue, final BrokerStart start)
+    {
+        final StartSearch search = searches.computeIfAbsent(queue, (key) -> new StartSearch());
+        if (0 == search.reading)
+        {
+            search.timeMs = start.startMs();
+            search.sequence = search(queue, search.timeMs);
+        }
+        else if (start.ensureCurrent(search.reading))
+        {
+            search.reading = 0;
+            if (start.startMs() >= search.timeMs || ++search.repeats > MAX_REPEATS)
+            {
+                onStartOffset(queue, search.queueOffset);
+            }
+        }
+    }
+
+    /** Returns the sequence of the request; 0 if it was not sent. */
+    private long search(final QueueSubscription queue, final long timeMs)
+    {
+        if (pending.size() < MAX_SEARCHES)
+        {
+            onRequested(queue, requests.offsetByTime(queue.topic().topicId(), queue.queueId(), timeMs));
+        }
+        return queue.requestSequence();
     }
 
     private void query(final QueueSubscription queue, final int groupId, final int kind)
@@ -198,6 +245,7 @@ final class QueueLocator
     {
         // The application may have moved the queue since the request.
         final boolean isStart = QueueSubscription.State.START_OFFSET_DUE == queue.state();
+        searches.remove(queue);
         queue.onStartOffset(queueOffset);
         pulls.resume();
         if (membership.isMember())
@@ -209,5 +257,15 @@ final class QueueLocator
             listener.onGroupStarted(queue.topic().name(), queue.queueId(), queueOffset,
                 TopicFilter.EARLIEST == queue.startOffset() ? 0 : Math.max(0, queueOffset - queue.minOffset()));
         }
+    }
+
+    private static final class StartSearch
+    {
+        long timeMs;
+        long sequence;
+        long queueOffset;
+        /** The reading that confirms the offset; 0 until that is found. */
+        long reading;
+        int repeats;
     }
 }

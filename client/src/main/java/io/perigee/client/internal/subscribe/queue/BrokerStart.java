@@ -11,6 +11,7 @@ import io.perigee.protocol.GroupStartReplyDecoder;
 import io.perigee.transport.Transitions;
 
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 import static io.perigee.client.internal.subscribe.queue.QueuePosition.UNKNOWN;
 import static java.util.concurrent.TimeUnit.DAYS;
@@ -31,7 +32,8 @@ public final class BrokerStart
     /** The round trip is the error of a converted time, so a slower reading is repeated. */
     private static final long SLOW_READING_NS = MILLISECONDS.toNanos(20);
     private static final int MAX_READINGS = 3;
-    private static final long CURRENT_NS = MILLISECONDS.toNanos(1_000);
+    /** More than the rounding of two readings. */
+    private static final long MIN_STEP_MS = 3;
     private static final long DENIED_PAUSE_NS = MILLISECONDS.toNanos(1_000);
     private static final long MILLISECOND_NS = MILLISECONDS.toNanos(1);
     /** So that differences of times do not overflow. */
@@ -70,7 +72,8 @@ public final class BrokerStart
     private final long[] steps = new long[GroupStartReplyDecoder.stepsLength()];
     private int storedId;
     private long storedMs;
-    private long storedReadNs;
+    private long sentReadings;
+    private long answeredReadings;
     private StartPoint stored;
     private boolean hasOffsets;
     private boolean canStore;
@@ -128,9 +131,8 @@ public final class BrokerStart
     /** The topic is described, and the session has joined its group, if it has one. */
     public void begin(final long nowNs)
     {
-        final boolean isSupported = connection.session().handshake().schemaVersion() >= FIRST_VERSION;
-        canStore = isSupported && membership.isMember() && connection.broker().isMaster();
-        if (isSupported)
+        canStore = isSupported() && membership.isMember() && connection.broker().isMaster();
+        if (isSupported())
         {
             transition(State.READING);
         }
@@ -161,11 +163,16 @@ public final class BrokerStart
         return queueId < ends.length && effective() == start.own() ? ends[queueId] : UNKNOWN;
     }
 
-    /** Whether {@link #startMs()} is recent; rereads it if not. The broker moves a start when its clock steps back. */
-    public boolean ensureCurrent(final long nowNs)
+    /** The number of the next reading of the broker's clock. */
+    public long nextReading()
     {
-        final boolean isCurrent =
-            State.DONE != state || storedId <= StartPoint.UNKNOWN.id() || nowNs - storedReadNs < CURRENT_NS;
+        return sentReadings + 1;
+    }
+
+    /** Whether {@link #startMs()} is as of a reading; rereads it if not. A start moves when the clock steps back. */
+    public boolean ensureCurrent(final long reading)
+    {
+        final boolean isCurrent = State.DONE != state || !isSupported() || answeredReadings >= reading;
         if (!isCurrent && requestSequence <= 0)
         {
             read();
@@ -183,7 +190,6 @@ public final class BrokerStart
     {
         if (isReadDue(nowNs))
         {
-            sentNs = context.nanoClock().nanoTime();
             read();
         }
         if (State.FINDING_ENDS == state)
@@ -210,8 +216,15 @@ public final class BrokerStart
         }
     }
 
+    private boolean isSupported()
+    {
+        return connection.session().handshake().schemaVersion() >= FIRST_VERSION;
+    }
+
     private void read()
     {
+        sentNs = context.nanoClock().nanoTime();
+        sentReadings++;
         requestSequence = requests.groupStart(
             GroupStartAction.READ, membership.groupId(), topic.topicId(), StartPoint.NONE, 0, StartPoint.NONE);
     }
@@ -232,8 +245,11 @@ public final class BrokerStart
         final ErrorCode status = ErrorCode.of(reply.status());
         if (State.DONE == state)
         {
-            storedReadNs = context.nanoClock().nanoTime();
-            storedMs = ErrorCode.OK == status && storedId == reply.startId() ? reply.startMs() : storedMs;
+            answeredReadings = sentReadings;
+            if (ErrorCode.OK == status)
+            {
+                onRereading(reply);
+            }
         }
         else if (State.READING != state)
         {
@@ -263,12 +279,28 @@ public final class BrokerStart
             correction.onFound(sequence, status, queueOffset, nowNs) : endScan.onReply(sequence, status, queueOffset);
     }
 
-    private void onReading(final GroupStartReplyDecoder reply)
+    /** Without a step the first reading stays, because this one may have been slow. */
+    private void onRereading(final GroupStartReplyDecoder reply)
+    {
+        storedMs = storedId == reply.startId() ? reply.startMs() : storedMs;
+        if (clockMs + NANOSECONDS.toMillis(sentNs - clockNs) - reply.nowMs() >= MIN_STEP_MS ||
+            IntStream.range(0, steps.length).anyMatch((i) -> reply.steps(i) > steps[i]))
+        {
+            setClock(reply);
+        }
+    }
+
+    private void setClock(final GroupStartReplyDecoder reply)
     {
         clockMs = reply.nowMs();
         // An older broker reports no steps, which read as negative.
         Arrays.setAll(steps, (i) -> Math.max(0, reply.steps(i)));
         clockNs = context.nanoClock().nanoTime();
+    }
+
+    private void onReading(final GroupStartReplyDecoder reply)
+    {
+        setClock(reply);
         if (clockNs - sentNs > SLOW_READING_NS && ++readings < MAX_READINGS)
         {
             return;
@@ -276,7 +308,6 @@ public final class BrokerStart
 
         storedId = reply.startId();
         storedMs = reply.startMs();
-        storedReadNs = clockNs;
         hasOffsets = 0 != reply.hasOffsets();
         if (storedId > StartPoint.UNKNOWN.id())
         {
