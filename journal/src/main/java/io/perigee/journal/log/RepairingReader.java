@@ -108,6 +108,12 @@ public final class RepairingReader
 
     private int resultOf(final int length, final long position)
     {
-        return LogReader.DAMAGED == length && log.repairs().request(position) ? REPAIRING : length;
+        if (LogReader.DAMAGED != length)
+        {
+            return length;
+        }
+
+        // The damaged copy may have been that of the tail window, which has moved on since.
+        return log.repairs().request(position) ? REPAIRING : reader.verifiedAt(position);
     }
 }

@@ -76,6 +76,21 @@ class VerifiedReadTest
     }
 
     @Test
+    void shouldNotLoseRecordThatBecomesReadableBeforeTheRequestForRepair()
+    {
+        fixture.appendMany(1, 3 * SEGMENT_LENGTH / RECORD_LENGTH, PAYLOAD_LENGTH);
+        final Path file = LogFixture.DIRECTORY.resolve(DirectoryLayout.COMMIT_LOG).resolve(PositionName.of(0));
+        storageIo.flipBit(file, RecordLayout.HEADER_LENGTH, 0);
+        fixture.log.repairs((position) ->
+        {
+            storageIo.flipBit(file, RecordLayout.HEADER_LENGTH, 0);
+            return false;
+        });
+
+        assertEquals(RECORD_LENGTH, new RepairingReader(fixture.log, fixture.reader).read(0));
+    }
+
+    @Test
     void shouldNameTheFileAndTheReason()
     {
         fixture.append(1, PAYLOAD_LENGTH);
