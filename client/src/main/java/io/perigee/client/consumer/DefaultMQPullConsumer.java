@@ -368,7 +368,7 @@ public class DefaultMQPullConsumer extends ConsumerSettings implements MQPullCon
             {
                 checkTopic(queue);
                 pulled.stored = offsets(queue);
-                final long legalOffset = pulled.stored.nearest(messages.takeDeletion(queue) ? 0 : offset);
+                final long legalOffset = pulled.stored.nearest(messages.takeValidOffset(queue, offset));
                 seek(queue, legalOffset);
                 pulled.filter = filter;
                 if (legalOffset != offset)

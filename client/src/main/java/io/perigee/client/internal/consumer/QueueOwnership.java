@@ -124,6 +124,10 @@ final class QueueOwnership implements SubscriptionListener
             dispatcher.onMoved(queue);
             restart(queue);
         }
+        if (ErrorCode.OFFSET_MOVED == code || ErrorCode.OFFSET_TOO_LARGE == code || ErrorCode.LOG_CHANGED == code)
+        {
+            dispatcher.onTakenBack(queue, toOffset);
+        }
     }
 
     @Override

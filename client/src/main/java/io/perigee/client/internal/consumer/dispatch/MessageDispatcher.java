@@ -132,6 +132,13 @@ public interface MessageDispatcher
     }
 
     /**
+     * A crash or restore has removed the messages of a queue from an offset on: other messages get their offsets.
+     */
+    default void onTakenBack(final MessageQueue queue, final long queueOffset)
+    {
+    }
+
+    /**
      * A queue continues at another offset, as the application wants.
      */
     default void onSeek(final MessageQueue queue)

@@ -39,8 +39,8 @@ public final class PollDispatcher implements MessageDispatcher
     /** Offsets to commit whatever is polled. */
     private final Map<MessageQueue, Long> exactOffsets = new ConcurrentHashMap<>();
     private final Set<MessageQueue> paused = new HashSet<>();
-    /** Queues of which the application has only the offsets of a deleted topic. */
-    private final Set<MessageQueue> deleted = ConcurrentHashMap.newKeySet();
+    /** The application's offsets past these belong to a deleted topic, or to messages that were taken back. */
+    private final Map<MessageQueue, Long> validOffsets = new ConcurrentHashMap<>();
     /** The topics to which the offsets of the application belong. */
     private final Map<MessageQueue, Integer> topicIds = new ConcurrentHashMap<>();
     /** Queue of the last poll, whose messages the application is consuming; null if none. */
@@ -135,7 +135,7 @@ public final class PollDispatcher implements MessageDispatcher
         lock.lock();
         try
         {
-            deleted.add(queue);
+            validOffsets.put(queue, 0L);
             exactOffsets.remove(queue);
             uncommitted.remove(queue);
         }
@@ -143,6 +143,12 @@ public final class PollDispatcher implements MessageDispatcher
         {
             lock.unlock();
         }
+    }
+
+    @Override
+    public void onTakenBack(final MessageQueue queue, final long queueOffset)
+    {
+        validOffsets.merge(queue, queueOffset, Math::min);
     }
 
     /** The application is about to get an offset of the topic with this id. */
@@ -161,10 +167,11 @@ public final class PollDispatcher implements MessageDispatcher
         return topicIds.getOrDefault(queue, 0);
     }
 
-    /** Whether the topic of a queue was deleted since this was last called, or messages were taken. */
-    public boolean takeDeletion(final MessageQueue queue)
+    /** Lower an offset that has become invalid since this was last called, or messages were taken. */
+    public long takeValidOffset(final MessageQueue queue, final long queueOffset)
     {
-        return deleted.remove(queue);
+        final Long validOffset = validOffsets.remove(queue);
+        return null == validOffset ? queueOffset : Math.min(queueOffset, validOffset);
     }
 
     /**
@@ -255,13 +262,13 @@ public final class PollDispatcher implements MessageDispatcher
         }
     }
 
-    /** Commit an offset, wherever in the queue the application polls. One of a deleted topic is ignored. */
+    /** Commit an offset, wherever in the queue the application polls. One that has become invalid is ignored. */
     public void commitExactly(final MessageQueue queue, final long queueOffset)
     {
         lock.lock();
         try
         {
-            if (!deleted.contains(queue))
+            if (queueOffset <= validOffsets.getOrDefault(queue, queueOffset))
             {
                 exactOffsets.put(queue, queueOffset);
             }
@@ -391,7 +398,7 @@ public final class PollDispatcher implements MessageDispatcher
             cached.put(window, messages);
         }
         polled = window;
-        deleted.remove(window.queue());
+        validOffsets.remove(window.queue());
         topicIds.replace(window.queue(), window.topicId());
         uncommitted.merge(window.queue(), taken.get(0).queueOffset(), Math::min);
         window.done(taken);

@@ -97,6 +97,19 @@ class PollDispatcherTest
     }
 
     @Test
+    void shouldLowerAnOffsetOnceAfterItsMessagesWereTakenBack()
+    {
+        dispatcher.onSeek(first.queue());
+        dispatcher.onTakenBack(first.queue(), 2);
+        dispatcher.onTakenBack(first.queue(), 3);
+        dispatcher.commitExactly(first.queue(), 5);
+
+        assertTrue(committable(first) < 0);
+        assertEquals(2, dispatcher.takeValidOffset(first.queue(), 5));
+        assertEquals(5, dispatcher.takeValidOffset(first.queue(), 5));
+    }
+
+    @Test
     void shouldNotReturnMessagesOfADroppedQueue()
     {
         submit(first, 10, 3);
