@@ -62,7 +62,8 @@ final class GroupStartRequest extends QueueRequest
         final Group group = groups.byId(groupId);
         // The client relies on a reading that is not older than its request.
         coordinator.writer.readClock();
-        nowMs = coordinator.writer.storeTimestampMs();
+        // Not the store time: that stands still after a small step back, and the client adds the time that passes.
+        nowMs = coordinator.writer.clockMs();
         final ClockSteps clock = coordinator.writer.clock().steps();
         steps = clock.forward();
         session.clockBackMs = Math.min(session.clockBackMs, clock.backMs());
