@@ -17,6 +17,8 @@ final class UnequalDisks extends Fault
     private static final int FREE_SEGMENTS = 24;
     /** No real disk fills faster than a checkpoint is made, which retention needs. */
     private static final long PAUSE_NS = MILLISECONDS.toNanos(2);
+    /** The length of a flood follows the waiting messages, so a long one gets more time. */
+    private static final long SEGMENT_TIMEOUT_NS = MILLISECONDS.toNanos(50);
 
     private boolean isDrawn;
 
@@ -56,7 +58,10 @@ final class UnequalDisks extends Fault
             replica.hasBadDisk = true;
             replica.storage.capacityBytes(replica.storage.usedSpaceBytes(SimulatedServer.DIRECTORY) + freeBytes);
         }
-        world.checker.require(Flood.send(world, log.broker, 3 * freeBytes / 2, PAUSE_NS, SECONDS.toNanos(15)),
+        final long length = 3 * freeBytes / 2;
+        final long timeoutNs =
+            Math.max(SECONDS.toNanos(15), length / cluster.swarm.segmentLength() * SEGMENT_TIMEOUT_NS);
+        world.checker.require(Flood.send(world, log.broker, length, PAUSE_NS, timeoutNs),
             Verdict.STUCK, () -> "the followers have no space: " + replicas.stream().map(UnequalDisks::describe)
                 .toList());
         replicas.forEach((replica) -> replica.storage.capacityBytes(Long.MAX_VALUE));
