@@ -6,6 +6,7 @@ import io.perigee.broker.state.ReplicaState;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.log.CommitLog;
 import io.perigee.journal.log.LogAppender;
+import io.perigee.journal.log.LogRetention;
 import io.perigee.journal.record.RecordFormat;
 import io.perigee.journal.record.RecordLayout;
 import io.perigee.journal.record.RecordType;
@@ -26,6 +27,7 @@ public final class RecordCopier
 
     private final RecordWriter writer;
     private final LogAppender appender;
+    private final LogRetention retention;
     private final Listener listener;
     private final ReplicaState replica;
     private final RecordFormat format;
@@ -49,6 +51,7 @@ public final class RecordCopier
         this.writer = writer;
         this.listener = listener;
         appender = writer.appender();
+        retention = log.retention();
         replica = ctx.replica();
         format = ctx.versions().format();
         append = ctx.positions().append();
@@ -88,7 +91,7 @@ public final class RecordCopier
                 break;
             }
             // A follower takes all that its leader has accepted: offsets and terms could not pass a refused message.
-            if (keepsReserve && writer.room(records.length(), 1) < 0 ||
+            if (keepsReserve && !hasRoom(records.length()) ||
                 !appender.copy(buffer, offset, durablePosition))
             {
                 // The space may be free only when the unused end of the last segment is written.
@@ -119,5 +122,11 @@ public final class RecordCopier
             replica.lastStoreTimestampMs = storeTimestampMs;
         }
         return count;
+    }
+
+    /** While waiting messages keep old segments, only their copies further on in the log can free the disk. */
+    private boolean hasRoom(final int length)
+    {
+        return writer.room(length, 1) >= 0 || retention.wantedPosition() > 0 && writer.hasRoomForWaiting(length);
     }
 }

@@ -26,6 +26,21 @@ class UnequalDisksTest extends WaitingFixture
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    void shouldTakeTheMovedMessagesIntoTheReserveOfADisk(final boolean isRaft)
+    {
+        start(isRaft);
+        send("delayed", 60_000);
+        fill(12);
+        other.storage.capacityBytes(other.storage.usedSpaceBytes(SimulatedReplica.DIRECTORY) * 100 / 91);
+        set.pass(SECOND_NS);
+
+        fill(4);
+        assertEquals(writer.endPosition(), other.endPosition());
+        assertFalse(other.storage.exists(other.log().segment(0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
     void shouldMoveWaitingMessagesForAShorterRetention(final boolean isRaft)
     {
         start(isRaft);
