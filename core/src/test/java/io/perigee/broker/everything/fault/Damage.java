@@ -3,6 +3,7 @@ package io.perigee.broker.everything.fault;
 import io.perigee.broker.LogAccess;
 import io.perigee.broker.config.BrokerContext;
 import io.perigee.broker.everything.check.Stored;
+import io.perigee.broker.everything.workload.Workload;
 import io.perigee.broker.everything.world.Topology;
 import io.perigee.broker.simulation.BrokerSet;
 import io.perigee.broker.simulation.RaftSet;
@@ -11,11 +12,14 @@ import io.perigee.broker.simulation.SimulatedReplica;
 import io.perigee.journal.JournalContext;
 import io.perigee.journal.checkpoint.SnapshotStore;
 import io.perigee.journal.record.RecordLayout;
+import io.perigee.journal.storage.DirectoryLayout;
+import io.perigee.journal.storage.StoragePages;
 import io.perigee.protocol.ReplicaAction;
 import io.perigee.sim.server.SimulatedServer;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -30,6 +34,8 @@ final class Damage extends Fault
 {
     private static final int MAX_STRETCHES = 4;
     private static final int MAX_RECORDS = 3;
+    /** A byte of a waiting record that the tables, which trust the tail window, do not read. */
+    private static final int WINDOW_OFFSET = RecordLayout.HEADER_LENGTH + RecordLayout.EXTENSION_LENGTH + 1;
 
     private final boolean hitsAllCopies;
     private SimulatedReplica victim;
@@ -67,6 +73,11 @@ final class Damage extends Fault
             victim =
                 cluster.set instanceof ReplicaSet pair && mayLoseCopies() ? world.any(pair.slaves()) : drawReplica();
         }
+        return 0 == random.nextInt(3) && tryFlipInWindow() || tryFlipInSegments();
+    }
+
+    private boolean tryFlipInSegments()
+    {
         // Readers take the newest records from the window.
         Flood.send(world, cluster.nameOf(victim), 2L * cluster.swarm.segmentLength(), 0, MAX_DURATION_NS / 10);
         final List<Stored> records = candidates(0 == random.nextInt(3) && tryLagging());
@@ -76,6 +87,7 @@ final class Damage extends Fault
         }
 
         flipStretches(records);
+        flipRecallAmong(records);
         if (!(cluster.set instanceof BrokerSet) && 0 == random.nextInt(5))
         {
             restart();
@@ -84,7 +96,12 @@ final class Damage extends Fault
         {
             // Damaged messages become due while their other copies are away.
             pair.slaves().forEach((slave) -> slave.die(false, MAX_DURATION_NS));
-            world.skip(SECONDS.toNanos(10));
+            advanceTimers();
+            if ((scene.has(FaultKind.CRASH) || scene.has(FaultKind.INDEX_LOSS)) && random.nextBoolean())
+            {
+                killAfterAppend();
+                advanceTimers();
+            }
         }
         return true;
     }
@@ -119,6 +136,32 @@ final class Damage extends Fault
         {
             victim.deleteSnapshots();
         }
+    }
+
+    /** In two steps, because later messages overtake a damaged one only after a wait. */
+    private void advanceTimers()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            world.skip(SECONDS.toNanos(5));
+            world.pass(MILLISECONDS.toNanos(30));
+        }
+    }
+
+    /** The senders lack their answers, and the next start may lack the index of the timers. */
+    private void killAfterAppend()
+    {
+        final long position = victim.endPosition();
+        scene.workloads().forEach(Workload::burst);
+        world.await(() -> victim.endPosition() != position, MILLISECONDS.toNanos(20));
+        victim.die(false, 0);
+        if (scene.has(FaultKind.INDEX_LOSS))
+        {
+            victim.storage.files().stream()
+                .filter((file) -> file.startsWith(SimulatedServer.DIRECTORY.resolve(DirectoryLayout.TIMERS)))
+                .toList().forEach(victim.storage::lose);
+        }
+        world.await(victim::isReady, MAX_DURATION_NS / 6);
     }
 
     /** After a start the readers of the log lag, and can meet damage that the start has not seen. */
@@ -176,6 +219,44 @@ final class Damage extends Fault
         final long[] snapshots = new SnapshotStore(replica.storage, SimulatedServer.DIRECTORY).positions();
         return Math.min(replica.context().counters().checkpointPosition().get(), Arrays.stream(snapshots).max()
             .orElse(0));
+    }
+
+    /** Of the records in the tail window only those that wait are verified. Their segments stay intact. */
+    private boolean tryFlipInWindow()
+    {
+        if (!victim.isReady())
+        {
+            return false;
+        }
+        final long start = LogAccess.of(victim.broker()).windowPosition();
+        // The flusher writes the last page again.
+        final long end = StoragePages.alignDown(
+            Math.min(victim.context().positions().durable().get(), victim.broker().commitPosition()));
+        final List<Stored> records = world.checker.log(cluster.nameOf(victim)).records.stream()
+            .filter((each) -> each.isWaiting() && !each.wasHit)
+            .filter((each) -> each.position >= start && each.position + WINDOW_OFFSET < end).toList();
+        for (final Stored record : records)
+        {
+            world.note(() -> "in the window of " + victim.address() + " @" + record.position);
+            record.wasHit = true;
+            victim.hasBadDisk = true;
+            victim.storage.flipBit(SimulatedServer.DIRECTORY.resolve(DirectoryLayout.WINDOW_FILE),
+                record.position % cluster.swarm.segmentLength() + WINDOW_OFFSET, random.nextInt(Byte.SIZE));
+        }
+        return !records.isEmpty();
+    }
+
+    /** Only while another copy stays: a message whose recall is lost may be delivered. */
+    private void flipRecallAmong(final List<Stored> records)
+    {
+        final Set<Long> recalls = cluster.observer(victim).intactRecalls
+            .subSet(records.get(0).position, records.get(records.size() - 1).position);
+        if (!recalls.isEmpty() && !(cluster.set instanceof BrokerSet) && !mayLoseCopies())
+        {
+            final long position = world.any(List.copyOf(recalls));
+            recalls.remove(position);
+            flip(position, false);
+        }
     }
 
     private void flipStretches(final List<Stored> records)

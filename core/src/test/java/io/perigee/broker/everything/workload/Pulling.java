@@ -28,6 +28,8 @@ final class Pulling extends Workload
     private final Reading reading;
     private DefaultMQPullConsumer consumer;
     private ReaderCursor cursor;
+    /** Whether a turn passes between the fetch of a stored offset and the first pull. */
+    private boolean fetchesFirst;
 
     Pulling(final World world)
     {
@@ -44,6 +46,7 @@ final class Pulling extends Workload
     @Override
     void open()
     {
+        fetchesFirst = random.nextBoolean();
         offsets.clear();
         takeBackCounts.clear();
         cursor = new ReaderCursor(reading, process.name, ReaderCursor.Order.ANY);
@@ -81,6 +84,10 @@ final class Pulling extends Workload
         }
         final long offset =
             offsets.containsKey(queue) ? offsets.get(queue) : Math.max(0, consumer.fetchConsumeOffset(queue, true));
+        if (null == offsets.put(queue, offset) && fetchesFirst)
+        {
+            return;
+        }
         final PullResult result = consumer.pull(queue, "*", offset, world.isHealed ? 1_000 : 32, 200);
         world.note(() -> process.name + " pulls " + Place.of(queue) + "#" + offset + ": " + result);
         if (PullStatus.FOUND == result.getPullStatus())

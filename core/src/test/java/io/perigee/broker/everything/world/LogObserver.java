@@ -18,12 +18,15 @@ import io.perigee.journal.record.RecordView;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Reports each record of a broker to the checker when it is first committed, which is before any client can see it. */
 public final class LogObserver
 {
     /** The length of the log that retention must keep. A limit or a full disk lowers it. */
     public long keptLength = Long.MAX_VALUE;
+    /** The positions of the recalls that no damage has hit. */
+    public final TreeSet<Long> intactRecalls = new TreeSet<>();
 
     private final Checker checker;
     private final BrokerLog log;
@@ -110,6 +113,7 @@ public final class LogObserver
         if (shared < log.endPosition)
         {
             log.onTakenBack(shared, safePosition);
+            intactRecalls.tailSet(shared).clear();
         }
         safePosition = Long.MAX_VALUE;
     }
@@ -151,7 +155,11 @@ public final class LogObserver
     private void onMessage(final RecordView record, final long offset, final long position)
     {
         // A recall has no topic.
-        if (0 != record.topicId())
+        if (0 == record.topicId())
+        {
+            intactRecalls.add(position);
+        }
+        else
         {
             log.onRecord(checker.sends.identify(record), record.topicId(), record.queueId(), offset, position);
         }
