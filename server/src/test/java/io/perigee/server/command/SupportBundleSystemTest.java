@@ -55,7 +55,7 @@ class SupportBundleSystemTest
             "\nperigee.broker { admin.token = " + SECRET + ", idle.strategy = backoff }\n");
 
         try (ChildCommand dev = ChildCommand.start(
-            directory, List.of("-Duser.name=" + USER), "dev", "--config", config.toString()))
+            directory, List.of("user.name=" + USER), "dev", "--config", config.toString()))
         {
             dev.awaitLine("ready ");
             assertEquals(ExitCode.OK, Commands.run("pub", "demo", "body " + SECRET.toUpperCase(),
@@ -108,7 +108,7 @@ class SupportBundleSystemTest
         final List<String> args =
             new ArrayList<>(List.of("support-bundle", "--out", file.toString(), "--config", config.toString()));
         args.addAll(List.of(options));
-        Shell.run(ChildCommand.java(List.of("-Duser.name=" + USER), args.toArray(String[]::new)));
+        Shell.run(ChildCommand.java(List.of("user.name=" + USER), args.toArray(String[]::new)));
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
 
         final Map<String, String> parts = new TreeMap<>();
