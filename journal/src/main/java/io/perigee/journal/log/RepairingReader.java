@@ -32,9 +32,11 @@ public final class RepairingReader
     public int read(final long position)
     {
         final int length = reader.verifiedAt(position);
-        if (length > 0 && reader.isInWindow(position) && reader.prefetch(position, length) > 0)
+        if (length > 0 && reader.isInWindow(position) && position < log.prefetchLimit())
         {
             // It leaves the window soon, and direct I/O has not put it into the page cache.
+            reader.prefetch(position, length);
+            // That has moved the reader to the segment, which may not be written yet.
             return resultOf(reader.verifiedAt(position), position);
         }
 

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
 
 class VerifiedReadTest
 {
@@ -88,6 +90,27 @@ class VerifiedReadTest
         });
 
         assertEquals(RECORD_LENGTH, new RepairingReader(fixture.log, fixture.reader).read(0));
+    }
+
+    @Test
+    void shouldStayAtTheRecordInTheWindowAfterPrefetchingItsSegment()
+    {
+        final RepairingReader repairing = new RepairingReader(fixture.log, fixture.reader);
+        int prefetchedCount = 0;
+        for (int i = 0; i < 100; i++)
+        {
+            fixture.append(i, PAYLOAD_LENGTH);
+            for (final long position : fixture.positions.stream().filter(fixture.reader::isInWindow).toList())
+            {
+                fixture.reader.verifiedAt(position);
+                final Object copy = fixture.reader.buffer();
+
+                assertEquals(RECORD_LENGTH, repairing.read(position));
+                assertSame(copy, fixture.reader.buffer(), "the segment may not be written yet");
+                prefetchedCount += position < fixture.log.prefetchLimit() ? 1 : 0;
+            }
+        }
+        assertNotEquals(0, prefetchedCount);
     }
 
     @Test
