@@ -11,7 +11,6 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-import java.io.File;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,18 +24,19 @@ import java.util.concurrent.TimeUnit;
     name = "compare",
     mixinStandardHelpOptions = true,
     description = "Compare Perigee with Aeron Archive, Aeron Cluster and an earlier version; prints Markdown.",
-    footer = {"", "All rows take about four hours with the defaults. A missed bound is no failure."})
+    footer = {"", "All rows take about six hours with the defaults. A missed bound is no failure."})
 final class CompareCommand implements Callable<Integer>
 {
     @Option(names = "--rows", paramLabel = "NAME", split = ",",
         description = "rows to measure, in this order: throughput, large, forces, forces-256, ack, subscribers, " +
-        "live, mixed, placed, tail, latency, classic, polling, idle, sync, classic-async, classic-sync, " +
-        "raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-merged, slave, loss, mirror (default: all)")
+        "live, mixed, mixed-sync, placed, tail, latency, sync-placed, classic-placed, cold, " +
+        "cold-archive, classic-cold, warm, warm-throughput, classic, polling, idle, sync, classic-async, " +
+        "classic-sync, raft, raft-throughput, raft-large, raft-durable, raft-cold, raft-burst, raft-merged, slave, " +
+        "loss, mirror (default: all)")
     private List<String> names;
 
     @Option(names = "--baseline", paramLabel = "DIR",
-        description = "distribution or built checkout of version 0.2, for the rows mixed, tail, classic, " +
-        "polling and mirror")
+        description = "distribution or built checkout of version 0.2 or later; the bounds refer to 0.3")
     private Path baseline;
 
     @Option(names = "--silence", paramLabel = "TIME", defaultValue = "60s", converter = Converters.Duration.class,
@@ -49,7 +49,7 @@ final class CompareCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    private String baselineClassPath;
+    private JvmFlags baselineFlags;
 
     @Override
     public Integer call()
@@ -59,7 +59,7 @@ final class CompareCommand implements Callable<Integer>
         final List<Row> chosen = null == names ? table : runs.named(table, names);
         final List<String> leftOut = chosen.stream()
             .filter((row) -> null == baseline && row.needsBaseline()).map(Row::name).distinct().toList();
-        final String note = "the rows " + String.join(", ", leftOut) + " need --baseline DIR, a build of version 0.2";
+        final String note = "the rows " + String.join(", ", leftOut) + " need --baseline DIR, an earlier release";
         if (null != names && !leftOut.isEmpty())
         {
             throw runs.invalid(note);
@@ -67,7 +67,7 @@ final class CompareCommand implements Callable<Integer>
 
         final Comparison comparison = runs.measure(table,
             chosen.stream().filter((row) -> !leftOut.contains(row.name()) && isPossible(row)).toList(),
-            "table.md", baselineClassPath);
+            "table.md", baselineFlags);
 
         final PrintWriter out = spec.commandLine().getOut();
         out.println(comparison.markdown());
@@ -97,8 +97,8 @@ final class CompareCommand implements Callable<Integer>
         try
         {
             // The older jars come first and hide today's, so that today's load generator runs on them.
-            baselineClassPath = null == baseline ? null :
-                libraries(baseline).resolve("*") + File.pathSeparator + PairedRuns.CLASS_PATH;
+            baselineFlags = null == baseline ? null : new JvmFlags("")
+                .after(libraries(baseline).resolve("*").toString()).compilingAs(RigLoad.home(baseline));
         }
         catch (final RunException exception)
         {

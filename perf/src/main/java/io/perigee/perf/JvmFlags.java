@@ -4,6 +4,8 @@ import io.perigee.perf.load.BrokerCommand;
 import io.perigee.testkit.process.JavaCommand;
 
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,10 +30,12 @@ final class JvmFlags
     private final String classPath;
     private final List<String> launcher;
     private final boolean isOwnBuild;
+    /** For the servers of another build. */
+    private final List<String> otherStartFlags;
 
     JvmFlags(final String userFlags)
     {
-        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true);
+        this(split(userFlags), System.getProperty("java.class.path"), List.of(), true, List.of());
     }
 
     /**
@@ -41,12 +45,17 @@ final class JvmFlags
      */
     JvmFlags(final String userFlags, final String classPath, final List<String> launcher)
     {
-        this(split(userFlags), classPath, launcher, false);
+        this(split(userFlags), classPath, launcher, false, List.of());
     }
 
     private JvmFlags(
-        final List<String> userFlags, final String classPath, final List<String> launcher, final boolean isOwnBuild)
+        final List<String> userFlags,
+        final String classPath,
+        final List<String> launcher,
+        final boolean isOwnBuild,
+        final List<String> otherStartFlags)
     {
+        this.otherStartFlags = otherStartFlags;
         this.isOwnBuild = isOwnBuild;
         this.classPath = classPath;
         this.launcher = launcher;
@@ -62,19 +71,27 @@ final class JvmFlags
     JvmFlags within(final List<String> prefix, final List<String> flags)
     {
         return new JvmFlags(Stream.concat(flags.stream(), userFlags.stream()).toList(), classPath,
-            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild);
+            Stream.concat(prefix.stream(), launcher.stream()).toList(), isOwnBuild, otherStartFlags);
     }
 
     /** The same with jars that hide those of this build. */
     JvmFlags after(final String jars)
     {
-        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false);
+        return new JvmFlags(userFlags, jars + File.pathSeparator + classPath, launcher, false, List.of());
+    }
+
+    /** The same with the compiler commands of a distribution for its servers, if it has any. */
+    JvmFlags compilingAs(final Path home)
+    {
+        final Path commands = home.resolve("bin/compiler-commands").toAbsolutePath();
+        return new JvmFlags(userFlags, classPath, launcher, isOwnBuild,
+            Files.exists(commands) ? List.of("-XX:CompileCommandFile=" + commands) : List.of());
     }
 
     /** What the launcher adds for a server of this build: its archive of classes, and commands for the compiler. */
     private List<String> startFlags(final boolean isMember)
     {
-        return !isOwnBuild ? List.of() : Stream.concat(System.getProperty("perf.server.flags", "").lines(),
+        return !isOwnBuild ? otherStartFlags : Stream.concat(System.getProperty("perf.server.flags", "").lines(),
             isMember ? System.getProperty("perf.member.flags", "").lines() : Stream.empty()).toList();
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 final class PairedRuns
 {
-    static final String CLASS_PATH = System.getProperty("java.class.path");
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     private static final int MAX_PAIRS = 1000;
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(2);
@@ -62,15 +62,15 @@ final class PairedRuns
     /**
      * Measure some rows of a table.
      *
-     * @param tableFile         name of the table's file in the output directory.
-     * @param baselineClassPath null if no row needs it.
+     * @param tableFile     name of the table's file in the output directory.
+     * @param baselineFlags null if no row needs it.
      */
     Comparison measure(
-        final List<Row> table, final List<Row> rows, final String tableFile, final String baselineClassPath)
+        final List<Row> table, final List<Row> rows, final String tableFile, final JvmFlags baselineFlags)
     {
         rows.stream().filter(Row::isPlaced).findFirst().ifPresent(this::checkCores);
         final Comparison comparison = new Comparison(table, outDirectory, tableFile,
-            (side, settings) -> run(side, settings, baselineClassPath), spec.commandLine().getErr());
+            (side, settings) -> run(side, settings, baselineFlags), spec.commandLine().getErr());
         comparison.measure(rows, new Method(warmupNs, durationNs, build()), pairs);
         return comparison;
     }
@@ -131,7 +131,7 @@ final class PairedRuns
         }
     }
 
-    private LoadResult run(final Side side, final LoadSettings settings, final String baselineClassPath)
+    private LoadResult run(final Side side, final LoadSettings settings, final JvmFlags baselineFlags)
     {
         // Neither dirty pages nor deletions of the run before may slow this one.
         if (Shell.has("sync"))
@@ -139,7 +139,7 @@ final class PairedRuns
             Shell.execute(List.of("sync", "-f", dataPlace().toString()), SYNC_TIMEOUT);
         }
 
-        final JvmFlags jvmFlags = side.isBaseline() ? new JvmFlags("", baselineClassPath, List.of()) : new JvmFlags("");
+        final JvmFlags jvmFlags = side.isBaseline() ? baselineFlags : new JvmFlags("");
         try (Workspace workspace = new Workspace())
         {
             final LoadResult result = new Rig(workspace, jvmFlags, dataParent, null).run(settings);

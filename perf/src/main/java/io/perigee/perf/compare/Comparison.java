@@ -134,7 +134,11 @@ public final class Comparison
             final LoadSettings settings = side.settings().copy();
             if (!settings.has(LoadFlag.COLD))
             {
-                settings.warmupNs(method.warmupNs()).durationNs(method.durationNs());
+                settings.warmupNs(method.warmupNs());
+            }
+            if (0 == settings.durationNs())
+            {
+                settings.durationNs(method.durationNs());
             }
             runs.put(side, runner.apply(side, LoadStep.combine(settings, stepsBySide.get(side))));
         }

@@ -64,6 +64,9 @@ public final class Rows
         final Rows table = new Rows();
         table.addFullLoads();
         table.addLatencies();
+        table.addDurableTail();
+        table.addCold();
+        table.addWarm();
         table.addClassic();
         table.addIdle(silenceNs);
         table.addWithoutBounds();
@@ -124,7 +127,10 @@ public final class Rows
             direct, archive(ten.copy().with(LoadFlag.LIVE, true)), new Bound(1.5, 2));
 
         final LoadSettings mixed = async().with(LoadFlag.MIXED, true);
-        add("mixed", "mixed load", FULL_LOAD, THROUGHPUT, perigee(mixed), baseline(mixed), new Bound(2, 4));
+        add("mixed", "mixed load", FULL_LOAD, THROUGHPUT, perigee(mixed), baseline(mixed), null);
+        final LoadSettings forced = sync().with(LoadFlag.MIXED, true);
+        add("mixed-sync", "mixed load, sync", FULL_LOAD, THROUGHPUT,
+            perigee(forced), baseline(forced), new Bound(1.4, 2));
     }
 
     private void addLatencies()
@@ -146,10 +152,39 @@ public final class Rows
         rates.forEach((rate) -> add("latency", text(rate), rate, P50, ratedPerigee, ratedArchive, new Bound(0.7, 0.5)));
     }
 
+    private void addDurableTail()
+    {
+        final LoadSettings placed = sync().with(LoadFlag.PLACED, true);
+        final Side archive = archive(placed);
+        final String load = "sync, " + text(RATE_10K) + ", placed";
+        add("sync-placed", load, RATE_10K, P99, perigee(placed), archive, new Bound(1.2, 0.5));
+        add("classic-placed", "classic API, " + load, RATE_10K, P99,
+            perigee(placed.copy().isClassic(true)), archive, new Bound(1.5, 1));
+    }
+
+    private void addCold()
+    {
+        final LoadSettings cold = async().with(LoadFlag.COLD, true).durationNs(TimeUnit.SECONDS.toNanos(3));
+        final LoadSettings classic = cold.copy().isClassic(true);
+        final Side perigee = perigee(cold);
+        final String load = text(RATE_10K) + ", the first 3 s";
+        add("cold", load, RATE_10K, P50, perigee, baseline(cold), new Bound(0.1, 0.1));
+        add("cold-archive", load, RATE_10K, P50, perigee, archive(cold), null);
+        add("classic-cold", "classic API, " + load, RATE_10K, P50,
+            perigee(classic), baseline(classic), new Bound(0.3, 0.3));
+    }
+
+    private void addWarm()
+    {
+        final Bound level = new Bound(1, 1);
+        add("warm", text(RATE_10K), RATE_10K, P50, ratedPerigee, baseline(async()), level);
+        add("warm-throughput", "window 4,096", FULL_LOAD, THROUGHPUT, perigee(async()), baseline(async()), level);
+    }
+
     private void addClassic()
     {
         final LoadSettings classic = async().isClassic(true);
-        add("classic", "classic API", FULL_LOAD, THROUGHPUT, fullClassic, baseline(classic), new Bound(2, 4));
+        add("classic", "classic API", FULL_LOAD, THROUGHPUT, fullClassic, baseline(classic), new Bound(1.2, 2));
         add("polling", "classic API on its polling thread, " + text(RATE_10K), RATE_10K, P50,
             perigee(classic.copy().with(LoadFlag.POLLING, true)), baseline(classic), new Bound(0.6, 0.6));
     }
@@ -193,6 +228,9 @@ public final class Rows
         final LoadSettings cold = replicated.copy().with(LoadFlag.COLD, true).durationNs(TimeUnit.SECONDS.toNanos(5));
         add("raft-cold", "replicated, " + text(RATE_1K) + ", the first 5 s", RATE_1K, P50, perigee(cold), cluster(cold),
             new Bound(1, 0.5));
+        final LoadSettings burst = replicated.copy().with(LoadFlag.BURST, true).durationNs(TimeUnit.SECONDS.toNanos(2));
+        add("raft-burst", "replicated, window 256, 2 s after a light load", WINDOW_256, THOUSANDS,
+            perigee(burst), cluster(burst), new Bound(1.3, 2));
         addReplicated("raft-merged", "raft-merged", rated, full, replicated.copy().with(LoadFlag.MERGED, true));
     }
 
@@ -225,8 +263,7 @@ public final class Rows
 
         final LoadSettings far = async().workload(Workload.ACK).sizeBytes(1024).messages(2 * 1024 * 1024)
             .with(LoadFlag.MIRRORED, true).network(TimeUnit.MILLISECONDS.toNanos(20), 0);
-        add("mirror", "first copy, round trip 20 ms", FULL_LOAD, MEGABYTES, perigee(far), baseline(far),
-            new Bound(5, 5));
+        add("mirror", "first copy, round trip 20 ms", FULL_LOAD, MEGABYTES, perigee(far), baseline(far), null);
     }
 
     private void addPercentiles(final String name, final String load, final Side subject, final Side reference)

@@ -29,6 +29,8 @@ final class PublisherLoop implements Runnable, AckListener
     static final int QUICK_WINDOW = 256;
     /** Bodies that subscribers may lag at full load, so that the run measures a rate that they can sustain. */
     private static final int MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
+    /** Of the warm-up before a burst, in messages a second. */
+    private static final long LIGHT_RATE = 1_000;
     private static final long START_NS = TimeUnit.MILLISECONDS.toNanos(1);
     /** The message after a silence must not meet the rig's own work at the start of a measurement. */
     private static final long LAST_SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -157,12 +159,13 @@ final class PublisherLoop implements Runnable, AckListener
     private void runStep(final LoadSettings step)
     {
         final long rate = step.isOpenLoop() ? step.rate() : LoadSettings.MAX_RATE;
-        if (isTimed && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq())
+        final boolean isBurst = settings.has(LoadFlag.BURST);
+        if (isTimed && 0 == sent && step.warmupNs() > 0 && !settings.isRocketMq() && !isBurst)
         {
             warmUpQuickly();
         }
         window = step.window();
-        load(rate, step.warmupNs(), 0);
+        load(isBurst ? LIGHT_RATE : rate, step.warmupNs(), 0);
         control.publisherDone(Phase.WARMUP);
 
         awaitPhase(Phase.MEASURE);

@@ -13,8 +13,10 @@ public enum LoadFlag
     LIVE,
     /** The threads that carry messages have the hot cores, in both processes. */
     PLACED,
-    /** The measurement is the first load after the servers are ready, and has a length of its own. */
+    /** The measurement is the first load after the servers are ready. */
     COLD,
+    /** The warm-up is a light load. */
+    BURST,
     /** The load only fills the log, and the throughput is that of a mirror which copies it, in bytes. */
     MIRRORED,
     /** One thread runs each member of Aeron Cluster, which then survives no election. */

@@ -3,6 +3,7 @@ package io.perigee.perf.load;
 import io.perigee.perf.load.LoadControl.Phase;
 import io.perigee.perf.scenario.AllocationSnapshot;
 import io.perigee.perf.scenario.LatencyRecorder;
+import io.perigee.perf.scenario.LoadFlag;
 import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.Workload;
 import org.agrona.DirectBuffer;
@@ -92,6 +93,20 @@ class LoadLoopTest
 
         assertTrue(control.sent().get() > 0);
         assertEquals(0, publisher.measuredBegin());
+    }
+
+    @Test
+    void shouldSendOnlyALightLoadBeforeABurst()
+    {
+        final PublisherLoop publisher = new PublisherLoop(
+            settings.copy().workload(Workload.ACK).rate(LoadSettings.MAX_RATE).with(LoadFlag.BURST, true)
+                .warmupNs(20_000_000).messages(1_000),
+            new PromptTarget(), control, recorder);
+
+        publisher.run();
+
+        assertEquals(20, publisher.measuredBegin());
+        assertEquals(1_020, control.sent().get());
     }
 
     @Test
