@@ -12,6 +12,7 @@ import io.perigee.raft.Member;
 import io.perigee.raft.Members;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,11 @@ public final class RaftGroup
             states.computeIfAbsent(member.memberId(), (id) -> query.apply(member, ANSWER_TIMEOUT));
         }
         // The first query also starts the client, which takes long on a busy host.
+        if (states.isEmpty())
+        {
+            final BrokerInfo first = Collections.min(registered, Comparator.comparing(BrokerInfo::brokerId));
+            states.computeIfAbsent(first.memberId(), (id) -> query.apply(first, ANSWER_TIMEOUT));
+        }
         registered.stream().filter((member) -> !states.containsKey(member.memberId()) &&
             states.values().stream().anyMatch((state) -> member.memberId() == state.leaderId()))
             .findAny().ifPresent((leader) ->
