@@ -174,9 +174,9 @@ class DoorbellIdleStrategyTest implements Doorbell
     }
 
     @Override
-    public boolean await(final long timeoutMs)
+    public boolean await(final long timeoutNs)
     {
-        calls.add(timeoutMs + " ms");
+        calls.add(timeoutNs / 1_000_000 + " ms");
         return false;
     }
 

@@ -4,11 +4,11 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Wakes the thread that polls all links of a transport. While the doorbell is armed, the next frame on any link rings
- * it; otherwise frames cost no system call. {@link DoorbellWait} calls these methods in the right order.
+ * it; otherwise frames cost no system call. {@link Waiter} calls these methods in the right order.
  * <p>
  * Any thread may ring. The other methods belong to the polling thread.
  */
-public interface Doorbell
+public interface Doorbell extends Blocker
 {
     /** Of a transport that must be polled. */
     Doorbell NONE = new Doorbell()
@@ -25,15 +25,15 @@ public interface Doorbell
         return false;
     }
 
-    /**
-     * Sleep until the armed doorbell rings, or the thread is interrupted.
-     *
-     * @param timeoutMs at least 1.
-     * @return whether another process has rung.
-     */
-    default boolean await(final long timeoutMs)
+    @Override
+    default boolean await(final long timeoutNs)
     {
         return false;
+    }
+
+    @Override
+    default void wakeUp()
+    {
     }
 
     default void disarm()

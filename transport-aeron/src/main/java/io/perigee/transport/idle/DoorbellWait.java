@@ -34,7 +34,7 @@ public final class DoorbellWait
             final long timeoutMs = Math.min(waitMs, maxWaitMs);
             hasPolled = false;
             waitMs = Math.max(waitMs, GROWTH * timeoutMs);
-            if (doorbell.await(timeoutMs))
+            if (doorbell.await(timeoutMs * WaitPlan.MIN_TICK_NS))
             {
                 reset();
             }

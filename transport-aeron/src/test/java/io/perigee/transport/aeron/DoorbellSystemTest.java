@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DoorbellSystemTest
 {
-    private static final long FOREVER_MS = 60_000;
+    private static final long FOREVER_NS = 60_000_000_000L;
 
     private final UnsafeBuffer frame = TransportPair.bytes("frame");
     private TransportPair pair;
@@ -49,7 +49,7 @@ class DoorbellSystemTest
 
         write(link);
         assertTrue(server.tryArm());
-        assertFalse(server.await(1), "a frame before the arming has rung");
+        assertFalse(server.await(1_000_000), "a frame before the arming has rung");
 
         while (accepted.offer(frame, 0, frame.capacity(), frame, 0, 0) > 0)
         {
@@ -109,7 +109,7 @@ class DoorbellSystemTest
 
         pair.await("the frame", () ->
         {
-            server.await(FOREVER_MS);
+            server.await(FOREVER_NS);
             pair.pollServer();
             return 2 == pair.recorder.frames.size();
         });
@@ -125,7 +125,7 @@ class DoorbellSystemTest
         assertEquals(0, link.poll(TransportPair.IGNORE, 1));
 
         write(accepted);
-        client.await(FOREVER_MS);
+        client.await(FOREVER_NS);
 
         assertTrue(link.hasUnread());
     }
@@ -153,7 +153,7 @@ class DoorbellSystemTest
                 pair.await("a claim", () -> writer.tryClaim(frame.capacity()) > 0);
                 writer.commit();
             }
-            assertTrue(doorbell.await(FOREVER_MS));
+            assertTrue(doorbell.await(FOREVER_NS));
             doorbell.disarm();
         }
     }

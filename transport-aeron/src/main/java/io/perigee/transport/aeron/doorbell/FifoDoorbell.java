@@ -65,9 +65,8 @@ public final class FifoDoorbell extends WiredDoorbell
     }
 
     @Override
-    public boolean await(final long timeoutMs)
+    public boolean await(final long waitNs)
     {
-        final long waitNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         if (null == fifo)
         {
             LockSupport.parkNanos(waitNs);
@@ -145,7 +144,7 @@ public final class FifoDoorbell extends WiredDoorbell
     }
 
     @Override
-    void wakeUp()
+    public void wakeUp()
     {
         if (null == fifo)
         {

@@ -1,13 +1,13 @@
 package io.perigee.transport.aeron.doorbell;
 
+import io.perigee.transport.idle.SelectorBlocker;
 import org.agrona.CloseHelper;
 
-import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.Selector;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -21,7 +21,7 @@ public final class SelectorDoorbell extends WiredDoorbell
     private static final Consumer<SelectionKey> ON_RING = (key) -> ((Wire)key.attachment()).hasUnreadRings = true;
     private static final int ATTEMPTS_PER_OPEN = 8192;
 
-    private volatile Selector selector;
+    private volatile SelectorBlocker selector;
     private volatile Runnable onSleep = () -> {};
     private volatile Runnable onWake = () -> {};
     private int openAttempts;
@@ -42,22 +42,13 @@ public final class SelectorDoorbell extends WiredDoorbell
     }
 
     @Override
-    public boolean await(final long timeoutMs)
+    public boolean await(final long timeoutNs)
     {
         onSleep.run();
-        try
-        {
-            return selector.select(ON_RING, timeoutMs) > 0;
-        }
-        catch (final IOException | ClosedSelectorException ignore)
-        {
-            isClosed = true;
-            return true;
-        }
-        finally
-        {
-            onWake.run();
-        }
+        final boolean isRung = selector.await(timeoutNs);
+        onWake.run();
+
+        return isRung;
     }
 
     @Override
@@ -87,18 +78,18 @@ public final class SelectorDoorbell extends WiredDoorbell
     }
 
     @Override
-    void wakeUp()
+    public void wakeUp()
     {
-        selector.wakeup();
+        selector.wakeUp();
     }
 
     private synchronized boolean tryOpenSelector()
     {
         try
         {
-            selector = isClosed || 0 != openAttempts++ % ATTEMPTS_PER_OPEN ? null : Selector.open();
+            selector = isClosed || 0 != openAttempts++ % ATTEMPTS_PER_OPEN ? null : new SelectorBlocker(ON_RING);
         }
-        catch (final IOException ignore)
+        catch (final UncheckedIOException ignore)
         {
             // The process has no more files: it polls, and tries again later.
         }
@@ -113,7 +104,7 @@ public final class SelectorDoorbell extends WiredDoorbell
             wire.isRegistered = true;
             try
             {
-                wire.channel().register(selector, SelectionKey.OP_READ, wire);
+                wire.channel().register(selector.selector(), SelectionKey.OP_READ, wire);
             }
             catch (final ClosedChannelException | ClosedSelectorException | CancelledKeyException ignore)
             {

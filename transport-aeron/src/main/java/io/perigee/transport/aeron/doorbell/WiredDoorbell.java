@@ -109,7 +109,4 @@ abstract class WiredDoorbell implements Doorbell, AutoCloseable
     abstract boolean tryPrepare(boolean isArmedAlready);
 
     abstract void listenTo(Wire wire);
-
-    /** End the current or the next wait. Any thread. */
-    abstract void wakeUp();
 }
