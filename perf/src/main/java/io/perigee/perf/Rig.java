@@ -1,6 +1,7 @@
 package io.perigee.perf;
 
 import io.perigee.broker.config.BrokerContext;
+import io.perigee.journal.JournalContext;
 import io.perigee.perf.load.AeronProcess;
 import io.perigee.perf.load.BrokerCommand;
 import io.perigee.perf.load.ClusterChannels;
@@ -375,9 +376,14 @@ final class Rig
 
     private static List<String> brokerFlags(final LoadSettings settings)
     {
-        return null == settings.during() ?
+        final List<String> flags = new ArrayList<>(null == settings.during() ?
             List.of("-D" + BrokerContext.REQUIRED_SLAVES + "=" + settings.requiredSlaves()) :
-            settings.during().brokerFlags();
+            settings.during().brokerFlags());
+        if (settings.retentionBytes() > 0)
+        {
+            flags.add("-D" + JournalContext.RETENTION_LENGTH + "=" + settings.retentionBytes());
+        }
+        return flags;
     }
 
     private void keep(final Path file, final String name)

@@ -100,6 +100,10 @@ final class RigOptions
         description = "limits: bytes to append and force (default: a record of --size)")
     private Long forceBytes;
 
+    @Option(names = "--retention", paramLabel = "BYTES", converter = Converters.Bytes.class,
+        description = "longest log of the broker, so that a long run also deletes segments (default: no bound)")
+    private long retentionBytes;
+
     @Option(names = "--data", paramLabel = "DIR",
         description = "parent of the data directory (default: a temporary directory)")
     private Path dataDirectory;
@@ -185,6 +189,7 @@ final class RigOptions
         checkNetwork(workload);
         checkSlaves(workload);
         checkLoad(workload);
+        checkRetention();
         checkPlaced(workload);
         if (Workload.SOAK == workload && null != peer)
         {
@@ -208,6 +213,7 @@ final class RigOptions
             .durationNs(isQuick ? QUICK_DURATION_NS : durationNs)
             .warmupNs(isQuick ? QUICK_WARMUP_NS : warmupNs())
             .window((int)window)
+            .retentionBytes(retentionBytes)
             .idle(idle)
             .forceBytes((int)(null == forceBytes ? RecordLayout.recordLength((int)sizeBytes) : forceBytes))
             .nameserver(nameserver)
@@ -345,6 +351,16 @@ final class RigOptions
         if ((subscribers > 1 || isDirect) && (!workload.isReceiving() || Workload.ECHO == workload))
         {
             throw invalid("--subscribers and --direct are options of 'run e2e', throughput and soak");
+        }
+    }
+
+    private void checkRetention()
+    {
+        if (retentionBytes > 0 && (isSingleJvm || !nameserver.isEmpty() || null != peer || isRocketMq() ||
+            replicas + slaves > 0 || roundTripNs > 0 || lossPercent > 0))
+        {
+            throw invalid("--retention is for one broker that perf starts in its own process, without a peer or " +
+                "an impaired network: otherwise set perigee.journal.retention.length with --jvm-options");
         }
     }
 

@@ -56,6 +56,11 @@ final class RigTable
                 String.format(Locale.ROOT, "server %.3fus ", json.path("serverCpuUs").asDouble()),
                 json.path("loadCpuUs").asDouble()));
         }
+        if (json.has("diskWrittenBytesPerMessage"))
+        {
+            line.append(String.format(Locale.ROOT, "disk/msg written %.1fB read %.1fB  ",
+                json.path("diskWrittenBytesPerMessage").asDouble(), json.path("diskReadBytesPerMessage").asDouble()));
+        }
         if (json.has("hostPauseUs"))
         {
             line.append("host p99.9 ").append(micros(json.path("hostPauseUs").path("p999").asDouble())).append("  ");

@@ -133,6 +133,7 @@ final class LoadRun
         }
         // The first reading loads classes, whose compilation must not meet a measurement.
         CpuTimes.read();
+        DiskBytes.of(settings.serverPids());
         if (settings.workload().isReceiving())
         {
             subscriberThread = start(subscriber, SubscriberLoop.THREAD_NAME);
@@ -191,6 +192,7 @@ final class LoadRun
         try (IntervalLog intervalLog = settings.workload().isTimed() ?
             new IntervalLog(log, settings.workload().label()) : null)
         {
+            final DiskBytes diskBefore = DiskBytes.of(settings.serverPids());
             final CpuTimes timesBefore = CpuTimes.read();
             final long cpuBeforeNs = serverCpuNs();
             final long loadCpuBeforeNs = cpuNs(ProcessHandle.current().pid());
@@ -202,6 +204,8 @@ final class LoadRun
             cpuNs = serverCpuNs() - cpuBeforeNs;
             loadCpuNs = cpuNs(ProcessHandle.current().pid()) - loadCpuBeforeNs;
             result.withheld(CpuTimes.read().since(timesBefore), elapsedNs);
+            final DiskBytes disk = DiskBytes.of(settings.serverPids()).since(diskBefore);
+            result.disk(disk.read(), disk.written(), control.sent().get() - sentBefore);
             takeInterval(intervalLog);
         }
 

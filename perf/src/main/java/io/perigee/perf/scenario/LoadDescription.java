@@ -41,6 +41,10 @@ final class LoadDescription
         {
             node.put("secure", true);
         }
+        if (settings.retentionBytes() > 0)
+        {
+            node.put("retentionBytes", settings.retentionBytes());
+        }
         addApi(settings, node);
         node.put("transport", settings.transportLabel());
         node.put("size", settings.sizeBytes());

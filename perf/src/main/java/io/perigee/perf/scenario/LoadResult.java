@@ -102,6 +102,17 @@ public final class LoadResult
         return this;
     }
 
+    /** Set the bytes that the servers have read from the disk and written to it, if they have written any. */
+    public LoadResult disk(final long readBytes, final long writtenBytes, final long messages)
+    {
+        if (writtenBytes > 0 && messages > 0)
+        {
+            json.put("diskReadBytesPerMessage", round((double)readBytes / messages, 100.0));
+            json.put("diskWrittenBytesPerMessage", round((double)writtenBytes / messages, 100.0));
+        }
+        return this;
+    }
+
     /** Set the processor time of the broker during a silence, as a percentage of one core. */
     public LoadResult idleCpuPercent(final double percent)
     {

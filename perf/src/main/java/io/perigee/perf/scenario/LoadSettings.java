@@ -215,6 +215,17 @@ public final class LoadSettings
         return set("idle", null == name ? "yield" : name.toLowerCase(Locale.ROOT)).set("idle-chosen", null != name);
     }
 
+    /** Longest log of the broker; 0 for no bound. */
+    public long retentionBytes()
+    {
+        return number("retention-bytes");
+    }
+
+    public LoadSettings retentionBytes(final long bytes)
+    {
+        return set("retention-bytes", bytes);
+    }
+
     public int forceBytes()
     {
         return (int)number("force-bytes");
