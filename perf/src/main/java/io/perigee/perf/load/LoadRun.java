@@ -12,8 +12,8 @@ import io.perigee.perf.scenario.LoadSettings;
 import io.perigee.perf.scenario.LoadStep;
 import io.perigee.perf.scenario.RateSearch;
 import io.perigee.testkit.process.RunException;
+import io.perigee.transport.host.CpuTimes;
 import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.CpuTimes;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.HdrHistogram.Histogram;
 

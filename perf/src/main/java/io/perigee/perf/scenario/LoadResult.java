@@ -1,6 +1,6 @@
 package io.perigee.perf.scenario;
 
-import io.perigee.transport.thread.CpuTimes;
+import io.perigee.transport.host.CpuTimes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;

@@ -1,5 +1,7 @@
 package io.perigee.transport.thread;
 
+import io.perigee.transport.host.KernelFiles;
+
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

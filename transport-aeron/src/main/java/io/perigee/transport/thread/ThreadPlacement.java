@@ -2,6 +2,7 @@ package io.perigee.transport.thread;
 
 import io.perigee.settings.SettingWarnings;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.host.CpuTimes;
 
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package io.perigee.transport.idle;
 
-import io.perigee.transport.thread.CpuBudget;
+import io.perigee.transport.host.CpuBudget;
 import org.junit.jupiter.api.Test;
 
 import java.util.SplittableRandom;

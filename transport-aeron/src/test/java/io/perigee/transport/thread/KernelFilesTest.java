@@ -1,5 +1,6 @@
 package io.perigee.transport.thread;
 
+import io.perigee.transport.host.CpuTimes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

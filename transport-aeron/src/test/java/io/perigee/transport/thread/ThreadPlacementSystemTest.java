@@ -2,6 +2,7 @@ package io.perigee.transport.thread;
 
 import io.perigee.testkit.process.Await;
 import io.perigee.transport.TransportException;
+import io.perigee.transport.host.CpuTimes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -12,8 +12,8 @@ import io.perigee.server.terminal.Sizes;
 import io.perigee.transport.TransportException;
 import io.perigee.transport.aeron.driver.DriverDirectories;
 import io.perigee.transport.aeron.driver.EmbeddedDriver;
+import io.perigee.transport.host.CpuTimes;
 import io.perigee.transport.thread.CoreLayout;
-import io.perigee.transport.thread.CpuTimes;
 import io.perigee.transport.thread.ThreadPlacement;
 
 import java.io.IOException;

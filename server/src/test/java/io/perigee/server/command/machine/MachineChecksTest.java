@@ -5,7 +5,7 @@ import io.perigee.pipeline.IdleStrategyKind;
 import io.perigee.pipeline.ThreadingMode;
 import io.perigee.server.PerigeeServerContext;
 import io.perigee.server.command.machine.Finding.Result;
-import io.perigee.transport.thread.CpuTimes;
+import io.perigee.transport.host.CpuTimes;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;

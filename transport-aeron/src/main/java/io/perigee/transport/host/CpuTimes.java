@@ -1,4 +1,4 @@
-package io.perigee.transport.thread;
+package io.perigee.transport.host;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public record CpuTimes(double busySeconds, double stolenSeconds, double quotaCor
         return read(KernelFiles.ROOT);
     }
 
-    static CpuTimes read(final Path root)
+    public static CpuTimes read(final Path root)
     {
         final List<Path> limited = cgroups(root).stream().filter((cgroup) -> quota(cgroup) > 0).toList();
         final String ticks = line(root.resolve("proc/stat"), "cpu ");

@@ -1,4 +1,4 @@
-package io.perigee.transport.thread;
+package io.perigee.transport.host;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -10,15 +10,15 @@ import java.util.stream.Stream;
 /**
  * Reads {@code /proc} and {@code /sys}. A file that is absent or unreadable counts as empty.
  */
-final class KernelFiles
+public final class KernelFiles
 {
-    static final Path ROOT = Path.of("/");
+    public static final Path ROOT = Path.of("/");
 
     private KernelFiles()
     {
     }
 
-    static String text(final Path file)
+    public static String text(final Path file)
     {
         try
         {
@@ -30,7 +30,7 @@ final class KernelFiles
         }
     }
 
-    static List<String> names(final Path directory)
+    public static List<String> names(final Path directory)
     {
         final String[] names = directory.toFile().list();
         return null == names ? List.of() : Stream.of(names).sorted().toList();

@@ -1,4 +1,4 @@
-package io.perigee.transport.thread;
+package io.perigee.transport.host;
 
 /**
  * The processors of a process. Every rule that exists only for small machines depends on this alone.
@@ -31,9 +31,9 @@ public record CpuBudget(int cores, double quotaCores, boolean hasOneHotCore)
     }
 
     /** The budget under a placement, which may name cores that the process was not started on. */
-    public CpuBudget placed(final CoreLayout layout)
+    public CpuBudget placed(final int hotCores, final int otherCores)
     {
-        return new CpuBudget(layout.hot().count() + layout.others().count(), quotaCores, 1 == layout.hot().count());
+        return new CpuBudget(hotCores + otherCores, quotaCores, 1 == hotCores);
     }
 
     /** Whether background work takes its time from threads that carry messages. */

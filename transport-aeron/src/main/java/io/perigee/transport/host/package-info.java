@@ -1,0 +1,4 @@
+/**
+ * Reads the processors and quotas that the host grants this process.
+ */
+package io.perigee.transport.host;
