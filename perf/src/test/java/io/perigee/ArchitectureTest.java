@@ -7,6 +7,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.perigee.client.annotation.Internal;
+import io.perigee.client.internal.thread.ClientRuntime;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayList;
@@ -161,13 +162,26 @@ class ArchitectureTest
             .whereLayer("hook").mayOnlyAccessLayers("thread", "testing")
             .whereLayer("consumer").mayOnlyAccessLayers("dispatch", "thread", "message", "testing")
             .whereLayer("dispatch").mayOnlyAccessLayers("thread", "message", "testing")
-            .whereLayer("thread").mayOnlyAccessLayers("testing")
-            .whereLayer("testing").mayNotAccessAnyLayer()
+            .whereLayer("thread").mayNotAccessAnyLayer()
+            .whereLayer("testing").mayOnlyAccessLayers("thread")
             .whereLayer("message").mayNotAccessAnyLayer());
         check(noClasses().that(not(ProductionCode.CLIENT_LAYERS).and(not(name("io.perigee.client.PerigeeClient"))))
             .and().resideOutsideOfPackage(GATEWAY)
             .should().dependOnClassesThat(ProductionCode.CLIENT_LAYERS)
             .because("applications and other modules use the types of io.perigee.client, which PerigeeClient makes"));
+    }
+
+    @Test
+    void shouldNotAskWhetherAClientIsSimulated()
+    {
+        check(noClasses().that().resideOutsideOfPackages(INTERNAL + ".testing", "io.perigee.testkit..")
+            .should().dependOnClassesThat().haveNameMatching(INTERNAL + ".testing.Simulat.*")
+            .because("a client gets time, threads and waits from its runtime"));
+        check(noClasses().that(DescribedPredicate.describe("test the type of a runtime", (final JavaClass type) ->
+            type.getInstanceofChecks().stream()
+                .anyMatch((test) -> test.getRawType().isAssignableTo(ClientRuntime.class))))
+            .should().notBe(ClientRuntime.class)
+            .because("the runtime is resolved in one place"));
     }
 
     @Test

@@ -29,7 +29,7 @@ final class ProductionCode
         "io.perigee.client.trace.hook", "io.perigee.client.internal.opentracing",
         "io.perigee.client.hook", "io.perigee.client.impl..", "io.perigee.client.internal.hook",
         "io.perigee.client.internal.consumer..", "io.perigee.client.internal.message..",
-        "io.perigee.client.internal.producer..", "io.perigee.client.internal.thread..")
+        "io.perigee.client.internal.producer..")
         .or(topLevelNames("io.perigee.client.", Set.of("ClientConfig", "MQAdmin", "QueryResult", "Validators")))
         .as("RocketMQ-shaped classes");
 
@@ -49,7 +49,8 @@ final class ProductionCode
     /** Internal types of the client that other modules may use. */
     static final DescribedPredicate<JavaClass> CLIENT_SHARED = topLevelNames("io.perigee.client.internal.", Set.of(
         "NameServerAddresses", "Names", "TagFilter", "message.BodyCompression", "testing.ClientObserver",
-        "testing.SimulatedProcess", "testing.SimulatorThread", "reply.Replies", "producer.RecallHandle"))
+        "testing.SimulatedProcess", "testing.SimulatorThread", "thread.ClientRuntime", "reply.Replies",
+        "producer.RecallHandle"))
         .as("shared types of the client");
 
     /** The layer between the journal and real files; a client's stored offsets, mapped window and host's devices. */
@@ -65,28 +66,29 @@ final class ProductionCode
      * <ul>
      * <li>they start and end threads for the user: ClientInstance, ConsumeThreads, DefaultLitePullConsumer,
      * DefaultMQProducer, DefaultMQPullConsumer, DefaultMQPushConsumer, MessageSender, QueueChangeMonitor,
-     * RunningConsumer, TaskThreads, TransactionMQProducer, CheckCalls;</li>
+     * RunningConsumer, TaskThreads, TransactionMQProducer;</li>
      * <li>the user's threads meet ours there: InFlightLimit, OrderlyDispatcher, PendingRequest, PollDispatcher,
-     * QueueWindow, ReplyAgent, SendOperation, TopicRoute;</li>
+     * QueueWindow, ReplyAgent, SendOperation, TopicRoute, MessageReturn;</li>
      * <li>the clients of a process share them: ClientThreads, IoThreads, SharedAdmins, SharedAgent,
-     * SharedTransport;</li>
+     * SharedTable, SharedTransport, and the runtimes;</li>
      * <li>it lets a thread rest: PacedIdleStrategy;</li>
-     * <li>static methods and settings without a Context, which look as RocketMQ's do: ClientConfig, ConsumerSettings,
-     * MessageClientIDSetter, SelectMessageQueueByRandom.</li>
+     * <li>its static methods look as RocketMQ's do: MessageClientIDSetter.</li>
      * </ul>
      */
     static final Set<String> THREADED_CLIENT = Set.of(
-        "io.perigee.client.ClientConfig",
+        "io.perigee.client.internal.thread.ClientRuntime",
+        "io.perigee.client.internal.thread.SystemRuntime",
+        "io.perigee.client.internal.consumer.MessageReturn",
         "io.perigee.client.internal.testing.SimulatorThread",
         "io.perigee.client.internal.thread.ClientThreads",
         "io.perigee.client.internal.thread.IoThreads",
         "io.perigee.client.internal.thread.PacedIdleStrategy",
-        "io.perigee.client.internal.thread.SharedAdmins",
+        "io.perigee.client.common.SharedAdmins",
         "io.perigee.client.internal.thread.SharedAgent",
+        "io.perigee.client.internal.thread.SharedTable",
         "io.perigee.client.internal.thread.SharedTransport",
         "io.perigee.client.internal.thread.TaskThreads",
         "io.perigee.client.internal.consumer.dispatch.ConsumeThreads",
-        "io.perigee.client.consumer.ConsumerSettings",
         "io.perigee.client.consumer.DefaultLitePullConsumer",
         "io.perigee.client.consumer.DefaultMQPullConsumer",
         "io.perigee.client.consumer.DefaultMQPushConsumer",
@@ -104,8 +106,6 @@ final class ProductionCode
         "io.perigee.client.internal.producer.SendOperation",
         "io.perigee.client.internal.producer.TopicRoute",
         "io.perigee.client.producer.TransactionMQProducer",
-        "io.perigee.client.internal.producer.CheckCalls",
-        "io.perigee.client.producer.selector.SelectMessageQueueByRandom",
         "io.perigee.common.message.MessageClientIDSetter");
 
     /**

@@ -2,7 +2,7 @@ package io.perigee.client;
 
 import io.perigee.client.annotation.Internal;
 import io.perigee.client.internal.message.HostAddress;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.settings.Setting;
 
 import java.nio.file.Path;
@@ -59,8 +59,8 @@ public class ClientConfig
      */
     public String buildMQClientId()
     {
-        final boolean isHostSimulated = null != SimulatorThread.current() && HostAddress.text().equals(clientIP);
-        final String id = (isHostSimulated ? "simulation" : clientIP) + "@" + instanceName;
+        final boolean isOwnAddress = HostAddress.text().equals(clientIP);
+        final String id = (isOwnAddress ? ClientRuntime.current().hostName(clientIP) : clientIP) + "@" + instanceName;
         return null == unitName || unitName.isBlank() ? id : id + "@" + unitName;
     }
 
@@ -71,9 +71,7 @@ public class ClientConfig
     {
         if (DEFAULT_INSTANCE_NAME.equals(instanceName))
         {
-            final SimulatorThread simulator = SimulatorThread.current();
-            instanceName = null == simulator ?
-                ProcessHandle.current().pid() + "#" + System.nanoTime() : "1#" + simulator.random().nextLong(1L << 48);
+            instanceName = ClientRuntime.current().processId() + "#" + ClientRuntime.current().nextInstanceId();
         }
     }
 

@@ -18,8 +18,7 @@ import io.perigee.client.internal.session.Connection;
 import io.perigee.client.internal.session.RouteQueries;
 import io.perigee.client.internal.subscribe.BrokerSubscriber;
 import io.perigee.client.internal.testing.ClientObserver;
-import io.perigee.client.internal.testing.SimulatedProcess;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.transaction.BrokerTransactionPublisher;
 import io.perigee.client.internal.transaction.BrokerTransactionSession;
 import io.perigee.protocol.ErrorCode;
@@ -32,9 +31,12 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -57,6 +59,7 @@ public final class PerigeeClient implements AutoCloseable
 
     private final ClientContext context;
     private final Queue<Runnable> closeActions = new ConcurrentLinkedQueue<>();
+    private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
     private volatile boolean isClosed;
 
     private PerigeeClient(final ClientContext context)
@@ -73,19 +76,10 @@ public final class PerigeeClient implements AutoCloseable
      */
     public static PerigeeClient connect(final ClientContext context)
     {
-        final SimulatorThread simulator = SimulatorThread.current();
+        final ClientRuntime runtime = ClientRuntime.current();
         try
         {
-            if (null != simulator && null == context.transport() && !context.isConcluded())
-            {
-                simulator.connect(context);
-            }
-            else if (context.nameServers().contains(SimulatorThread.NAME_SERVER))
-            {
-                throw new IllegalArgumentException("The thread '" + Thread.currentThread().getName() + "' starts a " +
-                    "client of a simulated cluster: start it in the thread of the test (WRONG_THREAD)");
-            }
-            context.conclude();
+            runtime.conclude(context);
         }
         catch (final TransportException ex)
         {
@@ -97,10 +91,7 @@ public final class PerigeeClient implements AutoCloseable
         }
 
         final PerigeeClient client = new PerigeeClient(context);
-        if (context.nanoClock() instanceof SimulatedProcess process)
-        {
-            client.onClose(process::onClose);
-        }
+        client.onClose(() -> runtime.onClose(context.nanoClock()));
         ClientObserver.ALL.forEach((observer) -> observer.onStarted(client, context, () -> !client.isClosed));
 
         return client;
@@ -320,6 +311,13 @@ public final class PerigeeClient implements AutoCloseable
             .transport(new BorrowedTransport(context.transport())).datagrams(context.datagrams())
             .nanoClock(context.nanoClock()).epochClock(context.epochClock()).random(context.random())
             .idleStrategy(context.idleStrategy()).conclude());
+    }
+
+    /** The one object of a class that belongs to this client. The first call creates it. */
+    @Internal
+    public <T> T part(final Class<T> type, final Function<PerigeeClient, T> factory)
+    {
+        return type.cast(parts.computeIfAbsent(type, (key) -> factory.apply(this)));
     }
 
     /**

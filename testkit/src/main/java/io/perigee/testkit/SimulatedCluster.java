@@ -2,7 +2,7 @@ package io.perigee.testkit;
 
 import io.perigee.client.MQAdmin;
 import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.protocol.access.Policy;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
@@ -56,7 +56,7 @@ public final class SimulatedCluster
     /** The address to give to clients. It exists only in the thread of the simulation. */
     public String nameServer()
     {
-        return SimulatorThread.NAME_SERVER;
+        return ClientRuntime.SIMULATED_NAME_SERVER;
     }
 
     /** The processes of all brokers, those of b0 first. */

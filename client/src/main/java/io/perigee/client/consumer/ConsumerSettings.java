@@ -13,13 +13,12 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.consumer.ConsumerOptions;
 import io.perigee.client.internal.hook.ConsumeHooks;
 import io.perigee.client.internal.hook.MessageTrace;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.consumer.ConsumeFromWhere;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.remoting.protocol.heartbeat.MessageModel;
 import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.SystemEpochClock;
 
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -52,8 +51,7 @@ abstract class ConsumerSettings extends MQAdminMethods
     private String consumerGroup;
     private MessageModel messageModel = MessageModel.CLUSTERING;
     private ConsumeFromWhere consumeFromWhere = ConsumeFromWhere.CONSUME_FROM_LAST_OFFSET;
-    private final long defaultTimestampMs = (null == SimulatorThread.current() ?
-        SystemEpochClock.INSTANCE.time() : SimulatorThread.current().epochMs()) - DEFAULT_CONSUME_AGE_MS;
+    private final long defaultTimestampMs = ClientRuntime.current().epochMs() - DEFAULT_CONSUME_AGE_MS;
     private String consumeTimestamp;
     private volatile MessageQueueListener messageQueueListener;
     private AllocateMessageQueueStrategy allocateMessageQueueStrategy;

@@ -99,7 +99,7 @@ public class DefaultMQProducer extends ProducerSettings implements MQProducer
         }
         checkSettings();
         changeInstanceNameToPID();
-        final ClientInstance instance = ClientInstance.join(this, sharedSettings(), this::connect);
+        final ClientInstance instance = ClientInstance.join(this, this::sharedSettings, this::connect);
         final MessageSender newSender = new MessageSender(this, instance, instance.client().context().nanoClock());
         onConnected(instance.client());
         newSender.callbackExecutor(callbackExecutor);

@@ -5,7 +5,7 @@ import io.perigee.client.Validators;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.producer.ClientInstance;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.SharedTransport;
 import io.perigee.common.compression.CompressionType;
 
@@ -358,7 +358,7 @@ abstract class ProducerSettings extends MQAdminMethods
     {
         if (DEFAULT_INSTANCE_NAME.equals(getInstanceName()))
         {
-            setInstanceName(Long.toString(null == SimulatorThread.current() ? ProcessHandle.current().pid() : 1));
+            setInstanceName(Long.toString(ClientRuntime.current().processId()));
         }
     }
 
@@ -370,10 +370,8 @@ abstract class ProducerSettings extends MQAdminMethods
     /** Producers for which these are equal share a {@link ClientInstance}. */
     final List<Object> sharedSettings()
     {
-        // In a simulation each producer is a process, which can be killed alone.
-        final Object process = null == SimulatorThread.current() ?
-            Arrays.asList(getNamesrvAddr(), SharedTransport.identityKey(getCredentials())) : new Object();
-        return Arrays.asList(process, maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
+        return Arrays.asList(getNamesrvAddr(), SharedTransport.identityKey(getCredentials()),
+            maxMessageSize, isSendLatencyEnable(), isCallbackOnPollingThread,
             Arrays.toString(latencyMax), Arrays.toString(notAvailableDuration), getPollNameServerInterval(),
             getNamespace());
     }

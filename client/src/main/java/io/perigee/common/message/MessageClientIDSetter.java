@@ -2,7 +2,7 @@ package io.perigee.common.message;
 
 import io.perigee.client.internal.message.CommonProperty;
 import io.perigee.client.internal.message.HostAddress;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,12 +42,11 @@ public final class MessageClientIDSetter
      */
     public static String createUniqID()
     {
-        final SimulatorThread simulator = SimulatorThread.current();
-        if (null != simulator)
-        {
-            return HEX.toHexDigits(simulator.random().nextLong()) + HEX.toHexDigits(simulator.random().nextLong());
-        }
+        return ClientRuntime.current().uniqueId(MessageClientIDSetter::ofHost);
+    }
 
+    private static String ofHost()
+    {
         final long nowMs = System.currentTimeMillis();
         long[] current = month;
         if (nowMs < current[0] || nowMs >= current[1])

@@ -5,7 +5,7 @@ import io.perigee.client.Subscriber;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
 import io.perigee.client.internal.testing.ClientObserver;
-import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
 import org.agrona.CloseHelper;
 
@@ -85,10 +85,7 @@ final class LocalOffsets implements AutoCloseable
             if (null != lock && null != lock.tryLock())
             {
                 final LocalOffsets offsets = new LocalOffsets(group, directory, lock);
-                if (context.nanoClock() instanceof SimulatedProcess process)
-                {
-                    process.onKill(offsets::unlock);
-                }
+                ClientRuntime.current().onKill(context.nanoClock(), offsets::unlock);
                 return offsets;
             }
         }

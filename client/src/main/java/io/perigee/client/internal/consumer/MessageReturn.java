@@ -5,7 +5,7 @@ import io.perigee.client.Subscription;
 import io.perigee.client.common.MQAdminMethods;
 import io.perigee.client.exception.MQBrokerException;
 import io.perigee.client.exception.MQClientException;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageConst;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
@@ -14,11 +14,10 @@ import io.perigee.remoting.exception.RemotingTimeoutException;
 import io.perigee.remoting.protocol.ResponseCode;
 
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A message that the application sends back itself, and for whose answer it waits.
@@ -29,7 +28,7 @@ public final class MessageReturn implements SendBackRequest
     {
     }
 
-    private final BlockingQueue<Answer> answer = new ArrayBlockingQueue<>(1);
+    private final CompletableFuture<Answer> answer = new CompletableFuture<>();
     private final long position;
     private final int delayLevel;
     private volatile boolean isCancelled;
@@ -111,7 +110,7 @@ public final class MessageReturn implements SendBackRequest
     {
         if (null != code)
         {
-            answer.add(new Answer(code, explanation));
+            answer.complete(new Answer(code, explanation));
         }
     }
 
@@ -129,15 +128,11 @@ public final class MessageReturn implements SendBackRequest
         }
         try
         {
-            final SimulatorThread simulator = SimulatorThread.current();
-            final long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-            final Answer result = answer.poll(
-                null == simulator ? timeoutNs : simulator.await(() -> !answer.isEmpty(), timeoutNs), NANOSECONDS);
-            if (null == result)
-            {
-                throw new RemotingTimeoutException(queue.getBrokerName(), timeoutMs);
-            }
-            return result;
+            return ClientRuntime.current().get(answer, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+        }
+        catch (final TimeoutException | ExecutionException ex)
+        {
+            throw new RemotingTimeoutException(queue.getBrokerName(), timeoutMs);
         }
         finally
         {

@@ -11,10 +11,9 @@ import io.perigee.client.consumer.MessageQueueListener;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
-import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
@@ -106,7 +105,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         this.routes = new SubscribedRoutes((listener) -> client.followOrCreateRoutes(group.before(listener)), clock);
         this.consumers =
             new BrokerConsumers(routes, this::consume, client.context().get(ClientContext.CLOSE_TIMEOUT));
-        this.runner = new SharedAgent(this, client, () -> false);
+        this.runner = new SharedAgent(this, client.context(), () -> false);
         this.lastWorkNs = clock.nanoTime();
         this.startDeadlineNs = lastWorkNs + TimeUnit.MILLISECONDS.toNanos(settings.getMqClientApiTimeout());
 
@@ -125,10 +124,9 @@ public final class RunningConsumer implements Agent, AutoCloseable
     public void start() throws MQClientException
     {
         runner.start();
-        SimulatorThread.runUntil(this::isStarted);
         try
         {
-            started.get();
+            ClientRuntime.current().awaitable(started).get();
         }
         catch (final InterruptedException ex)
         {
@@ -171,9 +169,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
     /** An executor that runs one task at a time, and has no thread without tasks. It starts none after the end. */
     public Executor threadOnDemand(final String namePrefix)
     {
-        final String name = namePrefix + settings.getConsumerGroup();
-        final TaskThreads thread = new TaskThreads(1, (task) -> new Thread(task, name), clock);
-        thread.close();
+        final Executor thread = ClientRuntime.current().newPool(clock, namePrefix + settings.getConsumerGroup(), 1);
         return (task) -> thread.execute(() ->
         {
             if (!isClosed)
@@ -381,8 +377,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
         {
             runner.pollingTurn().leave();
             execute(() -> isLeaving = true);
-            SimulatorThread.runUntil(left::isDone);
-            if (left.join())
+            if (ClientRuntime.current().awaitable(left).join())
             {
                 return;
             }
@@ -571,9 +566,7 @@ public final class RunningConsumer implements Agent, AutoCloseable
             return request.get();
         }
         runner.pollingTurn().leave();
-        final CompletableFuture<T> result = CompletableFuture.supplyAsync(request, this::execute);
-        SimulatorThread.runUntil(result::isDone);
-        return result.join();
+        return ClientRuntime.current().awaitable(CompletableFuture.supplyAsync(request, this::execute)).join();
     }
 
     private void execute(final Runnable task)

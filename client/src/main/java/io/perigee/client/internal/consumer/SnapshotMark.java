@@ -2,7 +2,7 @@ package io.perigee.client.internal.consumer;
 
 import io.perigee.client.internal.consumer.dispatch.MessageDispatcher;
 import io.perigee.client.internal.consumer.dispatch.QueueWindow;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 
 /**
  * The start or the end of a snapshot among the records of a queue. Its listener is called after the earlier messages
@@ -44,7 +44,7 @@ final class SnapshotMark
         }
         catch (final Throwable ex)
         {
-            SimulatorThread.onListenerFailure(ex);
+            ClientRuntime.current().onListenerFailure(ex);
             LOGGER.log(System.Logger.Level.WARNING, "the SnapshotListener threw for " + window.queue(), ex);
         }
         finally

@@ -1,6 +1,6 @@
 package io.perigee.client.internal.hook;
 
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ record HookList<H>(List<H> hooks, List<String> names)
             }
             catch (final Throwable ex)
             {
-                SimulatorThread.onListenerFailure(ex);
+                ClientRuntime.current().onListenerFailure(ex);
                 LOGGER.log(System.Logger.Level.WARNING, "the hook " + names.get(i) + " threw", ex);
             }
         }

@@ -74,7 +74,7 @@ public final class MessageTrace implements Agent
         this.clock = client.context().nanoClock();
         this.topic = Namespace.of(client.context()).qualify(topic);
         this.creation = new TopicCreation(this.topic, client::admin, clock);
-        this.runner = new SharedAgent(this, owner, () -> false);
+        this.runner = new SharedAgent(this, owner.context(), () -> false);
         this.flushNs = clock.nanoTime();
         this.nextWarningNs = flushNs;
     }

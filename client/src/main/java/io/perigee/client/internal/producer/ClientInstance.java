@@ -3,18 +3,14 @@ package io.perigee.client.internal.producer;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.Namespace;
-import io.perigee.client.internal.testing.SimulatorThread;
-import io.perigee.client.internal.thread.CompileBoundary;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.client.producer.DefaultMQProducer;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -23,11 +19,7 @@ import java.util.function.ToIntFunction;
  */
 public final class ClientInstance
 {
-    private static final System.Logger LOGGER = System.getLogger("io.perigee.client");
-    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** The open instances by their settings; guarded by the class. */
-    private static final Map<List<Object>, ClientInstance> INSTANCES = new HashMap<>();
-
+    private final ClientRuntime runtime = ClientRuntime.current();
     private final ConcurrentHashMap<String, TopicRoute> routes = new ConcurrentHashMap<>();
     private final PerigeeClient client;
     private final ProducerAgent agent;
@@ -37,7 +29,6 @@ public final class ClientInstance
     private final AtomicBoolean isPolled = new AtomicBoolean();
     /** Null before the first request. Guarded by this. */
     private ReplyAgent replies;
-    private int producerCount = 1;
     private volatile boolean isClosed;
 
     /**
@@ -50,16 +41,8 @@ public final class ClientInstance
         this.client = client;
         this.agent = agent;
         this.offer = agent::offer;
-        this.runner = new SharedAgent(agent, client, agent::isExpecting);
-        // A simulation stands still while its thread polls.
-        isPolled.set(null != SimulatorThread.current());
+        this.runner = new SharedAgent(agent, client.context(), agent::isExpecting);
         runner.start();
-    }
-
-    /** Makes the client of a new instance. */
-    public interface Connector
-    {
-        PerigeeClient connect() throws MQClientException;
     }
 
     /**
@@ -67,39 +50,24 @@ public final class ClientInstance
      *
      * @param shared settings; producers for which they are equal share an instance.
      */
-    public static synchronized ClientInstance join(
-        final DefaultMQProducer settings, final List<Object> shared, final Connector connector) throws MQClientException
+    public static ClientInstance join(
+        final DefaultMQProducer settings,
+        final Supplier<Object> shared,
+        final ClientRuntime.Opener<PerigeeClient, MQClientException> connector) throws MQClientException
     {
-        final ClientInstance open = INSTANCES.get(shared);
-        if (null != open)
+        return ClientRuntime.current().share(shared, () ->
         {
-            open.producerCount++;
-            return open;
-        }
-
-        final PerigeeClient client = connector.connect();
-        final ProducerAgent agent = new ProducerAgent(
-            (brokerName) -> client.addIdempotentPublisher("", brokerName, 0), client::followOrCreateRoutes,
-            new LatencyFaults(settings), client.context().nanoClock());
-        final ClientInstance instance = new ClientInstance(client, agent);
-        INSTANCES.put(shared, instance);
-        return instance;
+            final PerigeeClient client = connector.open();
+            return new ClientInstance(client, new ProducerAgent(
+                (brokerName) -> client.addIdempotentPublisher("", brokerName, 0), client::followOrCreateRoutes,
+                new LatencyFaults(settings), client.context().nanoClock()));
+        });
     }
 
     /** A producer has ended. */
     void leave()
     {
-        final boolean isLast;
-        synchronized (ClientInstance.class)
-        {
-            producerCount--;
-            isLast = 0 == producerCount;
-            if (isLast)
-            {
-                INSTANCES.values().remove(this);
-            }
-        }
-        if (isLast)
+        if (runtime.unshare(this))
         {
             runner.close(this::release);
         }
@@ -141,13 +109,11 @@ public final class ClientInstance
         offer(send);
         if (!send.isDone() && isPolled.compareAndSet(false, true))
         {
-            final long startNs = System.nanoTime();
-            do
+            runtime.pollBriefly(() ->
             {
-                Thread.yield();
-                exchange();
-            }
-            while (!send.isDone() && System.nanoTime() - startNs < POLL_NS);
+                runner.tryStep(ProducerAgent::exchange, agent);
+                return send.isDone();
+            });
             isPolled.set(false);
         }
         if (!send.isDone())
@@ -171,35 +137,14 @@ public final class ClientInstance
 
     private void offer(final SendOperation send)
     {
-        try
+        if (SharedAgent.NOT_STEPPED == runner.tryStep(offer, send))
         {
-            CompileBoundary.call(offer, send);
-        }
-        catch (final RuntimeException ex)
-        {
-            onFailure(ex);
+            agent.submit(send);
         }
         if (isClosed)
         {
             agent.abandonCommands();
         }
-    }
-
-    private void exchange()
-    {
-        try
-        {
-            agent.exchange();
-        }
-        catch (final RuntimeException ex)
-        {
-            onFailure(ex);
-        }
-    }
-
-    private static void onFailure(final Throwable failure)
-    {
-        LOGGER.log(System.Logger.Level.WARNING, "I/O of producers", failure);
     }
 
     public PerigeeClient client()

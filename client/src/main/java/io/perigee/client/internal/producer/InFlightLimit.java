@@ -1,6 +1,6 @@
 package io.perigee.client.internal.producer;
 
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,7 +61,7 @@ final class InFlightLimit
                 {
                     return false;
                 }
-                remainingNs = SimulatorThread.awaitNanos(released, remainingNs);
+                remainingNs = ClientRuntime.current().awaitNanos(released, remainingNs);
             }
             return true;
         }
@@ -108,7 +108,7 @@ final class InFlightLimit
             {
                 try
                 {
-                    remainingNs = SimulatorThread.awaitNanos(released, remainingNs);
+                    remainingNs = ClientRuntime.current().awaitNanos(released, remainingNs);
                 }
                 catch (final InterruptedException ex)
                 {

@@ -11,7 +11,7 @@ import io.perigee.client.internal.Namespace;
 import io.perigee.client.internal.hook.MessageTrace;
 import io.perigee.client.internal.hook.SendHooks;
 import io.perigee.client.internal.reply.Replies;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.TaskThreads;
 import io.perigee.client.producer.DefaultMQProducer;
 import io.perigee.client.producer.SendCallback;
@@ -50,6 +50,7 @@ public final class MessageSender implements AutoCloseable
     /** Gives each counter a cache line of its own: the threads of a pool have consecutive ids. */
     private static final int TURN_STRIDE = BitUtil.CACHE_LINE_LENGTH / Integer.BYTES;
 
+    private final ClientRuntime runtime = ClientRuntime.current();
     private final DefaultMQProducer settings;
     private final ClientInstance instance;
     private final NanoClock clock;
@@ -76,15 +77,13 @@ public final class MessageSender implements AutoCloseable
         this.settings = settings;
         this.instance = instance;
         this.clock = clock;
-        final SimulatorThread simulator = SimulatorThread.current();
-        final int turn = 0xFFFF & (null == simulator ? System.identityHashCode(this) : simulator.random().nextInt());
+        final int turn = 0xFFFF & runtime.random().nextInt();
         this.turns = new AtomicIntegerArray(
             IntStream.range(0, TURN_COUNT * TURN_STRIDE).map((index) -> turn + index / TURN_STRIDE).toArray());
         this.limit = new InFlightLimit(
             settings.getBackPressureForAsyncSendNum(), settings.getBackPressureForAsyncSendSize());
         // Not a thread of the callbacks, which may wait for a send that is held until the selector has run.
-        final TaskThreads selectorThread = new TaskThreads(1, MessageSender::newCallbackThread, clock);
-        selectorThread.close(); // it is rarely needed, so it ends with its last task
+        final Executor selectorThread = runtime.newPool(clock, "PerigeeCallback", 1);
         this.sends = new ProducerSends(
             attemptTimeoutMs < 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(attemptTimeoutMs),
             settings.getRetryResponseCodes(), selectorThread, this::callBackStored);
@@ -246,9 +245,7 @@ public final class MessageSender implements AutoCloseable
         instance.sendAndPoll(releasing(send));
         try
         {
-            final SimulatorThread simulator = SimulatorThread.current();
-            final long waitNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs + GRACE_MS);
-            return send.get(null == simulator ? waitNs : simulator.await(send::isDone, waitNs), TimeUnit.NANOSECONDS);
+            return runtime.get(send, TimeUnit.MILLISECONDS.toNanos(timeoutMs + GRACE_MS));
         }
         catch (final ExecutionException ex)
         {
@@ -370,11 +367,9 @@ public final class MessageSender implements AutoCloseable
         return isDecided ? send : send.decideLater(destination.snapshot());
     }
 
-    /** A simulation must not depend on the id of its thread. */
-    @SuppressWarnings("deprecation")
-    private static int turnIndex()
+    private int turnIndex()
     {
-        return null == SimulatorThread.current() ? (int)(Thread.currentThread().getId() % TURN_COUNT) * TURN_STRIDE : 0;
+        return (int)(runtime.callerThreadId() % TURN_COUNT) * TURN_STRIDE;
     }
 
     /** A reply has its queue, whatever the caller wants. */

@@ -2,7 +2,7 @@ package io.perigee.client.internal.producer;
 
 import io.perigee.client.common.ClientErrorCode;
 import io.perigee.client.exception.RequestTimeoutException;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.producer.SendCallback;
 import io.perigee.client.producer.SendResult;
 import io.perigee.common.message.Message;
@@ -10,7 +10,6 @@ import io.perigee.protocol.ErrorCode;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -64,8 +63,7 @@ final class PendingRequest extends CompletableFuture<Message> implements SendCal
     {
         try
         {
-            final SimulatorThread simulator = SimulatorThread.current();
-            return get(null == simulator ? waitNs : simulator.await(this::isDone, waitNs), TimeUnit.NANOSECONDS);
+            return ClientRuntime.current().get(this, waitNs);
         }
         catch (final TimeoutException ex)
         {

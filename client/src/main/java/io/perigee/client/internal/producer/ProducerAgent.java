@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -37,7 +36,6 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
 
     /** As long as the sends of all producers in flight, which each of them bounds. */
     private final ConcurrentLinkedQueue<ProducerCommand> commands = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isRunning = new AtomicBoolean();
     private final Function<String, Publisher> publishers;
     private final TopicRoutes topicRoutes;
     private final LatencyFaults faults;
@@ -77,95 +75,57 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
     @Override
     public int doWork()
     {
-        if (!isRunning.compareAndSet(false, true))
+        nowNs = clock.nanoTime();
+        final int workCount = executeCommands(COMMAND_LIMIT) + topicRoutes.poll() + pollBrokers(false);
+        if (!warmUps.isEmpty())
         {
-            return 0;
+            warmUps.removeIf((warmUp) -> warmUp.poll(nowNs));
         }
-        try
+        if (nowNs - nextTickNs >= 0)
         {
-            nowNs = clock.nanoTime();
-            final int workCount = executeCommands(COMMAND_LIMIT) + topicRoutes.poll() + pollBrokers(false);
-            if (!warmUps.isEmpty())
-            {
-                warmUps.removeIf((warmUp) -> warmUp.poll(nowNs));
-            }
-            if (nowNs - nextTickNs >= 0)
-            {
-                onTick();
-                nextTickNs = nowNs + Math.max(TICK_INTERVAL_NS, MIN_TICK_PAUSE * (clock.nanoTime() - nowNs));
-            }
-            return workCount;
+            onTick();
+            nextTickNs = nowNs + Math.max(TICK_INTERVAL_NS, MIN_TICK_PAUSE * (clock.nanoTime() - nowNs));
         }
-        finally
-        {
-            isRunning.setRelease(false);
-        }
+        return workCount;
     }
 
     /**
      * Exchange messages with the connected brokers in the thread of a sender, which is faster than to wait for the I/O
      * thread. All else is left to that thread: an interrupt of the sender would close a channel that it uses.
-     *
-     * @return false if another thread has the cycle.
      */
-    boolean exchange()
+    int exchange()
     {
-        if (!isRunning.compareAndSet(false, true))
-        {
-            return false;
-        }
-        try
-        {
-            nowNs = clock.nanoTime();
-            executeSends();
-            pollBrokers(true);
-            return true;
-        }
-        finally
-        {
-            isRunning.setRelease(false);
-        }
+        nowNs = clock.nanoTime();
+        return executeSends() + pollBrokers(true);
     }
 
     /**
-     * Give a new send to the transport in the thread of its sender, or hand it over if another thread has the cycle.
-     * Answers are read only from time to time, so that many come at once.
+     * Give a new send to the transport in the thread of its sender. Answers are read only from time to time, so that
+     * many come at once.
      *
      * @return how much was done.
      */
     int offer(final SendOperation send)
     {
-        if (!isRunning.compareAndSet(false, true))
+        nowNs = send.startNs() - nowNs > 0 ? send.startNs() : nowNs;
+        if (commands.isEmpty())
+        {
+            onSend(send);
+        }
+        else
         {
             submit(send);
-            return 0;
+            CompileBoundary.call(ProducerAgent::executeSends, this);
         }
-        try
+        if (nowNs - polledNs >= SENDER_POLL_INTERVAL_NS)
         {
-            nowNs = send.startNs() - nowNs > 0 ? send.startNs() : nowNs;
-            if (commands.isEmpty())
-            {
-                onSend(send);
-            }
-            else
-            {
-                submit(send);
-                CompileBoundary.call(ProducerAgent::executeSends, this);
-            }
-            if (nowNs - polledNs >= SENDER_POLL_INTERVAL_NS)
-            {
-                return pollBrokers(true);
-            }
-            if (!isExpecting)
-            {
-                isExpecting = true;
-            }
-            return null == send.target() ? 0 : send.target().broker().offerWaiting();
+            return pollBrokers(true);
         }
-        finally
+        if (!isExpecting)
         {
-            isRunning.setRelease(false);
+            isExpecting = true;
         }
+        return null == send.target() ? 0 : send.target().broker().offerWaiting();
     }
 
     private int executeSends()
@@ -196,14 +156,9 @@ final class ProducerAgent implements Agent, TopicRoutes.Listener
         return workCount;
     }
 
-    /** No other thread has a cycle from now on. */
     @Override
     public void onClose()
     {
-        while (!isRunning.compareAndSet(false, true))
-        {
-            Thread.onSpinWait();
-        }
         executeCommands(Integer.MAX_VALUE);
         warmUps.forEach((warmUp) -> warmUp.abandon(nowNs));
         held.forEach((sends) -> sends.close(nowNs));

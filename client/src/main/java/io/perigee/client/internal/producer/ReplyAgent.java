@@ -7,8 +7,7 @@ import io.perigee.client.exception.MQClientException;
 import io.perigee.client.internal.message.MessageReader;
 import io.perigee.client.internal.reply.Replies;
 import io.perigee.client.internal.reply.ReplyInbox;
-import io.perigee.client.internal.testing.SimulatedProcess;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageAccessor;
@@ -63,7 +62,7 @@ final class ReplyAgent implements Agent
         this.byDeadline = new ConcurrentSkipListSet<>(Comparator
             .<PendingRequest>comparingLong((request) -> request.deadlineNs - startNs)
             .thenComparingLong((request) -> request.id));
-        this.runner = new SharedAgent(this, owner, () -> isAwaited);
+        this.runner = new SharedAgent(this, owner.context(), () -> isAwaited);
         runner.start();
     }
 
@@ -82,10 +81,7 @@ final class ReplyAgent implements Agent
             pending.remove(request.id);
             byDeadline.remove(request);
         });
-        if (clock instanceof SimulatedProcess process)
-        {
-            process.onTimer(deadlineNs - clock.nanoTime());
-        }
+        ClientRuntime.current().onTimer(clock, deadlineNs - clock.nanoTime());
         return request;
     }
 
@@ -127,7 +123,7 @@ final class ReplyAgent implements Agent
                 }
                 isAwaited = true;
                 runner.wake();
-                remainingNs = SimulatorThread.awaitNanos(changed, remainingNs);
+                remainingNs = ClientRuntime.current().awaitNanos(changed, remainingNs);
             }
         }
         finally

@@ -4,7 +4,7 @@ import io.perigee.client.BrokerInfo;
 import io.perigee.client.KeyQueues;
 import io.perigee.client.PerigeeException;
 import io.perigee.client.internal.Namespace;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
 import io.perigee.protocol.ErrorCode;
 import io.perigee.transport.HostPort;
@@ -267,7 +267,7 @@ final class TopicRoute implements ProducerCommand
         {
             while (!isWarm && remainingNs > 0)
             {
-                remainingNs = SimulatorThread.awaitNanos(changed, remainingNs);
+                remainingNs = ClientRuntime.current().awaitNanos(changed, remainingNs);
             }
         }
         finally
@@ -351,7 +351,7 @@ final class TopicRoute implements ProducerCommand
         {
             while (!known.sufficeFor(destination) && remainingNs > 0 && !(endsWithFault && known.isHopeless()))
             {
-                remainingNs = SimulatorThread.awaitNanos(changed, remainingNs);
+                remainingNs = ClientRuntime.current().awaitNanos(changed, remainingNs);
             }
             return known;
         }

@@ -55,7 +55,7 @@ final class TransactionAgent implements Agent, TopicRoutes.Listener
         this.sender = sender;
         routes = client.followRoutes(this);
         routes.add(ALL_BROKERS);
-        runner = new SharedAgent(this, client, () -> isExpecting);
+        runner = new SharedAgent(this, client.context(), () -> isExpecting);
     }
 
     void start()

@@ -5,7 +5,7 @@ import org.agrona.concurrent.NanoClock;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
-/** The clock of a simulated client. A part with such a clock uses it in the place of threads. */
+/** The process of a simulated client, and its clock. Its events take the place of threads. */
 public interface SimulatedProcess extends NanoClock
 {
     /**

@@ -1,82 +1,166 @@
 package io.perigee.client.internal.testing;
 
 import io.perigee.client.ClientContext;
+import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.thread.SharedAgent;
+import io.perigee.client.internal.thread.TaskThreads;
+import org.agrona.concurrent.NanoClock;
 
+import java.util.HexFormat;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.function.BooleanSupplier;
-import java.util.random.RandomGenerator;
+import java.util.function.Supplier;
 
 /**
- * The one thread of a simulation. A client that starts in it belongs to the simulation, and runs that where it would
- * otherwise wait. In other threads the static methods do what the client would do without them.
+ * The one thread of a simulation, and the runtime of the clients that start in it. Their waits run the simulation.
  */
-public abstract class SimulatorThread extends Thread
+public abstract class SimulatorThread extends Thread implements ClientRuntime
 {
-    /** The address of every simulated cluster. No name service resolves it. */
-    public static final String NAME_SERVER = "simulation.invalid:9876";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     protected SimulatorThread(final String name)
     {
         super(name);
     }
 
-    /** Null outside a simulation. */
-    public static SimulatorThread current()
+    @Override
+    public void conclude(final ClientContext context)
     {
-        return Thread.currentThread() instanceof SimulatorThread simulator ? simulator : null;
-    }
-
-    /** As {@link Condition#awaitNanos(long)}, for a condition of a reentrant lock. */
-    public static long awaitNanos(final Condition condition, final long timeoutNs) throws InterruptedException
-    {
-        final SimulatorThread simulator = current();
-        return null == simulator ? condition.awaitNanos(timeoutNs) : simulator.parkInterruptibly(timeoutNs);
-    }
-
-    /** Call this before a wait without a timeout: in a simulation it returns when that wait is over. */
-    public static void runUntil(final BooleanSupplier isDone)
-    {
-        final SimulatorThread simulator = current();
-        if (null != simulator)
+        if (null == context.transport() && !context.isConcluded())
         {
-            simulator.await(isDone);
+            connect(context);
         }
+        context.conclude();
     }
 
-    /** A listener has thrown: in a simulation a failed assertion fails the test, and not only the message. */
-    public static void onListenerFailure(final Throwable failure)
+    @Override
+    public String hostName(final String address)
     {
-        final SimulatorThread simulator = current();
-        if (null != simulator && failure instanceof AssertionError)
-        {
-            simulator.fail(failure);
-        }
+        return "simulation";
     }
 
-    /**
-     * Run the simulation in the place of a wait with a timeout.
-     *
-     * @return 0, the time that is left for that wait.
-     */
-    public final long await(final BooleanSupplier isDone, final long timeoutNs) throws InterruptedException
+    @Override
+    public long processId()
+    {
+        return 1;
+    }
+
+    @Override
+    public long callerThreadId()
+    {
+        return 0;
+    }
+
+    @Override
+    public long nextInstanceId()
+    {
+        return random().nextLong(1L << 48);
+    }
+
+    @Override
+    public String uniqueId(final Supplier<String> ofHost)
+    {
+        return HEX.toHexDigits(random().nextLong()) + HEX.toHexDigits(random().nextLong());
+    }
+
+    @Override
+    public <T, E extends Exception> T share(final Supplier<Object> key, final Opener<T, E> opener) throws E
+    {
+        return opener.open(); // each client is a process, which can be killed alone
+    }
+
+    @Override
+    public boolean unshare(final Object shared)
+    {
+        return true;
+    }
+
+    @Override
+    public void startAgent(final NanoClock clock, final SharedAgent agent)
+    {
+        ((SimulatedProcess)clock).add(agent::doWork, agent::wantsCycle);
+    }
+
+    @Override
+    public void startWorker(final NanoClock clock, final TaskThreads threads)
+    {
+        final SimulatedProcess process = (SimulatedProcess)clock;
+        process.execute(() -> threads.workOnce(process.overlapsTasks()));
+    }
+
+    @Override
+    public Pool newPool(final NanoClock clock, final String threadName, final int maxThreads)
+    {
+        return new TaskThreads(maxThreads, Thread::new, clock);
+    }
+
+    @Override
+    public void pollBriefly(final BooleanSupplier attempt)
+    {
+        // A simulation stands still while its thread polls.
+    }
+
+    @Override
+    public long awaitNanos(final Condition condition, final long timeoutNs) throws InterruptedException
+    {
+        return parkInterruptibly(timeoutNs);
+    }
+
+    @Override
+    public <T> T get(final Future<T> future, final long timeoutNs)
+        throws InterruptedException, ExecutionException, TimeoutException
     {
         long leftNs = timeoutNs;
-        while (!isDone.getAsBoolean() && leftNs > 0)
+        while (!future.isDone() && leftNs > 0)
         {
             leftNs = parkInterruptibly(leftNs);
         }
+        return future.get(0, TimeUnit.NANOSECONDS);
+    }
 
-        return 0;
+    @Override
+    public <F extends Future<?>> F awaitable(final F future)
+    {
+        await(future::isDone);
+        return future;
+    }
+
+    @Override
+    public void onTimer(final NanoClock clock, final long delayNs)
+    {
+        ((SimulatedProcess)clock).onTimer(delayNs);
+    }
+
+    @Override
+    public void onKill(final NanoClock clock, final Runnable release)
+    {
+        ((SimulatedProcess)clock).onKill(release);
+    }
+
+    @Override
+    public void onClose(final NanoClock clock)
+    {
+        if (clock instanceof SimulatedProcess process)
+        {
+            process.onClose();
+        }
+    }
+
+    @Override
+    public void onListenerFailure(final Throwable failure)
+    {
+        if (failure instanceof AssertionError)
+        {
+            fail(failure);
+        }
     }
 
     /** Give a new client its network, its random numbers, and a {@link SimulatedProcess} as its clock. */
     public abstract void connect(ClientContext context);
-
-    /** For ids and choices that belong to no client. */
-    public abstract RandomGenerator random();
-
-    /** The time of day. */
-    public abstract long epochMs();
 
     /** End the test, whatever the application catches. */
     public abstract void fail(Throwable failure);

@@ -1,5 +1,7 @@
 package io.perigee.client.internal.thread;
 
+import java.util.concurrent.ThreadFactory;
+
 /**
  * Starts and awaits the threads of producers and consumers.
  */
@@ -18,6 +20,19 @@ final class ClientThreads
         thread.setContextClassLoader(ClientThreads.class.getClassLoader());
         thread.start();
         return thread;
+    }
+
+    /** For code of the calling application: the I/O threads that start such threads serve other applications, too. */
+    static ThreadFactory ofApplication(final ThreadFactory factory)
+    {
+        final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+        return (task) ->
+        {
+            final Thread thread = factory.newThread(task);
+            thread.setDaemon(false);
+            thread.setContextClassLoader(classLoader);
+            return thread;
+        };
     }
 
     /** Wait for the end of a thread, whatever interrupts there are, and keep the interrupt flag. */

@@ -77,7 +77,7 @@ public final class PollingTurn
     int poll(final long nowNs)
     {
         polledNs.setRelease(nowNs);
-        return agent.doWorkInTurn();
+        return Math.max(0, agent.tryCycle());
     }
 
     /** Whether an I/O thread may skip its cycle. Ends the turn of a thread that is absent. */

@@ -1,13 +1,13 @@
 package io.perigee.client.internal.thread;
 
 import io.perigee.client.ClientContext;
-import io.perigee.client.PerigeeClient;
-import io.perigee.client.internal.testing.SimulatedProcess;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Runs the agent of a producer or consumer on the {@link IoThreads} of the process. Its cycles never overlap, but may
@@ -16,6 +16,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class SharedAgent implements Agent
 {
+    public static final int NOT_STEPPED = -1;
+
     /** Longest time between two cycles, unless the process is quiet. */
     static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -32,13 +34,13 @@ public final class SharedAgent implements Agent
     private final BooleanSupplier isExpecting;
     private final SharedTransport.Lease transport;
     private final long quietRestNs;
-    /** Null outside a simulation. */
-    private final SimulatedProcess process;
+    private final NanoClock clock;
     private volatile IoThreads threads;
     private volatile PacedIdleStrategy idleStrategy;
     private volatile boolean isWoken = true;
     private volatile boolean isClosing;
     private volatile boolean hasOwnThread;
+    private boolean isStarted;
     private Thread closer;
     private long dueNs = System.nanoTime();
     private long alertEndNs = dueNs;
@@ -49,33 +51,72 @@ public final class SharedAgent implements Agent
     /**
      * The agent does not run yet.
      *
-     * @param client      whose links the agent polls.
+     * @param context     of the client whose links the agent polls.
      * @param isExpecting whether the agent expects an answer soon, and needs frequent cycles. Called by any thread.
      */
-    public SharedAgent(final Agent agent, final PerigeeClient client, final BooleanSupplier isExpecting)
+    public SharedAgent(final Agent agent, final ClientContext context, final BooleanSupplier isExpecting)
     {
         this.agent = agent;
         this.isExpecting = isExpecting;
-        this.transport = client.context().transport() instanceof SharedTransport.Lease lease ? lease : null;
-        this.process = client.context().nanoClock() instanceof SimulatedProcess simulated ? simulated : null;
+        this.transport = context.transport() instanceof SharedTransport.Lease lease ? lease : null;
+        this.clock = context.nanoClock();
         this.quietRestNs = Math.max(REST_NS, Math.min(
-            MAX_QUIET_REST_NS, client.context().get(ClientContext.SESSION_TIMEOUT) / RESTS_PER_SESSION_TIMEOUT));
+            MAX_QUIET_REST_NS, context.get(ClientContext.SESSION_TIMEOUT) / RESTS_PER_SESSION_TIMEOUT));
     }
 
-    /** Start the cycles, unless the agent runs or is closed. */
+    /** Start the cycles, unless the agent runs or is closed. Each call ends a quiet time of the process. */
     public synchronized void start()
     {
-        if (null != process)
+        if (!isStarted && !isClosing)
         {
-            process.add(this::doWork, () -> isWoken || isExpecting());
+            ClientRuntime.current().startAgent(clock, this);
+            isStarted = true;
         }
-        else if (null == threads && !isClosing)
+        if (null != threads)
         {
-            if (null != transport)
-            {
-                transport.onFrames(this::wake);
-            }
-            threads = IoThreads.add(this);
+            IoThreads.stir();
+        }
+    }
+
+    void joinIoThreads()
+    {
+        if (null != transport)
+        {
+            transport.onFrames(this::wake);
+        }
+        threads = IoThreads.add(this);
+    }
+
+    /** Whether the agent was woken or expects an answer. */
+    public boolean wantsCycle()
+    {
+        return isWoken || isExpecting();
+    }
+
+    /**
+     * Run a step of the agent in the calling thread. This is the only guard of the agent's state, for I/O threads,
+     * polling threads and senders. A failure is logged.
+     *
+     * @return the work count of the step, or {@link #NOT_STEPPED} during another step and after the end.
+     */
+    public <T> int tryStep(final ToIntFunction<T> step, final T argument)
+    {
+        if (cycle.isLocked() || !cycle.tryLock())
+        {
+            return NOT_STEPPED;
+        }
+        try
+        {
+            return isClosing ? NOT_STEPPED : CompileBoundary.call(step, argument);
+        }
+        catch (final RuntimeException failure)
+        {
+            onFailure(failure);
+            return 0;
+        }
+        finally
+        {
+            cycle.unlock();
         }
     }
 
@@ -163,53 +204,23 @@ public final class SharedAgent implements Agent
     /** One cycle, unless another thread has one. */
     int doWork(final long nowNs)
     {
-        if (!cycle.tryLock())
+        if (isWoken)
         {
-            return 0;
+            isWoken = false;
         }
-        try
+        final int workCount = pollingTurn.isServed(nowNs) ? 0 : tryCycle();
+        if (NOT_STEPPED == workCount && !isClosing)
         {
-            if (isWoken)
-            {
-                isWoken = false;
-            }
-            final int workCount = isClosing || pollingTurn.isServed(nowNs) ? 0 : agent.doWork();
-            onCycle(workCount, nowNs);
-            return workCount;
+            isWoken = true;
         }
-        catch (final Throwable failure)
-        {
-            onFailure(failure);
-            onCycle(0, nowNs);
-            return 0;
-        }
-        finally
-        {
-            Thread.interrupted(); // the application's code in a cycle must not interrupt the other agents
-            cycle.unlock();
-        }
+        onCycle(workCount, nowNs);
+        Thread.interrupted(); // the application's code in a cycle must not interrupt the other agents
+        return Math.max(0, workCount);
     }
 
-    /** One cycle in the thread that has the {@link PollingTurn}; it is no load of the I/O threads. */
-    int doWorkInTurn()
+    int tryCycle()
     {
-        if (!cycle.tryLock())
-        {
-            return 0;
-        }
-        try
-        {
-            return isClosing ? 0 : agent.doWork();
-        }
-        catch (final Throwable failure)
-        {
-            onFailure(failure);
-            return 0;
-        }
-        finally
-        {
-            cycle.unlock();
-        }
+        return tryStep(SharedAgent::cycle, this);
     }
 
     /** Cycles with work in the current or the last second, whichever had more. */
@@ -255,6 +266,19 @@ public final class SharedAgent implements Agent
                 throw ex;
             }
             return null;
+        }
+    }
+
+    private int cycle()
+    {
+        try
+        {
+            return agent.doWork();
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+            return 0;
         }
     }
 

@@ -15,10 +15,9 @@ import org.agrona.concurrent.SystemEpochClock;
 
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -32,14 +31,10 @@ public final class SharedTransport
     private static final int COUNTERS_LENGTH = 1024 * 1024;
     /** Holds eight of the longest datagrams. */
     private static final int TRUNK_TERM_LENGTH = 512 * 1024;
-    /** The open transports by their settings, which system properties may change; guarded by the class. */
-    private static final Map<List<Object>, SharedTransport> TRANSPORTS = new HashMap<>();
-    private static volatile SharedTransport[] open = {};
 
     private final MuxClientTransport transport;
-    private int leaseCount;
     /** The one client whose publishers have links of their own: usually all producers of a process are that client. */
-    private Lease bulkLease;
+    private final AtomicReference<Lease> bulkLease = new AtomicReference<>();
 
     private SharedTransport(final AeronClientContext context)
     {
@@ -54,7 +49,7 @@ public final class SharedTransport
     static int pollAll()
     {
         int workCount = 0;
-        for (final SharedTransport shared : open)
+        for (final SharedTransport shared : SystemRuntime.INSTANCE.transports.values())
         {
             workCount += shared.transport.poll();
         }
@@ -64,8 +59,8 @@ public final class SharedTransport
     /** One thread cannot wait for several transports, which only different credentials or settings lead to. */
     static Doorbell doorbell()
     {
-        final SharedTransport[] all = open;
-        return 1 == all.length ? all[0].transport.doorbell() : Doorbell.NONE;
+        final List<SharedTransport> all = SystemRuntime.INSTANCE.transports.values();
+        return 1 == all.size() ? all.get(0).transport.doorbell() : Doorbell.NONE;
     }
 
     /**
@@ -74,7 +69,7 @@ public final class SharedTransport
      * @param credentials null for those of the setting, if any.
      * @throws IllegalArgumentException if a setting is not valid.
      */
-    public static synchronized Lease lease(final Path credentials)
+    public static Lease lease(final Path credentials)
     {
         final AeronClientContext context = newContext(credentials);
         final List<Object> settings = List.of(
@@ -85,10 +80,7 @@ public final class SharedTransport
             context.get(AeronClientContext.UDP_THREADING),
             context.driver().get(MediaDriverContext.DIRECTORY),
             context.driver().get(MediaDriverContext.IS_EXTERNAL));
-        final SharedTransport shared = TRANSPORTS.computeIfAbsent(settings, (key) -> new SharedTransport(context));
-        open = TRANSPORTS.values().toArray(SharedTransport[]::new);
-        shared.leaseCount++;
-        return shared.new Lease();
+        return SystemRuntime.INSTANCE.transports.acquire(settings, () -> new SharedTransport(context)).new Lease();
     }
 
     /**
@@ -118,30 +110,6 @@ public final class SharedTransport
             context.set(AeronClientContext.CREDENTIALS, credentials.toAbsolutePath().toString());
     }
 
-    private boolean tryReserveBulk(final Lease lease)
-    {
-        synchronized (SharedTransport.class)
-        {
-            bulkLease = null == bulkLease ? lease : bulkLease;
-            return lease == bulkLease;
-        }
-    }
-
-    private void release(final Lease lease)
-    {
-        synchronized (SharedTransport.class)
-        {
-            bulkLease = lease == bulkLease ? null : bulkLease;
-            if (--leaseCount > 0)
-            {
-                return;
-            }
-            TRANSPORTS.values().remove(this);
-            open = TRANSPORTS.values().toArray(SharedTransport[]::new);
-        }
-        transport.close();
-    }
-
     /** The transport as one client has it. Closing it ends the links of that client. */
     public final class Lease implements ClientTransport
     {
@@ -158,7 +126,8 @@ public final class SharedTransport
         @Override
         public ClientLink connectForBulk(final BrokerAddress address, final Lane lane)
         {
-            return tryReserveBulk(this) ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
+            bulkLease.compareAndSet(null, this);
+            return this == bulkLease.get() ? add(transport.connectForBulk(address, lane)) : connect(address, lane);
         }
 
         @Override
@@ -174,7 +143,11 @@ public final class SharedTransport
             {
                 isClosed = true;
                 Arrays.stream(links).forEach(ClientLink::close);
-                release(this);
+                bulkLease.compareAndSet(this, null);
+                if (SystemRuntime.INSTANCE.transports.release(SharedTransport.this))
+                {
+                    transport.close();
+                }
             }
         }
 

@@ -1,11 +1,9 @@
 package io.perigee.client.internal.thread;
 
-import io.perigee.client.internal.testing.SimulatedProcess;
 import io.perigee.transport.thread.ThreadPlacement;
 import org.agrona.concurrent.NanoClock;
 
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
  * One thread at a time searches for a task: the one that polls, or one that was woken and has not run yet. It wakes the
  * next one if it leaves tasks, so a burst of short tasks wakes few threads.
  */
-public final class TaskThreads implements Executor
+public final class TaskThreads implements ClientRuntime.Pool
 {
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(250);
     /** Silence after which a thread gives its {@link PollingTurn} back. */
@@ -31,17 +29,14 @@ public final class TaskThreads implements Executor
     private static final long KEEP_ALIVE_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long SPARE_KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_KEPT_THREADS = 32;
-    /** Sleeping threads of all clients that stay for the whole minute. */
-    private static final AtomicInteger KEPT_COUNT = new AtomicInteger();
 
+    private final ClientRuntime runtime = ClientRuntime.current();
     private final TaskQueue tasks = new TaskQueue();
     private final ConcurrentLinkedDeque<Thread> sleeping = new ConcurrentLinkedDeque<>();
     private final AtomicBoolean isSearched = new AtomicBoolean();
     private final AtomicInteger threadCount = new AtomicInteger();
     private final ThreadFactory factory;
     private final NanoClock clock;
-    /** That of the application: the I/O threads that start these threads serve other applications, too. */
-    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
     private volatile PollingTurn turn;
     private volatile Thread lastPoller;
     private volatile int maxThreads;
@@ -53,7 +48,7 @@ public final class TaskThreads implements Executor
     public TaskThreads(final int maxThreads, final ThreadFactory factory, final NanoClock clock)
     {
         this.maxThreads = maxThreads;
-        this.factory = factory;
+        this.factory = ClientThreads.ofApplication(factory);
         this.clock = clock;
     }
 
@@ -109,7 +104,7 @@ public final class TaskThreads implements Executor
         sleeping.forEach(LockSupport::unpark);
     }
 
-    /** Threads beyond the new limit end after their task. */
+    @Override
     public void maxThreads(final int newMaxThreads)
     {
         maxThreads = newMaxThreads;
@@ -150,27 +145,18 @@ public final class TaskThreads implements Executor
         final int count = threadCount.get();
         if (count < maxThreads && threadCount.compareAndSet(count, count + 1))
         {
-            startThread();
+            runtime.startWorker(clock, this);
             return 1;
         }
         return 0;
     }
 
     /** If the system has no more threads, the next task tries again. */
-    private void startThread()
+    void startThread()
     {
-        if (clock instanceof SimulatedProcess process)
-        {
-            process.execute(process.overlapsTasks() ? this::runOverlapping : this::runSimulated);
-            return;
-        }
-
         try
         {
-            final Thread thread = factory.newThread(this::run);
-            thread.setDaemon(false);
-            thread.setContextClassLoader(classLoader);
-            thread.start();
+            factory.newThread(this::run).start();
         }
         catch (final OutOfMemoryError ex)
         {
@@ -183,25 +169,18 @@ public final class TaskThreads implements Executor
         }
     }
 
-    /** One task. The search lasts until its end, so that a task that waits is not overtaken. */
-    private void runSimulated()
-    {
-        try
-        {
-            runNext();
-        }
-        finally
-        {
-            threadCount.decrementAndGet();
-            endSearch();
-        }
-    }
-
-    /** One simulated task, which others overtake while it waits. */
-    private void runOverlapping()
+    /**
+     * The life of a worker without a thread of its own: one task.
+     *
+     * @param mayBeOvertaken whether further workers start while the task waits.
+     */
+    public void workOnce(final boolean mayBeOvertaken)
     {
         final Runnable task = tasks.poll();
-        endSearch();
+        if (mayBeOvertaken)
+        {
+            endSearch();
+        }
         try
         {
             if (null != task)
@@ -212,6 +191,10 @@ public final class TaskThreads implements Executor
         finally
         {
             threadCount.decrementAndGet();
+            if (!mayBeOvertaken)
+            {
+                isSearched.set(false);
+            }
             wakeOne();
         }
     }
@@ -370,7 +353,8 @@ public final class TaskThreads implements Executor
     {
         final Thread thread = Thread.currentThread();
         final long startNs = clock.nanoTime();
-        final boolean isKept = KEPT_COUNT.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
+        final AtomicInteger keptCount = SystemRuntime.INSTANCE.keptThreadCount;
+        final boolean isKept = keptCount.getAndUpdate((n) -> Math.min(n + 1, MAX_KEPT_THREADS)) < MAX_KEPT_THREADS;
         final long keepAliveNs = isKept ? KEEP_ALIVE_NS : SPARE_KEEP_ALIVE_NS;
         sleeping.addLast(thread);
         // A thread that searches takes the tasks, and wakes this one if it leaves some.
@@ -379,7 +363,7 @@ public final class TaskThreads implements Executor
             LockSupport.parkNanos(keepAliveNs);
             Thread.interrupted();
         }
-        KEPT_COUNT.addAndGet(isKept ? -1 : 0);
+        keptCount.addAndGet(isKept ? -1 : 0);
         if (!sleeping.remove(thread))
         {
             return Waking.TO_SEARCH;

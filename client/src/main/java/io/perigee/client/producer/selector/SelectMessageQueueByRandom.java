@@ -1,12 +1,11 @@
 package io.perigee.client.producer.selector;
 
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.producer.MessageQueueSelector;
 import io.perigee.common.message.Message;
 import io.perigee.common.message.MessageQueue;
 
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Chooses any queue.
@@ -16,7 +15,6 @@ public class SelectMessageQueueByRandom implements MessageQueueSelector
     @Override
     public MessageQueue select(final List<MessageQueue> mqs, final Message msg, final Object arg)
     {
-        final SimulatorThread simulator = SimulatorThread.current();
-        return mqs.get((null == simulator ? ThreadLocalRandom.current() : simulator.random()).nextInt(mqs.size()));
+        return mqs.get(ClientRuntime.current().random().nextInt(mqs.size()));
     }
 }

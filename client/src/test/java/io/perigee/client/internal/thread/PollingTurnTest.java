@@ -23,7 +23,7 @@ class PollingTurnTest implements Agent
 {
     private final PerigeeClient client =
         PerigeeClient.connect(new ClientContext().transportLauncher(() -> SharedTransport.lease(null)));
-    private final SharedAgent runner = new SharedAgent(this, client, () -> false);
+    private final SharedAgent runner = new SharedAgent(this, client.context(), () -> false);
     private final TaskThreads threads = new TaskThreads(2, PollingTurnTest::quietThread, SystemNanoClock.INSTANCE);
     private final Queue<Runnable> arriving = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> gate = new CompletableFuture<>();

@@ -149,7 +149,7 @@ class SharedAgentTest
 
     private final class Probe implements Agent
     {
-        private final SharedAgent runner = new SharedAgent(this, client, () -> false);
+        private final SharedAgent runner = new SharedAgent(this, client.context(), () -> false);
         private final AtomicInteger cycles = new AtomicInteger();
         private final List<String> ends = new ArrayList<>();
         private final IntSupplier work;

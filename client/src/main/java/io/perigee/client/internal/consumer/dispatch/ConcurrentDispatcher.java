@@ -4,7 +4,7 @@ import io.perigee.client.consumer.listener.ConsumeConcurrentlyContext;
 import io.perigee.client.consumer.listener.ConsumeConcurrentlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerConcurrently;
 import io.perigee.client.internal.message.CommonProperty;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
 
 import java.util.ArrayList;
@@ -178,7 +178,7 @@ public final class ConcurrentDispatcher implements MessageDispatcher
         }
         catch (final Throwable ex)
         {
-            SimulatorThread.onListenerFailure(ex);
+            ClientRuntime.current().onListenerFailure(ex);
             LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + window.queue() +
                 " will be consumed again", ex);
             return 0;

@@ -1,7 +1,7 @@
 package io.perigee.client.internal.consumer.dispatch;
 
 import io.perigee.client.consumer.DefaultMQPushConsumer;
-import io.perigee.client.internal.testing.SimulatedProcess;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.client.internal.thread.PollingTurn;
 import io.perigee.client.internal.thread.TaskThreads;
 import org.agrona.concurrent.EpochClock;
@@ -153,10 +153,7 @@ public final class ConsumeThreads implements AutoCloseable
     /** A simulation must not skip this time. */
     void expectWork(final long delayNs)
     {
-        if (nanoClock instanceof SimulatedProcess process)
-        {
-            process.onTimer(delayNs);
-        }
+        ClientRuntime.current().onTimer(nanoClock, delayNs);
     }
 
     /** Start the tasks that are due, and interrupt slow calls. Called by the I/O thread; returns the tasks started. */

@@ -3,7 +3,7 @@ package io.perigee.client.internal.consumer.dispatch;
 import io.perigee.client.consumer.listener.ConsumeOrderlyContext;
 import io.perigee.client.consumer.listener.ConsumeOrderlyStatus;
 import io.perigee.client.consumer.listener.MessageListenerOrderly;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageQueue;
 
 import java.util.ArrayDeque;
@@ -253,7 +253,7 @@ public final class OrderlyDispatcher implements MessageDispatcher
         }
         catch (final Throwable ex)
         {
-            SimulatorThread.onListenerFailure(ex);
+            ClientRuntime.current().onListenerFailure(ex);
             LOGGER.log(System.Logger.Level.WARNING, "a listener threw; its messages of " + line.window.queue() +
                 " will be consumed again", ex);
         }

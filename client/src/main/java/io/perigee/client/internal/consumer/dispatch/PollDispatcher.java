@@ -1,6 +1,6 @@
 package io.perigee.client.internal.consumer.dispatch;
 
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
 import io.perigee.common.message.MessageExt;
 import io.perigee.common.message.MessageQueue;
 
@@ -347,7 +347,7 @@ public final class PollDispatcher implements MessageDispatcher
             final long waitNs = cached.isEmpty() ? leftNs : Math.min(leftNs, LEASE_DELAY_NS);
             try
             {
-                leftNs -= waitNs - Math.max(0, SimulatorThread.awaitNanos(changed, waitNs));
+                leftNs -= waitNs - Math.max(0, ClientRuntime.current().awaitNanos(changed, waitNs));
             }
             catch (final InterruptedException ex)
             {

@@ -1,10 +1,10 @@
-package io.perigee.client.internal.thread;
+package io.perigee.client.common;
 
 import io.perigee.client.Admin;
 import io.perigee.client.PerigeeClient;
 import io.perigee.client.PerigeeException;
-import io.perigee.client.internal.testing.SimulatedProcess;
-import io.perigee.client.internal.testing.SimulatorThread;
+import io.perigee.client.internal.thread.ClientRuntime;
+import io.perigee.client.internal.thread.SharedAgent;
 import io.perigee.protocol.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -25,52 +24,32 @@ import java.util.function.Function;
  * caller that has waited for long opens a further one. The agent keeps unused sessions alive for a minute. A session
  * that has ended or is silent is dropped, so that the next request connects at once.
  */
-public final class SharedAdmins implements Agent
+final class SharedAdmins implements Agent
 {
-    static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
-
+    private static final long UNUSED_NS = TimeUnit.MINUTES.toNanos(1);
     private static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int MAX_SESSIONS_OF_BROKER = 8;
-    /** Of the open clients. */
-    private static final Map<PerigeeClient, SharedAdmins> BY_CLIENT = new ConcurrentHashMap<>();
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition noCalls = lock.newCondition();
     private final Map<String, Broker> brokers = new HashMap<>();
     private final PerigeeClient client;
     private final NanoClock clock;
+    private final SharedAgent runner;
     private boolean isClosed;
 
     private SharedAdmins(final PerigeeClient client)
     {
         this.client = client;
         this.clock = client.context().nanoClock();
+        this.runner = new SharedAgent(this, client.context(), () -> false);
+        client.onClose(() -> runner.close(() -> {}));
     }
 
     /** Those of a client, which close with it. */
-    public static SharedAdmins of(final PerigeeClient client)
+    static SharedAdmins of(final PerigeeClient client)
     {
-        final SharedAdmins known = BY_CLIENT.get(client);
-        return null == known ? open(client) : known;
-    }
-
-    private static SharedAdmins open(final PerigeeClient client)
-    {
-        final SharedAdmins admins = new SharedAdmins(client);
-        final SharedAdmins other = BY_CLIENT.putIfAbsent(client, admins);
-        if (null != other)
-        {
-            return other;
-        }
-        final SharedAgent runner = new SharedAgent(admins, client, () -> false);
-        client.onClose(() -> runner.close(() -> BY_CLIENT.remove(client)));
-        // Any other network belongs to one thread.
-        if (client.context().transport() instanceof SharedTransport.Lease ||
-            client.context().nanoClock() instanceof SimulatedProcess)
-        {
-            runner.start();
-        }
-        return admins;
+        return client.part(SharedAdmins.class, SharedAdmins::new);
     }
 
     /**
@@ -79,11 +58,11 @@ public final class SharedAdmins implements Agent
      * @param brokerName empty for any.
      * @throws PerigeeException if the request fails, the thread is interrupted, or the client is closed.
      */
-    public <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
+    <T> T ask(final String brokerName, final long timeoutNs, final Function<Admin, T> question)
     {
         final long deadlineNs = clock.nanoTime() + timeoutNs;
+        runner.start();
         final Turn turn = awaitTurn(brokerName, deadlineNs);
-        IoThreads.stir();
         try
         {
             if (null == turn.admin || !turn.admin.isConnected())
@@ -200,7 +179,7 @@ public final class SharedAdmins implements Agent
         }
         else
         {
-            SimulatorThread.awaitNanos(turn.granted, Math.min(PATIENCE_NS, deadlineNs - nowNs));
+            ClientRuntime.current().awaitNanos(turn.granted, Math.min(PATIENCE_NS, deadlineNs - nowNs));
         }
     }
 

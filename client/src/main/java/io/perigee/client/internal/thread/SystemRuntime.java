@@ -1,0 +1,170 @@
+package io.perigee.client.internal.thread;
+
+import io.perigee.client.ClientContext;
+import org.agrona.concurrent.NanoClock;
+
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Condition;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/** The runtime of this process, with the state that its clients share. */
+final class SystemRuntime implements ClientRuntime
+{
+    static final SystemRuntime INSTANCE = new SystemRuntime();
+
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long POOL_KEEP_ALIVE_MS = 10;
+
+    /** By their settings, which system properties may change. */
+    final SharedTable<SharedTransport> transports = new SharedTable<>();
+    /** Sleeping {@link TaskThreads} that have the long keep-alive. */
+    final AtomicInteger keptThreadCount = new AtomicInteger();
+
+    private final SharedTable<Object> instances = new SharedTable<>();
+
+    @Override
+    public void conclude(final ClientContext context)
+    {
+        if (context.nameServers().contains(SIMULATED_NAME_SERVER))
+        {
+            throw new IllegalArgumentException("The thread '" + Thread.currentThread().getName() + "' starts a " +
+                "client of a simulated cluster: start it in the thread of the test (WRONG_THREAD)");
+        }
+        context.conclude();
+    }
+
+    @Override
+    public long epochMs()
+    {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public RandomGenerator random()
+    {
+        return ThreadLocalRandom.current();
+    }
+
+    @Override
+    public String hostName(final String address)
+    {
+        return address;
+    }
+
+    @Override
+    public long processId()
+    {
+        return ProcessHandle.current().pid();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation")
+    public long callerThreadId()
+    {
+        return Thread.currentThread().getId();
+    }
+
+    @Override
+    public long nextInstanceId()
+    {
+        return System.nanoTime();
+    }
+
+    @Override
+    public String uniqueId(final Supplier<String> ofHost)
+    {
+        return ofHost.get();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public <T, E extends Exception> T share(final Supplier<Object> key, final Opener<T, E> opener) throws E
+    {
+        return (T)instances.acquire(key.get(), opener);
+    }
+
+    @Override
+    public boolean unshare(final Object shared)
+    {
+        return instances.release(shared);
+    }
+
+    @Override
+    public void startAgent(final NanoClock clock, final SharedAgent agent)
+    {
+        agent.joinIoThreads();
+    }
+
+    @Override
+    public void startWorker(final NanoClock clock, final TaskThreads threads)
+    {
+        threads.startThread();
+    }
+
+    @Override
+    public Pool newPool(final NanoClock clock, final String threadName, final int maxThreads)
+    {
+        return new JdkPool(maxThreads, ClientThreads.ofApplication((task) -> new Thread(task, threadName)));
+    }
+
+    @Override
+    public void pollBriefly(final BooleanSupplier attempt)
+    {
+        final long startNs = System.nanoTime();
+        do
+        {
+            Thread.yield();
+        }
+        while (!attempt.getAsBoolean() && System.nanoTime() - startNs < POLL_NS);
+    }
+
+    @Override
+    public long awaitNanos(final Condition condition, final long timeoutNs) throws InterruptedException
+    {
+        return condition.awaitNanos(timeoutNs);
+    }
+
+    @Override
+    public <T> T get(final Future<T> future, final long timeoutNs)
+        throws InterruptedException, ExecutionException, TimeoutException
+    {
+        return future.get(timeoutNs, TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public <F extends Future<?>> F awaitable(final F future)
+    {
+        return future;
+    }
+
+    private static final class JdkPool extends ThreadPoolExecutor implements Pool
+    {
+        JdkPool(final int count, final ThreadFactory factory)
+        {
+            super(count, count, POOL_KEEP_ALIVE_MS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), factory);
+            allowCoreThreadTimeOut(true);
+        }
+
+        @Override
+        public void maxThreads(final int maxThreads)
+        {
+            setMaximumPoolSize(Math.max(maxThreads, getCorePoolSize()));
+            setCorePoolSize(maxThreads);
+            setMaximumPoolSize(maxThreads);
+            if (!getQueue().isEmpty())
+            {
+                prestartCoreThread(); // a task can arrive while the only free thread ends
+            }
+        }
+    }
+}
