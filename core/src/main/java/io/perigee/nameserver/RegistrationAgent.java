@@ -22,6 +22,8 @@ public final class RegistrationAgent implements Agent
     private static final long RESOLVE_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     /** A lookup that takes longer is reported. */
     private static final long SLOW_LOOKUP_NS = TimeUnit.SECONDS.toNanos(2);
+    /** Longest time for which a NameServer that is away delays the start of a broker. */
+    private static final long FIRST_ATTEMPT_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final RegistrationContext context;
     private final NanoClock nanoClock;
@@ -34,6 +36,8 @@ public final class RegistrationAgent implements Agent
     private final BitSet reported = new BitSet();
     private final long startNs;
     private long nextResolveNs;
+    private long firstAttemptNs;
+    private volatile boolean hasAttempted;
     private volatile int registeredCount;
 
     /**
@@ -47,6 +51,7 @@ public final class RegistrationAgent implements Agent
         this.context = context;
         nanoClock = context.nanoClock();
         startNs = nanoClock.nanoTime();
+        firstAttemptNs = startNs;
         addresses = new InetSocketAddress[context.nameServers().size()];
         registrations = new Registration[addresses.length];
         for (int i = 0; i < registrations.length; i++)
@@ -85,6 +90,12 @@ public final class RegistrationAgent implements Agent
         {
             registeredCount = registered;
         }
+        if (!hasAttempted)
+        {
+            // Nothing is sent before the broker has read its log.
+            firstAttemptNs = 0 == context.term().getAsLong() ? nowNs : firstAttemptNs;
+            hasAttempted = registrations.length == registered || nowNs - firstAttemptNs >= FIRST_ATTEMPT_NS;
+        }
 
         return workCount;
     }
@@ -109,6 +120,12 @@ public final class RegistrationAgent implements Agent
     public int registeredCount()
     {
         return registeredCount;
+    }
+
+    /** Whether every NameServer has accepted the first registration, or had its time. Any thread. */
+    public boolean hasAttempted()
+    {
+        return hasAttempted;
     }
 
     private void resolveSilent()

@@ -10,6 +10,7 @@ import java.util.List;
 import static io.perigee.nameserver.NameServerContext.MAX_TOPICS;
 import static io.perigee.nameserver.RegistrationContext.CLUSTER;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class NameServerTest extends NameServerFixture
@@ -238,6 +239,23 @@ class NameServerTest extends NameServerFixture
         second.doWork();
         broker.doWork();
         assertEquals(2, broker.registeredCount());
+    }
+
+    @Test
+    void shouldEndTheFirstAttemptWhenEveryNameServerHasAcceptedOrHadItsTime()
+    {
+        final RegistrationAgent accepted = broker("b0", 1);
+        accepted.doWork();
+        assertFalse(accepted.hasAttempted());
+        step(accepted);
+        assertTrue(accepted.hasAttempted());
+
+        final RegistrationAgent waiting = broker("b1", 2, List.of(SECOND, FIRST));
+        step(waiting);
+        assertFalse(waiting.hasAttempted());
+        advanceMs(2_000);
+        step(waiting);
+        assertTrue(waiting.hasAttempted());
     }
 
     @Test

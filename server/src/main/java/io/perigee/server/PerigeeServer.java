@@ -208,10 +208,14 @@ public final class PerigeeServer implements AutoCloseable
         return 0 != context.get(BrokerContext.MEMBER_ID);
     }
 
-    /** A broker serves also while none of the other NameServers answers. */
+    /**
+     * A client that starts now finds the broker at each NameServer that answers. A broker serves also while none of the
+     * other NameServers answers.
+     */
     public boolean isReady()
     {
-        return broker.isReady() && (registration.registeredCount() > 0 || !context.hasNameServer());
+        return broker.isReady() && registration.hasAttempted() &&
+            (registration.registeredCount() > 0 || !context.hasNameServer());
     }
 
     /**
@@ -350,7 +354,7 @@ public final class PerigeeServer implements AutoCloseable
         }
         else if (!isReady())
         {
-            problems.add("the broker is reading its log");
+            problems.add(broker.isReady() ? "the broker is registering" : "the broker is reading its log");
         }
         brokerContext.obstacles().forEach((obstacle) -> problems.add(obstacle.sentence()));
 
